@@ -1,4 +1,4 @@
-import type { TopicPartition } from '@milena/model';
+import { offset, randomUuid, type TopicPartition } from '@milena/model';
 import {
   createMemoryDisk,
   createRecordingLogger,
@@ -211,3 +211,57 @@ describe('what stands in a log directory', () => {
     expect((await openDirectory(disk)).size).toBe(size);
   });
 });
+
+describe.each([ORDERS, { topic: 'o'.repeat(249), partition: 0 }])(
+  'a partition that has the name of a deleted one',
+  (name) => {
+    /** The first has begun at 30 and was put away while no checkpoint could be written; the second has 20 records. */
+    async function makeAnew() {
+      const [disk, time] = [createMemoryDisk(), createVirtualTime()];
+      const directory = await openDirectory(disk, createRecordingLogger(), time);
+      const first = valueOf(directory.getOrCreate(name, TOPIC_ID));
+      valueOf(first.appendAsLeader(batch(40), 0));
+      valueOf(first.deleteRecordsBefore(offset(30)));
+      await first.flush();
+      await directory.checkpointHighWatermarks([{ topicPartition: name, offset: offset(40) }]);
+      await directory.checkpoint();
+      disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'offset-checkpoint' });
+      await directory.delete(name, 0);
+      const second = valueOf(
+        directory.getOrCreate(
+          name,
+          randomUuid((count) => random.bytes(count)),
+        ),
+      );
+      valueOf(second.appendAsLeader(batch(20), 0));
+      await second.flush();
+      await time.advance(10);
+      disk.clearFaults();
+      return { disk, time, directory, second };
+    }
+
+    it.each(['keep', 'lose-unsynced'] as const)('inherits none of its offsets in a crash (%s)', async (mode) => {
+      const { disk } = await makeAnew();
+      disk.crash(mode);
+      const directory = await openDirectory(disk);
+      expect(directory.get(name)).toMatchObject({ logStartOffset: 0, logEndOffset: 20, recoveryPoint: 0 });
+      expect(directory.checkpointedHighWatermark(name)).toBeUndefined();
+    });
+
+    it('keeps its own, once they are written', async () => {
+      const { disk, directory, second } = await makeAnew();
+      valueOf(second.deleteRecordsBefore(offset(5)));
+      await directory.checkpoint();
+      disk.crash('lose-unsynced');
+      expect((await openDirectory(disk)).get(name)).toMatchObject({ logStartOffset: 5, recoveryPoint: 20 });
+    });
+
+    it('has the room of the other at once, whose folder goes when the checkpoints are written', async () => {
+      const { disk, time } = await makeAnew();
+      const deleted = () => disk.list('/data').filter((each) => each.endsWith('-delete'));
+      expect(deleted().map((each) => disk.list(`/data/${each}`))).toEqual([[]]);
+      await time.advance(3_000);
+      expect(deleted()).toEqual([]);
+    });
+  },
+);

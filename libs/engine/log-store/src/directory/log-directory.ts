@@ -30,11 +30,12 @@ import type { LogConfig } from '../log-config';
 import { newPartitionLog } from '../new-partition-log';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
+import { retiredName, type RetiredFolders } from './retired-folders';
 
 /** Logs that are synced at the same time by `flushAll` and `close`. */
 const FLUSHES_MAX = 16;
-/** Longest name of a folder that file systems take. */
-const FOLDER_NAME_MAX = 255;
+/** Until a folder that had to stay for the checkpoints is looked at again. */
+const REMOVE_AGAIN_MS = 1_000;
 
 /** What a log directory works with. */
 export interface LogDirectoryOptions {
@@ -65,6 +66,7 @@ export interface NewLog {
 export interface LoadedDirectory {
   readonly lock: DiskLock;
   readonly checkpoints: DirectoryCheckpoints;
+  readonly retired: RetiredFolders;
   readonly logs: ReadonlyMap<string, PartitionLog>;
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly wasCleanShutdown: boolean;
@@ -85,10 +87,9 @@ export class LogDirectory {
   readonly #timer: { current?: Timer } = {};
   /** What replication-offset-checkpoint says, but for partitions that are gone. */
   readonly #highWatermarks = new Map<string, CheckpointedOffset>();
-  /** Whether that file speaks of a partition that is gone. */
-  #hasStaleHighWatermark = false;
   /** Whether there is a checkpoint of compactions to keep true. */
   #hasCompacted = false;
+  #lastCheckpoint = Promise.resolve();
   #isCheckpointDue = false;
   #isCheckpointing = false;
   #isClosed = false;
@@ -102,7 +103,7 @@ export class LogDirectory {
       const topicPartition = parseTopicPartition(name);
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
     }
-    this.#hasCompacted = this.#compacted().length > 0;
+    this.#hasCompacted = loaded.checkpoints.read('cleaner').size > 0;
     // Room for the copy that takes the place of an interrupted one.
     for (const folder of loaded.deletedFolders) this.#removeLater(folder, folder.endsWith('-future') ? 0 : undefined);
     this.#checkpointLater();
@@ -257,14 +258,15 @@ export class LogDirectory {
     if (log === undefined) return undefined;
     const { disk, logger } = this.options;
     this.#logs.delete(name);
-    // A partition made anew under the name must not find the offsets of this one, neither now nor after a crash.
-    this.#hasStaleHighWatermark = this.#highWatermarks.delete(name) || this.#hasStaleHighWatermark;
-    this.checkpointSoon();
-    const folder = `${this.path}/${this.#retiredName(topicPartition, suffix)}`;
+    this.#highWatermarks.delete(name);
+    const retiredAs = this.#retiredName(topicPartition, suffix);
+    const folder = `${this.path}/${retiredAs}`;
     // At once, so that a partition of the same name can be created while the files are being closed.
     const closed = log.abandon();
     if (!disk.exists(log.folder)) return undefined;
     disk.rename(log.folder, folder);
+    this.loaded.retired.add(retiredAs);
+    this.checkpointSoon();
     logger.info('partition folder retired', { folder });
     await closed;
     await disk.fsyncDirectory(this.path);
@@ -273,21 +275,35 @@ export class LogDirectory {
 
   #retiredName(topicPartition: TopicPartition, suffix: 'delete' | 'stray' | 'future'): string {
     const id = uuidToBytes(randomUuid((count) => this.options.random.bytes(count))).toString('hex');
-    return retiredName(topicPartition, `${id}-${suffix}`);
+    return retiredName(topicPartition, id, suffix);
   }
 
   #removeLater(folder: string, delayMs = this.options.deleteDelayMs ?? 60_000): void {
     if (this.#isClosed) return;
-    const { timers, disk, logger } = this.options;
+    const { timers, logger } = this.options;
     const remove = (): void => {
       this.#removals.delete(folder);
       try {
-        disk.removeFolder(folder);
+        this.#remove(folder);
       } catch (error) {
         logger.warn('deleted partition not removed', { folder, error });
       }
     };
     this.#removals.set(folder, timers.after(delayMs, remove));
+  }
+
+  #remove(folder: string): void {
+    const { disk } = this.options;
+    const { retired } = this.loaded;
+    const name = folder.slice(this.path.length + 1);
+    if (!retired.remembered.has(name)) {
+      disk.removeFolder(folder);
+      return retired.delete(name);
+    }
+    // The checkpoints may be waiting for this very room.
+    for (const file of disk.list(folder)) disk.removeFile(`${folder}/${file}`);
+    this.checkpointSoon();
+    this.#removeLater(folder, REMOVE_AGAIN_MS);
   }
 
   /** Makes everything appended so far durable, a bounded number of logs at a time. Rejects when a log fails. */
@@ -297,9 +313,16 @@ export class LogDirectory {
   }
 
   /** Writes the recovery points and log starts durably, and whatever else speaks of partitions that are gone. */
-  async checkpoint(): Promise<void> {
-    const { checkpoints } = this.loaded;
-    if (this.#hasStaleHighWatermark) await this.#writeHighWatermarks();
+  checkpoint(): Promise<void> {
+    const write = (): Promise<void> => this.#writeCheckpoints();
+    this.#lastCheckpoint = this.#lastCheckpoint.then(write, write);
+    return this.#lastCheckpoint;
+  }
+
+  async #writeCheckpoints(): Promise<void> {
+    const { checkpoints, retired } = this.loaded;
+    const gone = [...retired.remembered];
+    if (gone.length > 0) await this.#writeHighWatermarks();
     const entries = (pick: (log: PartitionLog) => Offset) => () =>
       [...this.#logs.values()].map((log) => ({ topicPartition: log.topicPartition, offset: pick(log) }));
     await checkpoints.write(
@@ -312,6 +335,7 @@ export class LogDirectory {
     );
     this.#hasCompacted ||= this.#compacted().length > 0;
     if (this.#hasCompacted) await checkpoints.write('cleaner', () => this.#compacted());
+    await retired.forget(gone);
   }
 
   /** Where the logs that were ever compacted have to be next. */
@@ -329,7 +353,6 @@ export class LogDirectory {
   }
 
   #writeHighWatermarks(): Promise<void> {
-    this.#hasStaleHighWatermark = false;
     return this.loaded.checkpoints.write('replication', () => [...this.#highWatermarks.values()]);
   }
 
@@ -393,6 +416,7 @@ export class LogDirectory {
       // The records are on disk; without the marker the next start looks at them all.
       if (!isForWantOfRoom(error)) throw error;
     } finally {
+      await this.#lastCheckpoint.catch(() => undefined);
       await this.loaded.checkpoints.settled();
       this.loaded.lock.release();
     }
@@ -401,10 +425,4 @@ export class LogDirectory {
 
 function isForWantOfRoom(error: unknown): boolean {
   return error instanceof DiskError && error.isForWantOfRoom;
-}
-
-/** Name of a retired partition's folder; like Kafka it shortens topics that would make it too long. */
-function retiredName({ topic, partition }: TopicPartition, ending: string): string {
-  const tail = `-${partition}.${ending}`;
-  return `${topic.slice(0, FOLDER_NAME_MAX - tail.length)}${tail}`;
 }

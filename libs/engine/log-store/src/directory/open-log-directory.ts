@@ -10,12 +10,13 @@ import {
 } from '@milena/model';
 import { BOOT_NOTE_FILE, NO_FORMER_LIVES, readBootNote, writeBootNote } from '../checkpoints/boot-note';
 import { CLEAN_SHUTDOWN_FILE, takeCleanShutdown } from '../checkpoints/clean-shutdown-file';
-import { DirectoryCheckpoints } from '../checkpoints/directory-checkpoints';
+import { DirectoryCheckpoints, type CheckpointKind } from '../checkpoints/directory-checkpoints';
 import { MissingRecords } from '../checkpoints/missing-records';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
 import { parentFolder } from '../checkpoints/small-file';
+import { RetiredFolders } from './retired-folders';
 
 const LOCK_FILE = '.lock';
 
@@ -28,7 +29,6 @@ interface FoundFolders {
 
 /** Kafka's name for the folder of a partition that is on its way here from another directory. */
 const FUTURE_FOLDER = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
-const RETIRED_FOLDER = /^(.+-\d+)\.[0-9a-f]{32}-(?:delete|stray)$/;
 
 /**
  * Locks a log directory and opens every partition in it. KAFKA_STORAGE_ERROR when another process holds the lock; what
@@ -50,6 +50,9 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
     const shutdown = await takeCleanShutdown(disk, `${path}/${CLEAN_SHUTDOWN_FILE}`);
     const wasCleanShutdown = shutdown !== undefined;
     const checkpoints = new DirectoryCheckpoints(disk, path, logger);
+    const retired = new RetiredFolders(disk, path);
+    const read = (kind: CheckpointKind) =>
+      wasCleanShutdown ? checkpoints.read(kind) : retired.believed(checkpoints.read(kind));
     const holder: { directory?: LogDirectory } = {};
     let formerLives = readBootNote(disk, path);
     if (shutdown !== undefined) {
@@ -64,18 +67,18 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
       disk.removeFile(`${path}/${BOOT_NOTE_FILE}`);
     };
     const onRecoveryPointLowered = (): void => holder.directory?.checkpointSoon();
-    const found = openFolders(options, checkpoints, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
+    const found = openFolders(options, read, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
     const losses = [...found.logs.values()].filter((log) => log.recovery.lostDurableData);
     if (losses.length > 0) beforeLoss();
     // After a crash a log that still has records may be short of those that a truncation took.
     const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.logStartOffset;
     for (const log of losses.filter(isCertain)) await noteLoss(options, log);
-    const highWatermarks = checkpoints.read('replication');
     const directory = new LogDirectory(options, {
       ...found,
       lock,
       checkpoints,
-      highWatermarks: wasCleanShutdown ? highWatermarks : withoutRetired(highWatermarks, disk.list(path)),
+      retired,
+      highWatermarks: read('replication'),
       wasCleanShutdown,
       formerLives,
     });
@@ -110,12 +113,6 @@ function isStray(
   return topicId === undefined && isEmpty;
 }
 
-/** Checkpoints go by names: after a crash an entry may be of a partition that was put away, not of the one that has its name. */
-function withoutRetired(offsets: ReadonlyMap<string, Offset>, names: readonly string[]): ReadonlyMap<string, Offset> {
-  const retired = new Set(names.map((name) => RETIRED_FOLDER.exec(name)?.[1]));
-  return new Map([...offsets].filter(([name]) => !retired.has(name)));
-}
-
 /** Partitions that had durable records by the checkpoint and have no folder, though none was put away under their name. */
 function lostFolders(names: readonly string[], recoveryPoints: ReadonlyMap<string, Offset>): readonly string[] {
   const present = new Set(names);
@@ -126,14 +123,14 @@ function lostFolders(names: readonly string[], recoveryPoints: ReadonlyMap<strin
 
 function openFolders(
   options: LogDirectoryOptions,
-  checkpoints: DirectoryCheckpoints,
+  read: DirectoryCheckpoints['read'],
   cleanShutdown: boolean,
   events: Pick<PartitionLogOptions, 'onRecoveryPointLowered' | 'beforeLoss'>,
 ): FoundFolders {
   const { disk, clock, logger, path, config } = options;
-  const recoveryPoints = checkpoints.read('recovery-point');
-  const logStarts = checkpoints.read('log-start');
-  const firstDirty = checkpoints.read('cleaner');
+  const recoveryPoints = read('recovery-point');
+  const logStarts = read('log-start');
+  const firstDirty = read('cleaner');
   const found: FoundFolders = { logs: new Map(), deletedFolders: [], interruptedMoves: [] };
   const names = disk.list(path);
   const lost = lostFolders(names, recoveryPoints);
