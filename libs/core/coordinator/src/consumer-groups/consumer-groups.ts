@@ -84,7 +84,7 @@ export class ConsumerGroups {
     if (!found.ok) return this.#refuse(found, respond);
     const { edit, classic } = found.value;
     if (isLeaving(request)) return this.#leave(edit, request, respond);
-    const followed = followGroup(edit, request);
+    const followed = followGroup(edit, request, this.deadlines);
     if (!followed.ok) return this.#refuse(followed, respond);
     if (classic !== undefined) this.classicGroups.dissolve(classic);
     this.#expect(edit, memberId);

@@ -4,12 +4,17 @@ import { changeMember } from './change-member';
 import { NEW_POSITION, type ConsumerMember, type MemberPosition } from './consumer-group';
 import { JOINS, type ConsumerHeartbeatRequest, type ConsumerHeartbeatResponse } from './consumer-heartbeat';
 import type { GroupEdit } from './group-edit';
+import type { MemberDeadlines } from './member-deadlines';
 import { hasSamePartitions, type HeldPartitions, type Partitions } from './partitions';
 import { reconcile } from './reconcile';
 import { sharePartitionsIfDue } from './share-partitions';
 
 /** A consumer joins or is alive: the group takes in what it says, and it gets the next step towards what it is to have. */
-export function followGroup(edit: GroupEdit, request: ConsumerHeartbeatRequest): Result<ConsumerHeartbeatResponse> {
+export function followGroup(
+  edit: GroupEdit,
+  request: ConsumerHeartbeatRequest,
+  deadlines: MemberDeadlines,
+): Result<ConsumerHeartbeatResponse> {
   const { memberId, memberEpoch, rebalanceTimeoutMs, topicNames, topicPattern, owned } = request;
   const hadBefore = (edit.group.positions.get(memberId) ?? NEW_POSITION).assigned;
   const admitted = admitMember(edit, request);
@@ -20,12 +25,15 @@ export function followGroup(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   const saysWhatItReads = topicNames !== undefined || topicPattern !== undefined;
   const isComplete = rebalanceTimeoutMs !== undefined && saysWhatItReads && owned !== undefined;
   const isNews = memberEpoch === JOINS || isComplete || !hasSamePartitions(hadBefore, position.assigned);
+  const isTold = isNews || deadlines.needsReminder(edit.groupId, memberId, edit.around.times.sessionTimeoutMs);
+  const hasIt = owned !== undefined && hasSamePartitions(owned, position.assigned);
+  deadlines.wasAnswered(edit.groupId, memberId, { isTold, hasIt });
   return success({
     error: 'NONE',
     memberId,
     memberEpoch: position.epoch,
     heartbeatIntervalMs: edit.around.times.heartbeatIntervalMs,
-    ...(isNews ? { assigned: partitionsOf(position.assigned) } : {}),
+    ...(isTold ? { assigned: partitionsOf(position.assigned) } : {}),
   });
 }
 

@@ -10,6 +10,8 @@ interface Deadlines {
   readonly session: Deadline;
   /** It has not let go of partitions, joined again or asked for its assignment. */
   readonly step: Deadline;
+  /** When it was last told an assignment of which it has not said yet that it has it; monotonic. */
+  toldAtMs?: number;
 }
 
 /** Until when members of groups of the KIP-848 protocol may be silent. Known to the present coordinator only. */
@@ -45,6 +47,22 @@ export class MemberDeadlines {
   hasMoved(groupId: string, memberId: string): void {
     const step = this.#groups.get(groupId)?.get(memberId)?.step;
     if (step !== undefined) this.context.deadlines.clear(step);
+  }
+
+  /** A member was answered: it was told its assignment, it has said that it has it, or neither. */
+  wasAnswered(groupId: string, memberId: string, { isTold, hasIt }: { isTold: boolean; hasIt: boolean }): void {
+    const member = this.#of(groupId, memberId);
+    if (hasIt) delete member.toldAtMs;
+    else if (isTold) member.toldAtMs = this.context.now().monotonicMs;
+  }
+
+  /**
+   * Whether the member has not confirmed its assignment for a whole session. KIP-848 tells it once, and that answer may have gone to
+   * a request which the member had given up: nobody would read those partitions.
+   */
+  needsReminder(groupId: string, memberId: string, sessionTimeoutMs: number): boolean {
+    const toldAtMs = this.#groups.get(groupId)?.get(memberId)?.toldAtMs;
+    return toldAtMs !== undefined && this.context.now().monotonicMs - toldAtMs >= sessionTimeoutMs;
   }
 
   /** The end of `member` was written, or could not be; `present` is who has its id now. */

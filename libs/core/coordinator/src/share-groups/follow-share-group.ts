@@ -23,8 +23,13 @@ export function followShareGroup(
   const before = edit.group.positions.get(memberId) ?? NEW_SHARE_POSITION;
   const position = positionAfter(edit, memberId, before);
   if (position !== before) edit.write({ kind: 'position', memberId, value: position });
+  // Who is still in the epoch before has not heard the answer that told of this one.
+  const hasMissed = memberEpoch !== before.epoch;
   const isNews =
-    memberEpoch === JOINS || topicNames !== undefined || !hasSamePartitions(before.assigned, position.assigned);
+    memberEpoch === JOINS ||
+    hasMissed ||
+    topicNames !== undefined ||
+    !hasSamePartitions(before.assigned, position.assigned);
   return success({
     error: 'NONE',
     memberId,

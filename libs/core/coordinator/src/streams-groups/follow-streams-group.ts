@@ -1,5 +1,6 @@
 import { failure, success, type Result } from '@milena/model';
 import { JOINS } from '../consumer-groups/consumer-heartbeat';
+import type { MemberDeadlines } from '../consumer-groups/member-deadlines';
 import { admitStreamsMember } from './admit-streams-member';
 import { agreeOnTopology, beginEpochIfNeeded, changeStreamsMember } from './change-streams-group';
 import type { ConfiguredTopology } from './configured-topology';
@@ -7,7 +8,7 @@ import { endpointsOf } from './endpoints';
 import { takeNotes, type GroupNotes } from './group-notes';
 import { reconcileTasks } from './reconcile-tasks';
 import { isSharingDue, shareTasks } from './share-tasks';
-import { NEW_STREAMS_POSITION, type StreamsPosition } from './streams-group';
+import { NEW_STREAMS_POSITION } from './streams-group';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
 import type { StreamsStatus } from './streams-status';
@@ -17,9 +18,9 @@ import { eachTask, hasSameTasks, tasksOf, type Tasks } from './tasks';
 export function followStreamsGroup(
   edit: StreamsEdit,
   request: StreamsHeartbeatRequest,
-  notes: GroupNotes,
+  { notes, deadlines }: { readonly notes: GroupNotes; readonly deadlines: MemberDeadlines },
 ): Result<StreamsHeartbeatResponse> {
-  const { memberId, owned } = request;
+  const { memberId, memberEpoch, owned } = request;
   const { groupId, around } = edit;
   const formerEndpoint = edit.group.members.get(memberId)?.userEndpoint;
   const admitted = admitStreamsMember(edit, request);
@@ -41,25 +42,23 @@ export function followStreamsGroup(
   const endpoint = edit.group.members.get(memberId)?.userEndpoint;
   const isElsewhere = endpoint?.host !== formerEndpoint?.host || endpoint?.port !== formerEndpoint?.port;
   if (isElsewhere || (isMoved && endpoint !== undefined)) notes.endpointEpoch += 1;
+  const hasIt = owned !== undefined && hasSameTasks(owned, position.assigned);
+  // The answer that told of its tasks may have been lost with a coordinator.
+  const hasMissed = memberEpoch !== before.epoch || (owned !== undefined && !hasIt);
+  const isNews = memberEpoch === JOINS || isMoved || hasMissed;
+  const isTold = isNews || deadlines.needsReminder(groupId, memberId, around.times.sessionTimeoutMs);
+  deadlines.wasAnswered(groupId, memberId, { isTold, hasIt });
   return success({
-    ...answerOf(request, { before, position, isMoved }),
+    error: 'NONE',
+    memberId,
+    memberEpoch: position.epoch,
+    ...(isTold ? { assigned: tasksOf(position.assigned) } : {}),
     heartbeatIntervalMs: around.times.heartbeatIntervalMs,
     statuses: [...statusesOf(edit, request, { configured, notes })],
     endpointEpoch: notes.endpointEpoch,
     ...(notes.endpointEpoch === request.endpointEpoch ? {} : { endpoints: endpointsOf(edit.group, around.topics) }),
     missingTopics: configured.missing,
   });
-}
-
-/** The tasks are told when they are news, and to members that did not hear of them: the answer may have been lost with a coordinator. */
-function answerOf(
-  { memberId, memberEpoch, owned }: StreamsHeartbeatRequest,
-  { before, position, isMoved }: { before: StreamsPosition; position: StreamsPosition; isMoved: boolean },
-) {
-  const hasMissed = memberEpoch !== before.epoch || (owned !== undefined && !hasSameTasks(owned, position.assigned));
-  const isNews = memberEpoch === JOINS || isMoved || hasMissed;
-  const assigned = isNews ? { assigned: tasksOf(position.assigned) } : {};
-  return { error: 'NONE', memberId, memberEpoch: position.epoch, ...assigned } as const;
 }
 
 /** What the member is told of the group's condition. */

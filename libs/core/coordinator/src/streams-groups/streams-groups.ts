@@ -71,7 +71,7 @@ export class StreamsGroups {
     const isFirst = edit.group.members.isEmpty();
     const { initialRebalanceDelayMs } = edit.around.times;
     if (isFirst && initialRebalanceDelayMs > 0) this.#notes.delayFirstSharing(groupId, initialRebalanceDelayMs);
-    const followed = followStreamsGroup(edit, request, this.#notes.of(groupId));
+    const followed = followStreamsGroup(edit, request, { notes: this.#notes.of(groupId), deadlines: this.#deadlines });
     if (!followed.ok) {
       if (isFirst) this.#forget(groupId);
       return this.#refuse(followed, respond);
