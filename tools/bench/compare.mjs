@@ -5,31 +5,29 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
 import { root } from '../conformance/cluster.mjs';
 import { unmet } from '../conformance/prerequisites.mjs';
 import { run as runCommand } from '../conformance/process.mjs';
-import { firstRecord, idle, replicated, single } from './compare/loads.mjs';
+import { crowded } from './compare/crowd.mjs';
+import { acknowledged, firstRecord, idle, replicated, single, synced } from './compare/loads.mjs';
 import { startKafka, startMilena } from './compare/peers.mjs';
-import { median, performancePage } from './compare/performance-page.mjs';
+import { performancePage } from './compare/performance-page.mjs';
+import { inTurns, note, printFigures } from './compare/turns.mjs';
 
 const rounds = Number(process.env.COMPARE_ROUNDS ?? '5');
 /** Loads before the first that counts: a JVM is as fast as it gets after some of them. */
-const warmUps = 2;
+const warmUps = 3;
+/** Until a cluster has done what it does once after its start. */
+const settlesMs = 20_000;
 
 export const title = `the same load on Apache Kafka and Milena in turns, ${rounds} rounds`;
 
-/** Adds what was measured of a peer to the figures: by name, each a list by peer. */
-function note(figures, peer, measured) {
-  for (const [name, value] of Object.entries(measured)) {
-    figures[name] ??= {};
-    (figures[name][peer.name] ??= []).push(Number(value.toPrecision(4)));
-  }
-}
-
-/** Runs a load on all peers in turns. */
-async function measure(peers, load, times, figures) {
-  for (let round = 0; round < times; round += 1)
-    for (const peer of peers) note(figures, peer, await load(peer, `${times}-${round}`));
+/** Those who do nothing are not in each other's way. */
+async function measureIdle(peers, figures) {
+  await delay(settlesMs);
+  for (let round = 0; round < rounds; round += 1)
+    await Promise.all(peers.map(async (peer) => note(figures, peer, await idle(peer))));
 }
 
 async function compare(starts, nodes, loads, figures) {
@@ -45,10 +43,9 @@ async function compare(starts, nodes, loads, figures) {
         [`from an empty disk to the first record, ${nodes} ${nodes > 1 ? 'nodes' : 'node'}, s`]: seconds,
       });
     }
-    for (const { load, times, isWarmedUp } of loads) {
-      if (isWarmedUp) await measure(peers, load, warmUps, {});
-      await measure(peers, load, times, figures);
-    }
+    if (nodes > 1) await measureIdle(peers, figures);
+    await inTurns(peers, loads[0], warmUps, {});
+    for (const load of loads) await inTurns(peers, load, rounds, figures);
   } finally {
     for (const peer of peers) await peer.stop();
   }
@@ -62,23 +59,11 @@ export async function run(print) {
   if (jars !== undefined && process.argv.includes('--write')) return print('the page needs both sides');
   const starts = jars === undefined ? [startKafka, startMilena] : [startMilena];
   const figures = {};
-  await compare(starts, 1, [{ load: single, times: rounds, isWarmedUp: true }], figures);
-  const loads = [
-    { load: idle, times: 1 },
-    { load: replicated, times: rounds, isWarmedUp: true },
-  ];
-  await compare(starts, 3, loads, figures);
-  for (const [name, byPeer] of Object.entries(figures))
-    print(
-      `${name}: ${Object.entries(byPeer)
-        .map(([peer, values]) => `${peer} ${spread(values)}`)
-        .join(', ')}`,
-    );
+  await compare(starts, 1, [single, synced, crowded], figures);
+  await compare(starts, 3, [replicated, (peer) => acknowledged(peer, 'slow')], figures);
+  printFigures(figures, print);
   await keep(figures);
 }
-
-const spread = (values) =>
-  values.length === 1 ? `${values[0]}` : `${median(values)} (${Math.min(...values)} to ${Math.max(...values)})`;
 
 async function keep(figures) {
   const { stdout } = await runCommand('git', ['rev-parse', '--short', 'HEAD'], { cwd: root });

@@ -9,14 +9,19 @@ const asShipped = ['-Xms1g', '-Xmx1g'];
 /** Ticks a second of what the kernel counts. */
 const ticks = 100;
 
-const settings = (nodes) => ({
+export const settings = (nodes) => ({
   'num.partitions': '6',
   'default.replication.factor': `${nodes}`,
   'min.insync.replicas': '1',
+  'log.segment.delete.delay.ms': '100',
+  'log.initial.task.delay.ms': '100',
 });
 
 /** A cluster under measurement. */
-class Peer {
+export class Peer {
+  /** How many were made for loads. */
+  topics = 0;
+
   constructor(name, { bootstrap, pids, stop }) {
     Object.assign(this, { name, bootstrap, pids, stop });
   }

@@ -1,0 +1,31 @@
+// What a broker could gain from more processors (decision 56): its partitions are shared out among processes that accept their own
+// connections and share nothing. No way to spread one broker over threads has less to do than that.
+import { availableParallelism } from 'node:os';
+import { startCluster } from '../conformance/cluster.mjs';
+import { unmet } from '../conformance/prerequisites.mjs';
+import { single } from './compare/loads.mjs';
+import { Peer, settings } from './compare/peers.mjs';
+import { inTurns, printFigures } from './compare/turns.mjs';
+
+export const title = 'six partitions in one process, and in one for each processor';
+
+async function startShards(brokers) {
+  const set = Object.entries(settings(1)).map((setting) => setting.join('='));
+  const cluster = await startCluster({ controllers: 1, brokers, set });
+  const pids = cluster.ids('broker').map((id) => cluster.pid('broker', id));
+  return new Peer(`${brokers} x`, { bootstrap: cluster.bootstrap, pids, stop: () => cluster.stop() });
+}
+
+export async function run(print) {
+  const problem = await unmet(['recordClient']);
+  if (problem !== undefined) return print(`skipped: ${problem}`);
+  const [peers, figures] = [[], {}];
+  try {
+    for (const shards of [1, Math.min(6, availableParallelism())]) peers.push(await startShards(shards));
+    await inTurns(peers, single, 1, {});
+    await inTurns(peers, single, 5, figures);
+    printFigures(figures, print);
+  } finally {
+    for (const peer of peers) await peer.stop();
+  }
+}
