@@ -25,6 +25,16 @@ class LateText implements LateBytes {
   }
 }
 
+class HastyBuffers extends FrameBuffers {
+  override lend(size: number): Buffer {
+    const buffer = super.lend(size);
+    super.giveBack(buffer);
+    return buffer;
+  }
+
+  override giveBack(): void {}
+}
+
 function scene(buffers = new FrameBuffers(), turns = new SendTurns(() => 0)) {
   const events = { sent: 0, taken: 0, broken: [] as unknown[] };
   const peer = new ScriptedPeer({ requests: [], reads: [0], highWaterMarkBytes: 1 });
@@ -70,6 +80,17 @@ describe('the answers on their way to a client', () => {
     ]);
     expect(buffers.lentBytes).toBe(0);
     expect(events.taken).toBe(1);
+  });
+
+  it.each([
+    ['are not mixed with those of another who reads at the same time', new FrameBuffers(), true],
+    ['planted: are, when a buffer is given back too early', new HastyBuffers(), false],
+  ])('%s', async (_, buffers, areWhole) => {
+    const clients = ['a', 'b'].map((letter) => ({ ...scene(buffers), text: letter.repeat(MIB) }));
+    for (const { output, text } of clients) output.send(Buffer.from(text));
+    do await turn();
+    while (clients.filter(({ peer }) => peer.takeNext()).length > 0);
+    expect(clients.every(({ peer, text }) => peer.answers()[0] === text)).toBe(areWhole);
   });
 
   it('take small pieces when there are many clients that do not read', async () => {
