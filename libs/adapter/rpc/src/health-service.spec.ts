@@ -67,9 +67,10 @@ describe('the health service', () => {
     call.on('error', () => {});
     await waitUntil(() => seen.length === 1);
     health.setServing(SERVICE, true);
-    health.setServing(SERVICE, true);
+    let isServing = true;
+    health.setServing(SERVICE, () => isServing);
     health.setServing('', true);
-    health.setServing(SERVICE, false);
+    isServing = false;
     await waitUntil(() => seen.length === 3);
     expect(seen).toEqual([ServingStatus.SERVICE_UNKNOWN, ServingStatus.SERVING, ServingStatus.NOT_SERVING]);
     call.cancel();

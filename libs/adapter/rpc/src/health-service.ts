@@ -14,10 +14,15 @@ import {
 import { failureStatus } from './failure-status';
 import { decodeMessage, methodPath } from './typed-service';
 
+/** How often states are asked for on behalf of watchers. */
+const WATCH_INTERVAL_MS = 50;
+
+type Serving = boolean | (() => boolean);
+
 /** Whether services can do their work, as orchestrators and load balancers ask for it (grpc.health.v1). */
 export interface HealthService {
-  /** Sets the state of a service (`milena.raft.v1.RaftService`), or of the whole server (the empty name). */
-  setServing(service: string, serving: boolean): void;
+  /** Sets the state of a service (`milena.raft.v1.RaftService`), or of the whole server (the empty name), or who is asked for it. */
+  setServing(service: string, serving: Serving): void;
   /** Adds Check, List and Watch to a server that does not listen yet. */
   register(grpc: Server): void;
 }
@@ -34,12 +39,25 @@ const decodeWith =
     decodeMessage(schema, bytes);
 
 class ServingStates implements HealthService {
-  readonly #states = new Map<string, ServingStatus>([['', ServingStatus.NOT_SERVING]]);
+  readonly #states = new Map<string, Serving>([['', false]]);
   readonly #watchers = new Map<Watcher, ServingStatus>();
+  #asking: NodeJS.Timeout | undefined;
 
-  setServing(service: string, serving: boolean): void {
-    this.#states.set(service, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
-    for (const watcher of [...this.#watchers.keys()]) if (watcher.request.service === service) this.#tell(watcher);
+  setServing(service: string, serving: Serving): void {
+    this.#states.set(service, serving);
+    this.#tellAll();
+  }
+
+  #status(service: string): ServingStatus {
+    const serving = this.#states.get(service);
+    if (serving === undefined) return ServingStatus.SERVICE_UNKNOWN;
+    return (typeof serving === 'boolean' ? serving : serving()) ? ServingStatus.SERVING : ServingStatus.NOT_SERVING;
+  }
+
+  #tellAll(): void {
+    clearTimeout(this.#asking);
+    for (const watcher of [...this.#watchers.keys()]) this.#tell(watcher);
+    if (this.#watchers.size > 0) this.#asking = setTimeout(() => this.#tellAll(), WATCH_INTERVAL_MS).unref();
   }
 
   register(grpc: Server): void {
@@ -65,8 +83,8 @@ class ServingStates implements HealthService {
   }
 
   #check(service: string, respond: sendUnaryData<HealthCheckResponse>): void {
-    const status = this.#states.get(service);
-    if (status === undefined) {
+    const status = this.#status(service);
+    if (status === ServingStatus.SERVICE_UNKNOWN) {
       respond(failureStatus({ code: 'RESOURCE_NOT_FOUND', message: `no service ${JSON.stringify(service)} here` }));
     } else {
       respond(null, create(HealthCheckResponseSchema, { status }));
@@ -74,7 +92,7 @@ class ServingStates implements HealthService {
   }
 
   #list(): HealthListResponse {
-    const statuses = Object.fromEntries([...this.#states].map(([service, status]) => [service, { status }]));
+    const statuses = Object.fromEntries([...this.#states.keys()].map((name) => [name, { status: this.#status(name) }]));
     return create(HealthListResponseSchema, { statuses });
   }
 
@@ -84,12 +102,13 @@ class ServingStates implements HealthService {
     call.on('close', forget);
     call.on('error', forget);
     this.#watchers.set(call, ServingStatus.UNKNOWN);
-    this.#tell(call);
+    if (this.#watchers.size === 1) this.#tellAll();
+    else this.#tell(call);
   }
 
   /** Sends the state unless the watcher has it already. */
   #tell(watcher: Watcher): void {
-    const status = this.#states.get(watcher.request.service) ?? ServingStatus.SERVICE_UNKNOWN;
+    const status = this.#status(watcher.request.service);
     if (this.#watchers.get(watcher) === status) return;
     this.#watchers.set(watcher, status);
     watcher.write(create(HealthCheckResponseSchema, { status }));

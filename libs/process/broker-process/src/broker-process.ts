@@ -1,5 +1,5 @@
 import type { NodeConfig } from '@milena/config';
-import type { Platform, Timer } from '@milena/platform';
+import type { Platform } from '@milena/platform';
 import type { ServiceNode } from '@milena/service-process';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
 import { quorumMetadata, type MetadataSource } from './metadata-source';
@@ -11,8 +11,6 @@ import { ZookeeperMetadata } from './zookeeper-metadata';
 const WHOLE_SERVER = '';
 /** And under which it says whether there is room for their records. */
 const PRODUCERS = 'producers';
-/** How often the health service is told whether the broker is ready. */
-const HEALTH_INTERVAL_MS = 250;
 /** How long requests under way may take to be answered when the listeners stop. */
 const DRAIN_MS = 500;
 
@@ -50,7 +48,6 @@ class RunningBroker implements BrokerProcess {
   readonly #gate: RequestGate;
   #opening: Promise<OpenedLogs> | undefined;
   #servers: BrokerServers | undefined;
-  #healthTimer: Timer | undefined;
   #isStopping = false;
 
   constructor(private readonly options: BrokerProcessOptions) {
@@ -87,7 +84,8 @@ class RunningBroker implements BrokerProcess {
     if (this.#isStopping) return;
     await servers.broker.start();
     this.#gate.open();
-    this.#reportHealth(servers);
+    servers.health.setServing(WHOLE_SERVER, () => this.isReady());
+    servers.health.setServing(PRODUCERS, () => this.isReady() && servers.broker.takesRecords);
     metadata.platform.logger.info('broker serves', { clusterId: storage.clusterId });
   }
 
@@ -116,7 +114,6 @@ class RunningBroker implements BrokerProcess {
       if (logs !== undefined) await closeLogs(logs);
       return;
     }
-    this.#healthTimer?.cancel();
     for (const service of [WHOLE_SERVER, PRODUCERS]) servers.health.setServing(service, false);
     if (this.#config.server.boolean('controlled.shutdown.enable')) await servers.broker.beginControlledShutdown();
     await Promise.all(servers.listeners.map((listener) => listener.stop(DRAIN_MS)));
@@ -124,12 +121,5 @@ class RunningBroker implements BrokerProcess {
     await this.#metadata.stop();
     for (const channel of servers.channels) channel.close();
     await servers.grpc.stop();
-  }
-
-  #reportHealth(servers: BrokerServers): void {
-    if (this.#isStopping) return;
-    servers.health.setServing(WHOLE_SERVER, this.isReady());
-    servers.health.setServing(PRODUCERS, this.isReady() && servers.broker.takesRecords);
-    this.#healthTimer = this.#metadata.platform.timers.after(HEALTH_INTERVAL_MS, () => this.#reportHealth(servers));
   }
 }

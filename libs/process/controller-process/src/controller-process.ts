@@ -19,8 +19,8 @@ import { RehearsalSchedule } from './rehearsal/rehearsal-schedule';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
-/** How often the health service is told whether the quorum works. */
-const HEALTH_INTERVAL_MS = 50;
+/** How often it is looked whether there is time for a rehearsal. */
+const REHEARSAL_LOOK_MS = 500;
 /** How long calls under way may take to end when the server stops. */
 const DRAIN_MS = 200;
 
@@ -129,7 +129,8 @@ class RunningController implements ControllerProcess {
     controller.start();
     if (this.#isStopping) return;
     await this.node.metadataLog.start();
-    this.#reportHealth();
+    this.parts.health.setServing(WHOLE_SERVER, () => this.isReady());
+    this.#lookForRehearsal();
   }
 
   isReady(): boolean {
@@ -153,11 +154,10 @@ class RunningController implements ControllerProcess {
     await this.#rehearsal.stop();
   }
 
-  #reportHealth(): void {
-    if (this.#isStopping) return;
-    this.parts.health.setServing(WHOLE_SERVER, this.isReady());
+  #lookForRehearsal(): void {
+    if (this.#isStopping || this.#rehearsal.isOver) return;
     this.#rehearsal.look();
-    this.#timer = this.node.platform.timers.after(HEALTH_INTERVAL_MS, () => this.#reportHealth());
+    this.#timer = this.node.platform.timers.after(REHEARSAL_LOOK_MS, () => this.#lookForRehearsal());
   }
 
   /** Epoch in which this controller follows another; undefined when it leads, or is not ready. */

@@ -4,7 +4,8 @@ import type { BrokerDirectories } from './disk/broker-directories';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
 
-const FLUSH_SWEEP_MS = 250;
+/** Between two looks at the age of unsynced records, when some partition has flush.ms and when none has. */
+const FLUSH_SWEEP_MS = { needed: 250, needless: 2_000 } as const;
 
 /** What maintenance works on. */
 export interface LogMaintenanceOptions {
@@ -33,7 +34,7 @@ export class LogMaintenance {
     this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
     this.#every('retention', retentionCheckMs, () => this.expire());
     this.#every('in-sync sets', inSyncCheckMs, () => this.#checkInSyncSets());
-    this.#every('flush', FLUSH_SWEEP_MS, () => this.#flushByAge());
+    this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);
   }
 
   close(): void {
@@ -88,11 +89,21 @@ export class LogMaintenance {
     for (const partition of this.options.hosted.all()) partition.shrinkInSyncSet();
   }
 
+  #flushByAgeAfter(delayMs: number): void {
+    if (!this.#isClosed)
+      this.#timers.set(
+        'flush',
+        this.options.timers.after(delayMs, () => this.#flushByAge()),
+      );
+  }
+
   #flushByAge(): void {
+    let nextMs: number = FLUSH_SWEEP_MS.needless;
     const nowMs = this.options.clock.monotonicMs();
     for (const partition of this.options.hosted.all()) {
       const { settings, log, role } = partition;
       if (settings.flushMs === Number.MAX_SAFE_INTEGER) continue;
+      nextMs = FLUSH_SWEEP_MS.needed;
       if (log.recoveryPoint >= log.logEndOffset || role.kind === 'offline') {
         this.#unsyncedSinceMs.delete(partition);
         continue;
@@ -104,5 +115,6 @@ export class LogMaintenance {
         log.flush().catch((error: unknown) => partition.diskFailed(error));
       }
     }
+    this.#flushByAgeAfter(nextMs);
   }
 }

@@ -12,6 +12,8 @@ const KINDS: readonly CheckpointKind[] = ['recovery-point', 'log-start', 'replic
 /** Reads and writes the offset checkpoints of a directory; writes of one file never overlap. */
 export class DirectoryCheckpoints {
   readonly #tails = new Map<CheckpointKind, Promise<void>>();
+  /** What is durable of the one checkpoint that is asked for every few seconds, also of a broker that is idle. */
+  #replicationText: string | undefined;
 
   constructor(
     private readonly disk: Disk,
@@ -33,10 +35,18 @@ export class DirectoryCheckpoints {
   /** Replaces a checkpoint durably by what `entries` gives once it is this write's turn. */
   write(kind: CheckpointKind, entries: () => readonly CheckpointedOffset[]): Promise<void> {
     const previous = this.#tails.get(kind) ?? Promise.resolve();
-    const replace = (): Promise<void> => replaceFile(this.disk, this.#path(kind), formatOffsetCheckpoint(entries()));
+    const replace = (): Promise<void> => this.#replace(kind, formatOffsetCheckpoint(entries()));
     const written = previous.then(replace, replace);
     this.#tails.set(kind, written);
     return written;
+  }
+
+  async #replace(kind: CheckpointKind, text: string): Promise<void> {
+    if (kind !== 'replication') return replaceFile(this.disk, this.#path(kind), text);
+    if (text === this.#replicationText) return;
+    this.#replicationText = undefined;
+    await replaceFile(this.disk, this.#path(kind), text);
+    this.#replicationText = text;
   }
 
   /** Resolves when no write is under way, whether those before succeeded or not. */

@@ -29,11 +29,13 @@ export const CONTROLLER_KEYS = {
   },
   'metadata.max.idle.interval.ms': {
     type: 'int',
-    default: '500',
+    default: '5000',
     min: 0,
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
     doc: 'While nothing else is written, the active controller writes a record that does nothing this often, so that lag can be measured; 0 for never.',
+    differs:
+      'Kafka: 500. Each is a sync on every controller and wakes every node twice: most of what an idle cluster costs.',
   },
 } as const satisfies KeyTable;

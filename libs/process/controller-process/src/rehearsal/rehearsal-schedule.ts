@@ -22,7 +22,11 @@ export class RehearsalSchedule {
 
   constructor(private readonly options: RehearsalScheduleOptions) {}
 
-  /** To be called every now and then. */
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  /** To be called every now and then, until it is over. */
   look(): void {
     if (this.#isOver || this.#underWay !== undefined) return;
     const nowMs = this.options.clock.monotonicMs();
