@@ -11,7 +11,8 @@ import type {
 } from '@milena/platform';
 import type { ObserveCall } from './call-instruments';
 import { CANCELLED, channelFailure } from './channel-failure';
-import { openClientStream } from './client-stream';
+import { openClientStream, type ClientStreamSettings } from './client-stream';
+import { openFramedStream } from './framed/open-framed-stream';
 import { CALL_ID_KEY } from './incoming-call-id';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import type { RequestCounts } from './request-counts';
@@ -24,6 +25,7 @@ export interface GrpcChannelSettings {
   readonly requests: RequestCounts;
   readonly connectTimeoutMs: number;
   readonly maxQueuedBytes: number;
+  readonly maxReceiveBytes: number;
 }
 
 function originMetadata(trace: TraceContext | undefined, callId: string | undefined): Metadata {
@@ -43,6 +45,7 @@ export class GrpcChannel implements Channel {
   readonly #cancels = new Set<() => void>();
   #client: Client | undefined;
   #closed = false;
+  #knowsGrpcOnly = false;
 
   constructor(
     readonly endpoint: Endpoint,
@@ -92,27 +95,37 @@ export class GrpcChannel implements Channel {
 
   openStream(method: string, handlers: StreamHandlers): ChannelStream {
     const call = this.#observe(method, false);
+    const observed: StreamHandlers = {
+      onMessage: (message) => handlers.onMessage(message),
+      onClosed: (failure) => {
+        this.#cancels.delete(cancel);
+        call.end(failure);
+        handlers.onClosed(failure);
+      },
+    };
+    const settings = { ...this.settings, requests: this.settings.requests(method) };
+    const onStranger = (): void => void (this.#knowsGrpcOnly = true);
+    const stream =
+      handlers.borrowsMessages === true && !this.#knowsGrpcOnly && !this.#closed
+        ? openFramedStream({ ...settings, endpoint: this.endpoint, method, onStranger }, observed)
+        : this.#openGrpcStream(method, observed, settings);
+    const cancel = (): void => stream.cancel();
+    this.#cancels.add(cancel);
+    return stream;
+  }
+
+  #openGrpcStream(method: string, handlers: StreamHandlers, settings: ClientStreamSettings): ChannelStream {
     const client = this.#currentClient();
     if (!(client instanceof Client)) {
       setImmediate(() => handlers.onClosed(client));
       return { send() {}, end() {}, cancel() {} };
     }
-    const stream = openClientStream(
-      client.makeBidiStreamRequest(method, serializeBytes, deserializeBytes, new Metadata()),
-      {
-        onMessage: (message) => handlers.onMessage(message),
-        onClosed: (failure) => {
-          this.#cancels.delete(cancel);
-          if (failure !== undefined) this.#dropIfBroken(client, failure);
-          call.end(failure);
-          handlers.onClosed(failure);
-        },
-      },
-      { ...this.settings, requests: this.settings.requests(method) },
-    );
-    const cancel = (): void => stream.cancel();
-    this.#cancels.add(cancel);
-    return stream;
+    const onClosed = (failure: ChannelFailure | undefined): void => {
+      if (failure !== undefined) this.#dropIfBroken(client, failure);
+      handlers.onClosed(failure);
+    };
+    const call = client.makeBidiStreamRequest(method, serializeBytes, deserializeBytes, new Metadata());
+    return openClientStream(call, { ...handlers, onClosed }, settings);
   }
 
   get isConnected(): boolean {

@@ -1,6 +1,7 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
 import { noMeter, noTracer, type Connector, type Meter, type Tracer } from '@milena/platform';
 import { createCallInstruments } from './call-instruments';
+import { endWithClient } from './end-with-client';
 import { GrpcChannel } from './grpc-channel';
 import { isPortRefused } from './port-probe';
 import { createRequestCounts } from './request-counts';
@@ -27,6 +28,7 @@ export interface GrpcConnectorOptions {
 }
 
 const MIB = 1024 * 1024;
+const RECEIVE_BYTES_MAX = 128 * MIB;
 
 function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
   return {
@@ -34,7 +36,7 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
     'grpc.use_local_subchannel_pool': 1,
     'grpc.keepalive_time_ms': options.keepAliveMs ?? 5000,
     'grpc.keepalive_timeout_ms': options.keepAliveTimeoutMs ?? 5000,
-    'grpc.max_receive_message_length': options.maxReceiveBytes ?? 128 * MIB,
+    'grpc.max_receive_message_length': options.maxReceiveBytes ?? RECEIVE_BYTES_MAX,
     'grpc.max_send_message_length': -1,
     'grpc-node.flow_control_window': options.flowControlWindowBytes ?? 8 * MIB,
     'grpc.enable_retries': 0,
@@ -48,12 +50,13 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
 export function createGrpcConnector(options: GrpcConnectorOptions = {}): Connector {
   const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 5000, maxQueuedBytes = 64 * MIB } = options;
   const settings = {
-    credentials: clientCredentials(options.tls),
+    credentials: endWithClient(clientCredentials(options.tls)),
     channelOptions: channelOptions(options),
     observe: createCallInstruments({ side: 'client', tracer, meter }),
     requests: createRequestCounts(meter),
     connectTimeoutMs,
     maxQueuedBytes,
+    maxReceiveBytes: options.maxReceiveBytes ?? RECEIVE_BYTES_MAX,
   };
   return {
     connect: (endpoint) => new GrpcChannel(endpoint, settings),

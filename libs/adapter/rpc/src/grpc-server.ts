@@ -22,6 +22,7 @@ import {
 } from '@milena/platform';
 import { Health } from '@milena/proto';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
+import { acceptFramedStream } from './framed/accept-framed-stream';
 import type { HealthService } from './health-service';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
 import { incomingTrace } from './incoming-trace';
@@ -142,7 +143,12 @@ class RegisteringServer implements GrpcServer {
     const injector = grpc.createConnectionInjector(serverCredentials(this.options.tls));
     const sockets = createServer((socket) => {
       this.#watch(socket, connections);
-      injector.injectConnection(socket);
+      acceptFramedStream(socket, {
+        maxQueuedBytes,
+        maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
+        accept: (method, stream) => this.#streams.get(method)?.(stream, { peer: connections.of(socket).peer }),
+        otherwise: () => injector.injectConnection(socket),
+      });
     });
     sockets.maxConnections = this.options.maxConnections ?? 10_000;
     this.#listening = { grpc, sockets, connections };

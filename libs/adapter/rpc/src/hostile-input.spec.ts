@@ -120,7 +120,8 @@ describe('a server under hostile input', () => {
     const notGzip = Buffer.from('010000000461626364', 'hex');
     expect(await request(path, { 'grpc-encoding': 'gzip' }, notGzip)).toBe('13');
     expect(await request(path, { 'grpc-encoding': 'unheard-of' }, notGzip)).toBe('12');
-    expect(await request(path, { 'grpc-timeout': 'soon' }, Buffer.alloc(0))).toBe('13');
+    // Two things are wrong with it; which is told depends on whether its end comes in the same read as its head.
+    expect(await request(path, { 'grpc-timeout': 'soon' }, Buffer.alloc(0))).toMatch(/^1[23]$/);
     await expectAlive();
   });
 

@@ -42,6 +42,10 @@ export class PeerConnections {
     return this.#byPeer.get(peer) ?? gone;
   }
 
+  of({ remoteAddress, remotePort }: Socket): PeerConnection {
+    return this.find(`${remoteAddress}:${remotePort}`);
+  }
+
   destroyAll(): void {
     for (const socket of [...this.#sockets]) socket.destroy();
   }

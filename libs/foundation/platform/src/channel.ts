@@ -59,6 +59,11 @@ export interface Channel {
  * stops the process.
  */
 export interface StreamHandlers {
+  /**
+   * Set by a caller that receives many bytes and keeps none: a message is then valid during `onMessage` only, and the stream may
+   * travel outside of HTTP/2 (decision 55), where every refusal by the server looks like a `reset`.
+   */
+  readonly borrowsMessages?: boolean;
   onMessage(message: Uint8Array): void;
   /**
    * Called exactly once, whoever ended the stream. `undefined`: in good order. At the caller that means the call is
@@ -74,6 +79,8 @@ export interface ChannelStream {
    * exceed the bound of its connection is cancelled: senders that may run ahead must wait for answers.
    */
   send(message: Uint8Array): void;
+  /** Memory of exactly that size for the message that is sent next, where the stream has some to use again and again. */
+  readonly lend?: (bytes: number) => Buffer;
   /**
    * Ends our half in good order, after what was sent. The caller still receives until the server ends its half too, which
    * completes the call; a server must end every stream whose `onClosed` brought no failure.

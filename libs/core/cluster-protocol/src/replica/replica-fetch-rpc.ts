@@ -66,7 +66,10 @@ export const replicaFetchRpc = {
   },
 
   /** Copies the records once, from where they were read into the message, which the generated encoder would do twice. */
-  encodeResponse(response: ReplicaFetchResponse): Uint8Array {
+  encodeResponse(
+    response: ReplicaFetchResponse,
+    allocate = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
+  ): Uint8Array {
     const head = toBinary(
       ReplicaFetchResponseSchema,
       create(ReplicaFetchResponseSchema, {
@@ -79,7 +82,7 @@ export const replicaFetchRpc = {
     const recordBytes = response.partitions.reduce((sum, { records }) => sum + records.length, 0);
     if (recordBytes === 0) return head;
     const prefix = lengthPrefix(recordBytes);
-    const message = Buffer.allocUnsafe(head.length + prefix.length + recordBytes);
+    const message = allocate(head.length + prefix.length + recordBytes);
     message.set(head);
     message.set(prefix, head.length);
     let position = head.length + prefix.length;

@@ -113,7 +113,11 @@ class MemoryChannel implements Channel {
   #exchange(method: string, handlers: StreamHandlers): MemoryExchange {
     const { exchanges } = this.network;
     const watched: StreamHandlers = {
-      onMessage: (message) => handlers.onMessage(message),
+      onMessage(message) {
+        handlers.onMessage(message);
+        // Whoever keeps what was lent finds noise in it, as he would some time later behind a socket.
+        if (handlers.borrowsMessages === true) message.fill(0xa5);
+      },
       onClosed: (failure) => {
         if (failure?.reason === 'reset') this.#established = false;
         handlers.onClosed(failure);

@@ -124,6 +124,7 @@ export class ReplicaFetcher {
 
   #openStream(): ChannelStream {
     const stream: ChannelStream = this.#channel.openStream(replicaFetchRpc.method, {
+      borrowsMessages: true,
       onMessage: (message) => {
         if (this.#stream === stream) this.#answered(replicaFetchRpc.decodeResponse(message));
       },

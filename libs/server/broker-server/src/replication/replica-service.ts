@@ -124,7 +124,10 @@ class FollowerStream implements StreamHandlers {
   ): void {
     if (error !== 'NONE') this.options.logger.warn('replica fetch refused', { replicaId, error, errorMessage });
     this.stream.send(
-      replicaFetchRpc.encodeResponse({ error, errorMessage, partitions, keepsPositions: error === 'NONE' }),
+      replicaFetchRpc.encodeResponse(
+        { error, errorMessage, partitions, keepsPositions: error === 'NONE' },
+        this.stream.lend,
+      ),
     );
   }
 }

@@ -1,0 +1,125 @@
+import { once } from 'node:events';
+import { createServer as createHttp2Server } from 'node:http2';
+import { connect, type AddressInfo } from 'node:net';
+import fc from 'fast-check';
+import type { Endpoint } from '@milena/model';
+import type { ChannelFailure, ChannelStream } from '@milena/platform';
+import { createGrpcConnector } from '../grpc-connector';
+import { createGrpcServer, type GrpcServer } from '../grpc-server';
+import { waitUntil } from '../testing/wait-until';
+import { FrameReader } from './frame-reader';
+import { END, lengthBytes, PREFACE } from './framing';
+
+const METHOD = '/milena.replica.v1.ReplicaService/Fetch';
+/** More than the system takes in one go. */
+const LARGE_BYTES = 12 * 1024 * 1024;
+
+let server: GrpcServer | undefined;
+afterEach(() => server?.stop());
+
+async function serve(answer: (stream: ChannelStream, message: Uint8Array) => void) {
+  const ends: (ChannelFailure | undefined)[] = [];
+  server = createGrpcServer({ host: '127.0.0.1', port: 0 });
+  server.stream(METHOD, (stream) => ({
+    onMessage: (message) => answer(stream, message),
+    onClosed(failure) {
+      ends.push(failure);
+      stream.end();
+    },
+  }));
+  return { endpoint: await server.start(), ends };
+}
+
+function call(endpoint: Endpoint, method = METHOD, channel = createGrpcConnector().connect(endpoint, 'replica')) {
+  const messages: Buffer[] = [];
+  let onClosed!: (failure: ChannelFailure | undefined) => void;
+  const closed = new Promise<ChannelFailure | undefined>((resolve) => (onClosed = resolve));
+  const onMessage = (message: Uint8Array) => void messages.push(Buffer.from(message));
+  return {
+    stream: channel.openStream(method, { borrowsMessages: true, onMessage, onClosed }),
+    messages,
+    closed,
+    channel,
+  };
+}
+
+/** Whether three large answers arrive as they were sent, before the first of which has left the others are written. */
+async function arriveWhole(lend: (stream: ChannelStream) => Buffer): Promise<boolean> {
+  const { endpoint } = await serve((stream) => [1, 2, 3].forEach((byte) => stream.send(lend(stream).fill(byte))));
+  const { stream, messages, closed } = call(endpoint);
+  stream.send(Buffer.alloc(0));
+  stream.end();
+  expect(await closed).toBeUndefined();
+  expect(messages).toHaveLength(3);
+  return messages.every((message, index) => message.equals(Buffer.alloc(LARGE_BYTES, index + 1)));
+}
+
+describe('a framed stream', () => {
+  it('lends no memory that is still being sent', async () => {
+    expect(await arriveWhole((stream) => stream.lend!(LARGE_BYTES))).toBe(true);
+  });
+
+  it('planted: memory that is used again too early is caught by that', async () => {
+    let lent: Buffer | undefined;
+    expect(await arriveWhole((stream) => (lent ??= stream.lend!(LARGE_BYTES)))).toBe(false);
+  });
+
+  it('tells a server that went away from one that is not there', async () => {
+    const { endpoint } = await serve((stream, message) => stream.send(message));
+    const { stream, messages, closed } = call(endpoint);
+    stream.send(Buffer.from('a'));
+    await waitUntil(() => messages.length === 1);
+    await server?.stop();
+    expect(await closed).toMatchObject({ reason: 'reset' });
+    expect(await call(endpoint).closed).toMatchObject({ reason: 'refused' });
+  });
+
+  it('is refused for a method that is not served, and for a host that cannot be', async () => {
+    const { endpoint } = await serve(() => undefined);
+    expect(await call(endpoint, '/no.Such/Method').closed).toMatchObject({ reason: 'reset' });
+    expect(await call({ host: 'a\0b', port: 70_000 }).closed).toMatchObject({ reason: 'reset' });
+  });
+
+  it.each([
+    ['announces too much', lengthBytes(END - 1)],
+    ['asks and never reads', Buffer.alloc(400)],
+  ])('is broken when its caller %s', async (_, bytes) => {
+    const { endpoint, ends } = await serve((stream) => stream.send(Buffer.allocUnsafe(LARGE_BYTES)));
+    const socket = connect(endpoint).on('error', () => undefined);
+    socket.pause().write(Buffer.concat([PREFACE, lengthBytes(METHOD.length), Buffer.from(METHOD), bytes]));
+    await waitUntil(() => ends.length === 1);
+    expect(ends).toMatchObject([{ reason: 'cancelled' }]);
+    socket.destroy();
+  });
+
+  it('gives way to gRPC at a server that knows nothing else', async () => {
+    const older = createHttp2Server().listen(0, '127.0.0.1');
+    await once(older, 'listening');
+    const endpoint = { host: '127.0.0.1', port: (older.address() as AddressInfo).port };
+    const { channel, closed } = call(endpoint);
+    expect(await closed).toMatchObject({ reason: 'reset' });
+    call(endpoint, METHOD, channel);
+    expect((await once(older, 'stream'))[1]).toMatchObject({ ':path': METHOD });
+    channel.close();
+    older.close();
+  });
+
+  it('is read the same however its bytes are cut', () => {
+    const sizes = fc.array(fc.oneof(fc.nat(8), fc.nat(70_000)), { maxLength: 40 });
+    const property = fc.property(sizes, fc.integer({ min: 97, max: 90_000 }), (lengths, step) => {
+      const frames = lengths.map((length, index) => Buffer.alloc(length, `${index}.`));
+      const all = Buffer.concat([
+        PREFACE,
+        ...frames.flatMap((each) => [lengthBytes(each.length), each]),
+        lengthBytes(END),
+      ]);
+      const seen: string[] = [];
+      const see = (what: string) => () => void seen.push(what);
+      const others = { onPreface: see('<'), onEnd: see('>'), onStranger: see('?'), onTooLarge: see('!') };
+      const reader = new FrameReader({ ...others, onFrame: (frame) => see(frame.toString())() }, 70_000);
+      for (let at = 0; at < all.length; at += step) reader.push(all.subarray(at, at + step));
+      expect(seen).toEqual(['<', ...frames.map(String), '>']);
+    });
+    fc.assert(property, { seed: 55 });
+  });
+});

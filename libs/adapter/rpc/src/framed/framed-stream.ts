@@ -1,0 +1,78 @@
+import type { Socket } from 'node:net';
+import { MalformedInput } from '@milena/bytes';
+import type { ChannelFailure, ChannelStream, StreamHandlers } from '@milena/platform';
+import { CANCELLED } from '../channel-failure';
+import { rethrowOutside } from '../pass-through';
+import { END, lengthBytes, PREFACE } from './framing';
+import { ReusedBuffer } from './reused-buffer';
+
+/** Silence after which the system probes the connection. */
+const KEEP_ALIVE_MS = 5_000;
+
+/** Either end of a framed stream. Whoever reads the socket calls `receive`, `close` and `fail`. */
+export class FramedStream implements ChannelStream {
+  readonly #buffer = new ReusedBuffer();
+  #isOver = false;
+
+  constructor(
+    private readonly socket: Socket,
+    private readonly handlers: StreamHandlers,
+    private readonly maxQueuedBytes: number,
+  ) {
+    socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    socket.on('error', ({ code, message }: NodeJS.ErrnoException) =>
+      this.fail({ reason: code === 'ECONNREFUSED' ? 'refused' : 'reset', message }),
+    );
+    socket.on('close', () => this.fail({ reason: 'reset', message: 'the connection broke' }));
+    socket.write(PREFACE);
+  }
+
+  readonly lend = (bytes: number): Buffer => {
+    // The system has not taken all of the message before, which may lie in this very buffer.
+    if (this.socket.writableLength > 0) return Buffer.allocUnsafe(bytes);
+    this.#buffer.grow(bytes);
+    return this.#buffer.bytes.subarray(0, bytes);
+  };
+
+  send(message: Uint8Array): void {
+    const { socket, maxQueuedBytes } = this;
+    if (!socket.writable) return;
+    if (socket.writableLength > 0 && socket.writableLength + message.length > maxQueuedBytes)
+      return this.fail({ reason: 'cancelled', message: `more than ${maxQueuedBytes} bytes wait to be sent` });
+    socket.cork();
+    socket.write(lengthBytes(message.length));
+    socket.write(message);
+    socket.uncork();
+    this.#buffer.used(message.length);
+  }
+
+  end(): void {
+    if (this.socket.writable) this.socket.write(lengthBytes(END));
+  }
+
+  cancel(): void {
+    this.fail(CANCELLED);
+  }
+
+  receive(message: Uint8Array): void {
+    if (this.#isOver) return;
+    try {
+      this.handlers.onMessage(message);
+    } catch (error) {
+      if (error instanceof MalformedInput) this.fail({ reason: 'cancelled', message: error.message });
+      else rethrowOutside(error);
+    }
+  }
+
+  /** Tells the handlers, once, that nothing more comes. */
+  close(failure?: ChannelFailure): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    setImmediate(() => this.handlers.onClosed(failure));
+  }
+
+  fail(failure: ChannelFailure): void {
+    this.close(failure);
+    this.socket.destroy();
+  }
+}
