@@ -49,6 +49,9 @@ export async function playBrokerOutage(
     // Nor does one without records beside others prove anything: its disk may be another one.
     const haveRecords = new Set(others.map((node) => (node.log({ topic, partition }) ?? []).length > 0));
     if (haveRecords.size > 1) return true;
+    // Nor do replicas that have been out of sync, and empty, since the partition was made (decision 35).
+    const known = [state?.isr, state?.elr, state?.lastKnownElr].flat();
+    if (haveRecords.has(false) && others.every(({ nodeId }) => !known.includes(nodeId))) return true;
     // The missing one may be back: a fault that came before brings it.
     return brokers.some(({ nodeId, machine }) => nodeId === leader && machine.isRunning);
   };
