@@ -13,6 +13,9 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 /** The command line's bundle. */
 export const milena = join(root, 'dist', 'apps', 'milena', 'main.js');
 
+/** `milena dev` has defaults for development; what is judged here is what is deployed. */
+const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
+
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
 export async function milenaJson(...args) {
   const { stdout } = await run(process.execPath, [milena, ...args, '-o', 'json'], { timeoutMs: 30_000 });
@@ -37,7 +40,7 @@ export async function startCluster({
   const counts = Object.entries({ controllers, brokers, gateways, shims });
   const args = [milena, 'dev', '--json', '--any-port', '--data', data];
   args.push(...counts.flatMap(([kind, count]) => [`--${kind}`, `${count}`]));
-  for (const setting of set) args.push('--set', setting);
+  for (const setting of [...asServices, ...set]) args.push('--set', setting);
   const started = performance.now();
   const environment = { ...process.env, ...env };
   const dev = spawn(process.execPath, args, { cwd: root, env: environment, stdio: ['ignore', 'pipe', 'pipe'] });

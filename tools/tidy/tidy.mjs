@@ -136,7 +136,7 @@ const relativeImports = new Map(
 /** A source file that no other file imports is dead; declarations for a package without types are imported by its name. */
 function checkDeadFiles() {
   const imported = new Set([...relativeImports.values()].flat());
-  const entry = /(\/src\/index\.ts|\/src\/main\.ts|\/testing\/index\.ts|\.spec\.ts|\.d\.ts|\/test\/.*\.ts)$/;
+  const entry = /(\/index\.ts|\/main\.ts|\.spec\.ts|\.d\.ts|\/test\/.*\.ts)$/;
   for (const path of libSources) if (!entry.test(path) && !imported.has(path)) report(path, 'is imported by nothing');
 }
 

@@ -1,3 +1,4 @@
+import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { addressesOf, monitorOf, type DevAddresses, type DevProcess } from './ready-line';
 
@@ -21,6 +22,7 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
   const monitors = processes.flatMap((each) => monitorOf(each) ?? []);
   const shown = monitors.slice(0, MONITORS_SHOWN).map((address) => `http://${address}/metrics`);
   const more = monitors.length > shown.length ? `and ${monitors.length - shown.length} more` : [];
+  const defaults = Object.entries(DEVELOPMENT_DEFAULTS).map((setting) => setting.join('='));
   const places: readonly (readonly [string, string])[] = [
     ['Kafka', addresses.bootstrap],
     ['admin, gRPC', addresses.admin],
@@ -29,6 +31,7 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
     ['controllers', addresses.controllers],
     ['metrics', shown.concat(more).join(', ')],
     ['demo', facts.demo ? demoText() : ''],
+    ['defaults', `for development (--set changes them): ${defaults.join(', ')}`],
     ['data', `${facts.data} (kept; Ctrl-C stops)`],
   ];
   const lines = places.filter(([, place]) => place !== '').map(([name, place]) => `  ${name.padEnd(14)}${place}`);

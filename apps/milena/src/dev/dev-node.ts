@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
+import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { unreachable } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { nodeFolder } from './dev-folders';
@@ -35,6 +36,7 @@ export function writeNodeConfigs(
   const common = {
     'controller.listener.names': 'CONTROLLER',
     'controller.quorum.bootstrap.servers': servers,
+    ...DEVELOPMENT_DEFAULTS,
     ...settings,
   };
   mkdirSync(options.data, { recursive: true });

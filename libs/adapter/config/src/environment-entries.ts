@@ -15,10 +15,11 @@ export function environmentEntries(environment: Readonly<Record<string, string |
     }));
 }
 
-/** `KAFKA_LOG_SEGMENT_BYTES` -> `log.segment.bytes`. */
+/** `KAFKA_LOG_SEGMENT_BYTES`, or as Bitnami's images have it `KAFKA_CFG_LOG_SEGMENT_BYTES` -> `log.segment.bytes`. */
 export function keyOfVariable(name: string): string {
   return name
     .slice(PREFIX.length)
+    .replace(/^CFG_/, '')
     .toLowerCase()
     .replace(/_{1,3}/g, (run) => SEPARATORS[run] ?? run);
 }

@@ -1,3 +1,5 @@
+import type { ServerConfig } from '@milena/config-schema';
+
 /** Bounds on what clients of a listener may take. Kafka's keys are in brackets; times are milliseconds. */
 export interface ConnectionLimits {
   /** Largest request; a larger one closes its connection before any of it is kept [socket.request.max.bytes]. */
@@ -44,3 +46,13 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   responseBacklogBytesMax: 256 * 1024,
   responseStallTimeoutMs: 60_000,
 };
+
+/** What a listener allows its clients, from Kafka's keys; the rest is the listener's own. `most` is what the process can carry. */
+export function connectionLimits(server: ServerConfig, most: number): Partial<ConnectionLimits> & ConnectionCounts {
+  return {
+    requestBytesMax: server.number('socket.request.max.bytes'),
+    connectionsMax: Math.min(server.number('max.connections'), most),
+    connectionsPerAddressMax: server.number('max.connections.per.ip'),
+    idleTimeoutMs: server.number('connections.max.idle.ms'),
+  };
+}

@@ -68,7 +68,7 @@ export class FrameBuffers {
   }
 }
 
-/** Gives the memory back now: the garbage collector sees a small object and may take minutes. */
+/** Gives the memory back now: the garbage collector sees a small object and may take minutes. Node 20 cannot. */
 function letGo({ buffer }: Buffer): void {
-  if (buffer instanceof ArrayBuffer) buffer.transfer(0);
+  if (buffer instanceof ArrayBuffer && 'transfer' in buffer) buffer.transfer(0);
 }

@@ -2,3 +2,4 @@ export { createKafkaListener, type KafkaListener, type KafkaListenerOptions } fr
 export type { AnswerFrame, FrameHandler, KafkaConnection } from './kafka-connection';
 export { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
 export { ListenFailure } from './listen-failure';
+export { connectionLimits } from './connection-limits';

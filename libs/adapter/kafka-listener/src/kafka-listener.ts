@@ -45,6 +45,8 @@ export interface KafkaListener {
   start(): Promise<Endpoint>;
   /** Other bounds on the number of connections; those that are open stay. */
   limitConnections(limits: ConnectionCounts): void;
+  /** Breaks connections at once. */
+  closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void;
   /** Accepts nothing more, finishes requests under way for at most `drainMs`, then closes all connections. */
   stop(drainMs: number): Promise<void>;
 }
@@ -121,6 +123,10 @@ class Listener implements KafkaListener {
     this.#limits = { ...this.#limits, connectionsMax, connectionsPerAddressMax };
   }
 
+  closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void {
+    for (const connection of [...this.#connections]) if (isMeant(connection.info)) connection.destroy();
+  }
+
   async stop(drainMs: number): Promise<void> {
     this.#server.close();
     for (const socket of this.#turnedAway) socket.destroy();
@@ -132,9 +138,7 @@ class Listener implements KafkaListener {
 
   async #closedOrCutOff(drainMs: number): Promise<void> {
     const closed = new Promise<void>((resolve) => (this.#allClosed = resolve));
-    const cutOff = setTimeout(() => {
-      for (const connection of [...this.#connections]) connection.destroy();
-    }, drainMs);
+    const cutOff = setTimeout(() => this.closeConnections(() => true), drainMs);
     await closed;
     clearTimeout(cutOff);
   }

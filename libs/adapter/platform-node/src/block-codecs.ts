@@ -12,6 +12,9 @@ interface BlockCodec {
   readonly compress: Codec['compress'];
 }
 
+/** What does the work of such a codec; it throws when a block is damaged. */
+export type BlockLibrary = Omit<BlockCodec, 'split'>;
+
 function joined(contents: readonly unknown[], bytesMax: number): Decompressed {
   const buffers = contents.filter((content) => Buffer.isBuffer(content));
   const [first] = buffers;
@@ -46,33 +49,27 @@ function blockCodec({ split, openSync, open, compress }: BlockCodec): Codec {
   };
 }
 
-/** Loads snappy. */
-export async function loadSnappyCodec(): Promise<Codec> {
-  const { compress, uncompress, uncompressSync } = await import('snappy');
+/** snappy, by a library that knows raw blocks. */
+export function snappyCodec(library: BlockLibrary): Codec {
   return blockCodec({
+    ...library,
     split(bytes, bytesMax) {
       const blocks = snappyBlocks(bytes);
       const sizes = blocks?.map(snappyBlockSize) ?? [undefined];
       if (blocks === undefined || sizes.includes(undefined)) return 'damaged';
       return sizes.reduce<number>((sum, size = 0) => sum + size, 0) > bytesMax ? 'too large' : blocks;
     },
-    openSync: (block) => uncompressSync(block),
-    open: (block) => uncompress(block),
-    compress: (bytes) => compress(bytes),
   });
 }
 
-/** Loads LZ4. */
-export async function loadLz4Codec(): Promise<Codec> {
-  const { compressFrame, decompressFrame, decompressFrameSync } = await import('lz4-napi');
+/** LZ4, by a library that knows frames. */
+export function lz4Codec(library: BlockLibrary): Codec {
   return blockCodec({
+    ...library,
     split(bytes, bytesMax) {
       const bound = lz4FrameBound(bytes);
       if (bound === undefined) return 'damaged';
       return bound > bytesMax ? 'too large' : [bytes];
     },
-    openSync: (frame) => decompressFrameSync(frame),
-    open: (frame) => decompressFrame(frame),
-    compress: (bytes) => compressFrame(bytes),
   });
 }

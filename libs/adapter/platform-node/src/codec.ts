@@ -1,4 +1,4 @@
-import type { DecompressionFailure } from '@milena/platform';
+import type { CompressionCodec, DecompressionFailure } from '@milena/platform';
 
 /** What became of bytes to be decompressed. */
 export type Decompressed = Buffer | DecompressionFailure;
@@ -9,3 +9,6 @@ export interface Codec {
   decompress(bytes: Buffer, bytesMax: number): Promise<Decompressed>;
   compress(bytes: Buffer, level?: number): Promise<Buffer>;
 }
+
+/** Gives each codec when it is first needed. */
+export type Codecs = Readonly<Record<CompressionCodec, () => Codec | Promise<Codec>>>;

@@ -1,5 +1,5 @@
 import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
-import { DatabaseSync } from 'node:sqlite';
+import type { DatabaseSync } from 'node:sqlite';
 import { DiskError, type DiskLock } from '@milena/platform';
 import { diskCall, systemCode } from './disk-call';
 
@@ -17,7 +17,8 @@ const NOT_EMPTY = 26;
 function tryLock(path: string, isSecond = false): DatabaseSync | undefined {
   let database: DatabaseSync | undefined;
   try {
-    database = new DatabaseSync(path, { timeout: 0 });
+    // Not imported: this file is loaded by versions of Node that have no SQLite, and take no locks.
+    database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, { timeout: 0 });
     database.exec('PRAGMA journal_mode=MEMORY; BEGIN EXCLUSIVE');
     return database;
   } catch (error) {

@@ -6,6 +6,11 @@ const STORED_AS_IS = 0x80000000;
 /** The best that the format can do: one byte of a long match stands for 255. */
 const RATIO_MAX = 255;
 
+/** The most that one block of a frame holds. */
+export function lz4BlockBytes(frame: Buffer): number {
+  return 2 ** (8 + 2 * ((frame.readUInt8(5) >> 4) & 7));
+}
+
 /**
  * The most that all blocks of `frame` but the last can hold, from their lengths; undefined unless it is exactly one LZ4
  * frame. The decoder itself knows no limit, so it is asked only after this, and may then make one block more. Source: the LZ4 frame format, version 1.6.
@@ -14,7 +19,7 @@ export function lz4FrameBound(frame: Buffer): number | undefined {
   if (frame.length < 7 || frame.readUInt32LE(0) !== MAGIC) return undefined;
   const flags = frame.readUInt8(4);
   if ((flags & VERSION_MASK) !== VERSION || (flags & FLAG.dictionary) !== 0) return undefined;
-  const blockBytesMax = 2 ** (8 + 2 * ((frame.readUInt8(5) >> 4) & 7));
+  const blockBytesMax = lz4BlockBytes(frame);
   let position = (flags & FLAG.contentSize) === 0 ? 7 : 15;
   let bound = 0;
   let last = 0;

@@ -2,14 +2,15 @@ import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { compressFrameSync } from 'lz4-napi';
 import { compressSync } from 'snappy';
 import { describeCompressorContract } from '@milena/platform/testing';
+import { NATIVE_CODECS } from './native-codecs';
 import { createNodeCompressor } from './node-compressor';
 
 const MIB = 1024 * 1024;
 
-describeCompressorContract('the compressor of Node', createNodeCompressor);
+describeCompressorContract('the compressor of Node', () => createNodeCompressor(NATIVE_CODECS));
 
 describe('createNodeCompressor', () => {
-  const compressor = createNodeCompressor();
+  const compressor = createNodeCompressor(NATIVE_CODECS);
 
   it('reads the blocks of snappy-java', async () => {
     const block = (text: string) => {

@@ -1,8 +1,6 @@
 import type { CompressionCodec, Compressor } from '@milena/platform';
-import { loadLz4Codec, loadSnappyCodec } from './block-codecs';
-import type { Codec, Decompressed } from './codec';
+import type { Codec, Codecs, Decompressed } from './codec';
 import { WorkSlots } from './work-slots';
-import { gzipCodec, zstdCodec } from './zlib-codecs';
 
 /** Calls at a time: of libuv's four threads two stay free for syncs, and bombs find memory for two at most. */
 const RUNNING_MAX = 2;
@@ -12,16 +10,11 @@ const RUNNING_MAX = 2;
  */
 const SMALL_BYTES = { compressed: 16 * 1024, content: 128 * 1024 } as const;
 
-const LOAD: Readonly<Record<CompressionCodec, () => Codec | Promise<Codec>>> = {
-  gzip: () => gzipCodec,
-  snappy: loadSnappyCodec,
-  lz4: loadLz4Codec,
-  zstd: () => zstdCodec,
-};
-
 class NodeCompressor implements Compressor {
   readonly #slots = new WorkSlots(RUNNING_MAX);
   readonly #loaded = new Map<CompressionCodec, Codec>();
+
+  constructor(private readonly codecs: Codecs) {}
 
   decompress(name: CompressionCodec, bytes: Buffer, bytesMax: number): Decompressed | Promise<Decompressed> {
     const codec = this.#loaded.get(name);
@@ -38,13 +31,13 @@ class NodeCompressor implements Compressor {
   }
 
   async #codec(name: CompressionCodec): Promise<Codec> {
-    const codec = this.#loaded.get(name) ?? (await LOAD[name]());
+    const codec = this.#loaded.get(name) ?? (await this.codecs[name]());
     this.#loaded.set(name, codec);
     return codec;
   }
 }
 
-/** A compressor on libuv's thread pool: gzip and zstd of Node itself, snappy and lz4 loaded when first needed. */
-export function createNodeCompressor(): Compressor {
-  return new NodeCompressor();
+/** A compressor that has a few calls of `codecs` under way at a time. */
+export function createNodeCompressor(codecs: Codecs): Compressor {
+  return new NodeCompressor(codecs);
 }

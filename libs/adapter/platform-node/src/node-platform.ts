@@ -1,4 +1,5 @@
 import { limitOpenFiles, type Logger, type Meter, type Platform, type Tracer } from '@milena/platform';
+import { NATIVE_CODECS } from './native-codecs';
 import { nodeClock } from './node-clock';
 import { createNodeCompressor } from './node-compressor';
 import { nodeDisk } from './node-disk';
@@ -27,7 +28,7 @@ export function createNodePlatform({ logger, tracer, meter }: NodePlatformOption
     random: createNodeRandom(),
     disk: limitOpenFiles(nodeDisk, Math.min(LOG_FILES_MAX, Math.floor(openFilesLimit() * LOG_FILES_SHARE))),
     stateStores: createRocksDbStateStores({ logger }),
-    compressor: createNodeCompressor(),
+    compressor: createNodeCompressor(NATIVE_CODECS),
     logger,
     tracer,
     meter,

@@ -5,6 +5,7 @@ import type { Api } from './api';
 import type { Field, Fields, ScalarType } from './field';
 import { joinFrame } from './frame';
 import { KAFKA_APIS } from './kafka-apis';
+import { refusalOf } from './refusal';
 import { readRequestHeader } from './request-header';
 import { includesVersion } from './version-range';
 
@@ -139,5 +140,27 @@ describe('response header', () => {
     if (tagged) writer.uint8(0);
     expect(whole.subarray(0, tagged ? 5 : 4)).toEqual(writer.finish());
     if (row.name === 'ApiVersions') expect(whole.readInt16BE(4)).toBe(body?.['errorCode']);
+  });
+});
+
+describe('a refusal', () => {
+  /** The error codes in a message, at any depth. */
+  const codesIn = (value: unknown): unknown[] =>
+    typeof value !== 'object' || value === null || Buffer.isBuffer(value)
+      ? []
+      : Object.entries(value).flatMap(([name, inner]) =>
+          /^(partitionE|e)rrorCode$/.test(name) ? [inner] : codesIn(inner),
+        );
+
+  it.each(cases)('of $name v$version can be sent, and tells its error', ({ api, version }) => {
+    const codes = fc.sample(messageArbitrary(api.request, version), { seed: 19, numRuns: 12 }).flatMap((request) => {
+      const { body } = decodeRequestFrame(
+        api,
+        api.encodeRequest({ apiVersion: version, correlationId: 1, clientId: null }, request),
+      );
+      const answer = joinFrame(api.encodeResponse(version, 1, refusalOf(api, version, body, 'POLICY_VIOLATION')));
+      return codesIn(api.decodeResponse(version, answer).body);
+    });
+    expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those have no place for one
   });
 });

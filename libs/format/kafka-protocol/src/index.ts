@@ -141,3 +141,4 @@ export {
 export { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from './records/share-state';
 export { transactionLogKey, transactionLogValue } from './records/transaction-log';
 export type { RecordSchema, RecordVersions } from './records/record-schema';
+export { refusalOf } from './refusal';

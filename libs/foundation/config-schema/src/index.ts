@@ -21,3 +21,4 @@ export {
   groupConfigLines,
   topicConfigLines,
 } from './config-lines';
+export { DEVELOPMENT_DEFAULTS } from './development-defaults';

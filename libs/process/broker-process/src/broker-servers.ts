@@ -6,8 +6,9 @@ import {
   type BrokerServer,
 } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
-import { createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
+import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
 import { invariant } from '@milena/model';
+import { deriveScramKeys } from '@milena/platform-node';
 import {
   createActiveControllerChannel,
   type ActiveControllerChannel,
@@ -23,12 +24,10 @@ import {
 } from '@milena/rpc';
 import { clientConnectionsMax } from '@milena/service-process';
 import { brokerListeners } from './broker-listeners';
-import { connectionLimits } from './connection-limits';
 import { registerIdleGauges } from './idle-gauges';
 import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
 import type { RequestGate } from './request-gate';
-import { deriveScramKeys } from './scram-keys';
 
 /** The largest message a peer may send: one batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;

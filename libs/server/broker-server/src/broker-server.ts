@@ -97,6 +97,8 @@ export interface BrokerServer {
    * `controlled.shutdown.enable` is off.
    */
   beginControlledShutdown(): Promise<void>;
+  /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
+  lookAtDisks(): void;
   /** Ends all work and closes the logs cleanly. */
   stop(): Promise<void>;
 }
@@ -224,6 +226,10 @@ class Broker implements BrokerServer {
   beginControlledShutdown(): Promise<void> {
     if (!this.options.config.server.boolean('controlled.shutdown.enable')) return Promise.resolve();
     return this.#lifecycle.beginControlledShutdown();
+  }
+
+  lookAtDisks(): void {
+    this.#replicas.lookAtDisks();
   }
 
   async stop(): Promise<void> {

@@ -71,6 +71,8 @@ export interface ReplicaManagerOptions {
 
 /** The replicas of a broker: what API handlers see, and what the broker itself drives. */
 export interface BrokerReplicas extends ReplicaManager {
+  /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
+  lookAtDisks(): void;
   /** What administrators are told of the logs. */
   readonly logs: ReplicaLogs;
   readonly directories: BrokerDirectories;
@@ -170,6 +172,11 @@ class Replicas implements BrokerReplicas {
       lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
     });
     this.#inSyncSetChanges = this.#registerMetrics();
+  }
+
+  lookAtDisks(): void {
+    this.#maintenance.expire();
+    for (const { room } of this.directories.online()) room.look();
   }
 
   start(): void {

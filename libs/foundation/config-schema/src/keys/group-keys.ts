@@ -31,6 +31,16 @@ export const GROUP_KEYS = {
     update: 'read-only',
     doc: 'How long an empty group waits for further members before its first generation forms.',
   },
+  'group.disconnected.member.timeout.ms': {
+    type: 'int',
+    default: '-1',
+    min: -1,
+    unit: 'milliseconds',
+    scope: 'broker',
+    update: 'read-only',
+    doc: 'A member whose connection closed without a goodbye is let go after this time, unless it is static or heard of again; -1 waits for the end of its session. For development: on a network it turns every broken connection into a rebalance.',
+    differs: 'Kafka has no such key.',
+  },
   'group.max.size': {
     type: 'int',
     default: String(INT_MAX),

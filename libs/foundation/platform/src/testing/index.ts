@@ -1,11 +1,15 @@
 export { createVirtualTime, type VirtualTime } from './virtual-time';
 export { createPausableTimers, type PausableTimers } from './pausable-timers';
 export { createProcessTime, type ProcessTime, type ProcessTimeOptions } from './process-time';
-export { createSeededRandom, type SeededRandom } from './seeded-random';
-export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from './memory-disk';
-export type { CrashMode } from './memory-folder';
-export type { DiskFault, DiskOperation } from './disk-faults';
-export { createMemoryStateStores, type MemoryStateStores, type MemoryStateStoresOptions } from './memory-state-stores';
+export { createSeededRandom, type SeededRandom } from '../memory/seeded-random';
+export { createMemoryDisk, type MemoryDisk, type MemoryDiskOptions } from '../memory/memory-disk';
+export type { CrashMode } from '../memory/memory-folder';
+export type { DiskFault, DiskOperation } from '../memory/disk-faults';
+export {
+  createMemoryStateStores,
+  type MemoryStateStores,
+  type MemoryStateStoresOptions,
+} from '../memory/memory-state-stores';
 export { describeStateStoreContract, type StateStoreContractSubject } from './state-store-contract';
 export {
   createMemoryNetwork,
@@ -13,8 +17,8 @@ export {
   type MemoryNetworkOptions,
   type MemoryServer,
   type NetworkProcess,
-} from './memory-network';
-export type { Delivery } from './memory-exchange';
+} from '../memory/memory-network';
+export type { Delivery } from '../memory/memory-exchange';
 export { createRecordingLogger, type LogLine, type RecordingLogger } from './recording-logger';
 export { memoryCompressor } from './compressor/memory-compressor';
 export { describeCompressorContract } from './compressor/compressor-contract';

@@ -4,6 +4,7 @@ import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 import type { ClientTelemetry } from '../client-metrics/client-telemetry';
 import type { ClientThrottle } from '../client-quotas/client-throttle';
+import type { DisconnectedMembers } from '../coordinator/disconnected-members';
 import type { ApiPorts } from './api-ports';
 import type { FetchSessions } from './records/fetch-sessions';
 import type { TopicAutoCreation } from './topics/topic-auto-creation';
@@ -29,6 +30,7 @@ export interface RequestContext {
   readonly topicAutoCreation: TopicAutoCreation;
   readonly clientTelemetry: ClientTelemetry;
   readonly fetchSessions: FetchSessions;
+  readonly disconnectedMembers: DisconnectedMembers;
   readonly throttle: ClientThrottle;
   /** Parent for what the request causes elsewhere; undefined when tracing is off. */
   readonly trace: TraceContext | undefined;

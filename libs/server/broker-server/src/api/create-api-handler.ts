@@ -9,6 +9,7 @@ import {
 import type { BrokerContext } from '../broker-context';
 import { ClientTelemetry } from '../client-metrics/client-telemetry';
 import { ClientThrottle } from '../client-quotas/client-throttle';
+import { DisconnectedMembers } from '../coordinator/disconnected-members';
 import type { RequestHandler } from '../request-handler';
 import type { ApiHandler, RequestContext } from './api-handler';
 import type { ApiPorts } from './api-ports';
@@ -44,6 +45,10 @@ export function createApiHandler(broker: BrokerContext, ports: ApiPorts): Reques
     fetchSessions: new FetchSessions(
       broker.platform,
       broker.config.server.number('max.incremental.fetch.session.cache.slots'),
+    ),
+    disconnectedMembers: new DisconnectedMembers(
+      broker.platform.timers,
+      broker.config.server.number('group.disconnected.member.timeout.ms'),
     ),
     clientTelemetry: new ClientTelemetry(broker),
   };

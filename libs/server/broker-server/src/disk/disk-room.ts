@@ -48,7 +48,7 @@ export class DiskRoom {
   }
 
   start(): void {
-    this.#look();
+    this.look();
     this.#timer = this.options.timers.after(LOOK_MS, () => this.start());
   }
 
@@ -59,7 +59,7 @@ export class DiskRoom {
   /** Whether a producer's records may be written, which are then counted. */
   takesProduced(bytes: number): boolean {
     // Asked again before it is too late: a second is long for a fast producer.
-    if (!this.#isFull && this.#freeBytes - bytes < this.reserveBytes) this.#look();
+    if (!this.#isFull && this.#freeBytes - bytes < this.reserveBytes) this.look();
     return !this.#isFull && this.takesReplicated(bytes);
   }
 
@@ -81,7 +81,7 @@ export class DiskRoom {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #look(): void {
+  look(): void {
     this.#space = this.#ask();
     const { freeBytes } = this.#space;
     this.#freeBytes = freeBytes;

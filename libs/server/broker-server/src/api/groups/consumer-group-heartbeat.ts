@@ -11,24 +11,33 @@ type Request = RequestOf<typeof consumerGroupHeartbeat>;
 /** First version whose members choose their own ids (KIP-1082). */
 const OWN_IDS_SINCE = 1;
 const JOINS = 0;
+const LEAVES = -1;
 
 /** ConsumerGroupHeartbeat: a member of the KIP-848 protocol joins, is alive or leaves, and learns what it may read. */
 export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat> = {
   api: consumerGroupHeartbeat,
-  async handle(request, { broker, apiVersion, clientId, connection }) {
+  async handle(request, { broker, apiVersion, clientId, connection, disconnectedMembers }) {
     if (!isProtocolOn('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
     if (request.memberId === '' && request.memberEpoch === JOINS && apiVersion >= OWN_IDS_SINCE) {
       return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id is empty' };
     }
+    const member = {
+      groupId: request.groupId,
+      clientId: clientId ?? '',
+      clientHost: clientHost(connection.remoteAddress),
+    };
+    disconnectedMembers.heard(request, connection);
     const { error, message, memberId, memberEpoch, heartbeatIntervalMs, assigned } =
       await broker.groups.consumerHeartbeat({
         ...given(request),
-        groupId: request.groupId,
+        ...member,
         memberId: request.memberId,
         memberEpoch: request.memberEpoch,
-        clientId: clientId ?? '',
-        clientHost: clientHost(connection.remoteAddress),
       });
+    if (request.memberEpoch === JOINS && request.instanceId === null && error === 'NONE') {
+      const goodbye = { ...member, memberId, memberEpoch: LEAVES };
+      disconnectedMembers.joined(goodbye, connection, () => broker.groups.consumerHeartbeat(goodbye));
+    }
     return {
       errorCode: errorCode(error),
       errorMessage: error === 'NONE' ? null : (message ?? errorInfo(error).text),

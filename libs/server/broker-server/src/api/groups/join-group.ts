@@ -13,10 +13,11 @@ const SKIPS_ASSIGNMENT_SINCE = 9;
 /** JoinGroup: answered when the next generation of the group has formed. */
 export const joinGroupApi: ApiHandler<typeof joinGroup> = {
   api: joinGroup,
-  async handle(request, { broker, apiVersion, clientId, connection }) {
-    const { groupInstanceId, reason } = request;
+  async handle(request, { broker, apiVersion, clientId, connection, disconnectedMembers }) {
+    const { groupId, groupInstanceId, reason } = request;
+    disconnectedMembers.heard(request, connection);
     const joined = await broker.groups.joinGroup({
-      groupId: request.groupId,
+      groupId,
       memberId: request.memberId,
       ...(groupInstanceId === null ? {} : { groupInstanceId }),
       clientId: clientId ?? '',
@@ -30,6 +31,10 @@ export const joinGroupApi: ApiHandler<typeof joinGroup> = {
       supportsSkippingAssignment: apiVersion >= SKIPS_ASSIGNMENT_SINCE,
       ...(reason === null ? {} : { reason }),
     });
+    const { memberId } = joined;
+    const leave = () => broker.groups.leaveGroup({ groupId, members: [{ memberId, reason: 'its connection closed' }] });
+    if (groupInstanceId === null && memberId !== '')
+      disconnectedMembers.joined({ groupId, memberId }, connection, leave);
     return {
       errorCode: errorCode(joined.error),
       generationId: joined.generationId,
@@ -37,7 +42,7 @@ export const joinGroupApi: ApiHandler<typeof joinGroup> = {
       protocolName: joined.protocolName ?? (apiVersion >= NULL_PROTOCOL_SINCE ? null : ''),
       leader: joined.leader,
       skipAssignment: joined.skipAssignment,
-      memberId: joined.memberId,
+      memberId,
       members: joined.members.map((member) => ({ ...member, groupInstanceId: member.groupInstanceId ?? null })),
     };
   },

@@ -1,10 +1,10 @@
 import { success, type Endpoint } from '@milena/model';
 import type { Channel, ChannelFailure } from '../channel';
-import { describeChannelContract } from './channel-contract';
-import { MAX_QUEUED_BYTES } from './channel-contract-setting';
+import { describeChannelContract } from '../testing/channel-contract';
+import { MAX_QUEUED_BYTES } from '../testing/channel-contract-setting';
 import { createMemoryNetwork, type MemoryNetwork, type MemoryServer, type NetworkProcess } from './memory-network';
 import { createSeededRandom } from './seeded-random';
-import { createVirtualTime, type VirtualTime } from './virtual-time';
+import { createVirtualTime, type VirtualTime } from '../testing/virtual-time';
 
 describeChannelContract('the memory network', () => {
   const time = createVirtualTime();

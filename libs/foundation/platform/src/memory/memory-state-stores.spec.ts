@@ -1,7 +1,7 @@
 import { createMemoryStateStores } from './memory-state-stores';
 import { createSeededRandom } from './seeded-random';
-import { describeStateStoreContract } from './state-store-contract';
-import { createVirtualTime } from './virtual-time';
+import { describeStateStoreContract } from '../testing/state-store-contract';
+import { createVirtualTime } from '../testing/virtual-time';
 
 describeStateStoreContract('a memory state store', () => ({
   stateStores: createMemoryStateStores(),

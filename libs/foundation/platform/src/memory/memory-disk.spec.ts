@@ -1,8 +1,8 @@
 import type { DiskFile } from '../disk';
-import { describeDiskContract } from './disk-contract';
+import { describeDiskContract } from '../testing/disk-contract';
 import { createMemoryDisk, type MemoryDisk } from './memory-disk';
 import { createSeededRandom } from './seeded-random';
-import { createVirtualTime } from './virtual-time';
+import { createVirtualTime } from '../testing/virtual-time';
 
 describeDiskContract('the memory disk', () => {
   const time = createVirtualTime();

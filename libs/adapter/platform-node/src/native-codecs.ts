@@ -1,0 +1,25 @@
+import { lz4Codec, snappyCodec } from './block-codecs';
+import type { Codecs } from './codec';
+import { gzipCodec, zstdCodec } from './zlib-codecs';
+
+/** gzip and zstd of Node itself, snappy and lz4 as native packages; all work on libuv's thread pool. */
+export const NATIVE_CODECS: Codecs = {
+  gzip: () => gzipCodec,
+  zstd: () => zstdCodec,
+  async snappy() {
+    const { compress, uncompress, uncompressSync } = await import('snappy');
+    return snappyCodec({
+      openSync: (block) => uncompressSync(block),
+      open: (block) => uncompress(block),
+      compress: (bytes) => compress(bytes),
+    });
+  },
+  async lz4() {
+    const { compressFrame, decompressFrame, decompressFrameSync } = await import('lz4-napi');
+    return lz4Codec({
+      openSync: (frame) => decompressFrameSync(frame),
+      open: (frame) => decompressFrame(frame),
+      compress: (bytes) => compressFrame(bytes),
+    });
+  },
+};

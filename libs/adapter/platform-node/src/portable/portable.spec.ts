@@ -1,0 +1,52 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describeCompressorContract } from '@milena/platform/testing';
+import { NATIVE_CODECS } from '../native-codecs';
+import { createNodeCompressor } from '../node-compressor';
+import { claimFolder } from './claimed-disk';
+import { crc32c } from './crc32c';
+import { PORTABLE_CODECS } from './portable-codecs';
+import { scriptZstd } from './script-zstd';
+
+const portable = createNodeCompressor({ ...PORTABLE_CODECS, zstd: () => scriptZstd });
+const native = createNodeCompressor(NATIVE_CODECS);
+const TEXT = Buffer.from(Array.from({ length: 40_000 }, (_, index) => `${index * index} `).join(''));
+
+describeCompressorContract('the portable compressor', () => portable);
+
+describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
+  it('reads what the native one writes, and is read by it', async () => {
+    for (const [from, to] of [
+      [native, portable],
+      [portable, native],
+    ] as const)
+      expect(String(await to.decompress(codec, await from.compress(codec, TEXT), TEXT.length)) === String(TEXT)).toBe(
+        true,
+      );
+  });
+
+  it('works on after 2,000 damaged frames', async () => {
+    const text = Buffer.from('again and '.repeat(20));
+    const frame = await native.compress(codec, text);
+    for (let count = 0; count < 2_000; count += 1) {
+      const damaged = Buffer.from(frame);
+      damaged[6 + (count % (frame.length - 6))]! ^= 1 + (count % 251);
+      await portable.decompress(codec, damaged, 1_000);
+    }
+    expect(await portable.decompress(codec, frame, 1_000)).toEqual(text);
+  });
+});
+
+it('the portable CRC is Castagnoli', () => {
+  expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
+});
+
+it('a folder is claimed by one at a time, under whichever name', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-claim-'));
+  const claim = await claimFolder(folder);
+  expect(await claimFolder(`${folder}/.`)).toBeUndefined();
+  claim!.release();
+  (await claimFolder(folder))!.release();
+  rmSync(folder, { recursive: true });
+});

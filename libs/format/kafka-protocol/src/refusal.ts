@@ -1,0 +1,75 @@
+import { errorCode, errorInfo, type ErrorName } from '@milena/model';
+import { ANSWERED_ITEMS, type AnsweredItems } from './answered-items';
+import type { Api, RequestOf, ResponseInputOf } from './api';
+import type { Field, Fields } from './field';
+import { includesVersion, NO_VERSIONS } from './version-range';
+
+type Item = Readonly<Record<string, unknown>>;
+
+/** What tells which item is answered. The first that an item has takes the value where the request lists bare names or numbers. */
+const NAMING =
+  /^(name|topic|topicId|topicName|index|partition|partitionIndex|partitionId|groupId|key|transactionalId|producerId|user|resourceType|resourceName|entity)$/;
+/** Where the request calls it otherwise. */
+const ASKED_AS: Readonly<Record<string, string>> = { partitionIndex: 'partition', user: 'name', topicName: 'name' };
+/** Numbers that are -1 beside an error. */
+const UNKNOWN = /^(baseOffset|committedOffset|highWatermark|lowWatermark|nodeId|port|producerId|producerEpoch)$/;
+/** Their own error is about something else than their items: the session, the bootstrap. */
+const ITEMS_ONLY = new Set(['Fetch', 'Metadata']);
+
+interface Refusing {
+  readonly error: ErrorName;
+  readonly version: number;
+  readonly items: AnsweredItems;
+}
+
+/** The answer that refuses all of a request: `error` stands with everything that was asked. */
+export function refusalOf<A extends Api>(
+  api: A,
+  version: number,
+  request: RequestOf<A>,
+  error: ErrorName,
+): ResponseInputOf<A> {
+  const refused = refuse(api.response, request as Item, { error, version, items: ANSWERED_ITEMS[api.name] ?? {} });
+  return (ITEMS_ONLY.has(api.name) ? { ...refused, errorCode: 0 } : refused) as ResponseInputOf<A>;
+}
+
+function refuse(fields: Fields, asked: Item, refusing: Refusing): Item {
+  return Object.fromEntries(
+    Object.entries(fields).map(([name, field]) => [name, valueOf(name, field, asked, refusing)]),
+  );
+}
+
+function valueOf(
+  name: string,
+  { shape, defaultValue, tag, nullableIn }: Field,
+  asked: Item,
+  refusing: Refusing,
+): unknown {
+  if (name === 'errorCode' || name === 'partitionErrorCode') return errorCode(refusing.error);
+  if (name === 'errorMessage') return errorInfo(refusing.error).text;
+  if (shape.kind === 'struct' && tag === undefined && nullableIn === NO_VERSIONS)
+    return refuse(shape.fields, {}, refusing);
+  const sources = refusing.items[name];
+  if (shape.kind !== 'array' || sources === undefined) return UNKNOWN.test(name) ? -1 : defaultValue;
+  const listed = [sources].flat().flatMap((path) => itemsAt(asked, path));
+  return listed.map((item) => ({
+    ...refuse(shape.fields, Object(item) as Item, refusing),
+    ...namesOf(shape.fields, item, refusing.version),
+  }));
+}
+
+function itemsAt(asked: Item, path: string): readonly unknown[] {
+  return path
+    .split('.')
+    .reduce<unknown[]>((found, name) => found.flatMap((each) => (each as Item)[name] ?? []), [asked]);
+}
+
+function namesOf(fields: Fields, item: unknown, version: number): Item {
+  const names = Object.keys(fields).filter((name) => NAMING.test(name));
+  if (typeof item !== 'object') return { [names[0] ?? '']: item };
+  const given = names.map(
+    (name) => [name, (item as Item)[name in (item as Item) ? name : (ASKED_AS[name] ?? name)]] as const,
+  );
+  const mayBeNull = (name: string): boolean => includesVersion(fields[name]?.nullableIn ?? NO_VERSIONS, version);
+  return Object.fromEntries(given.filter(([name, value]) => (value === null ? mayBeNull(name) : value !== undefined)));
+}

@@ -1,0 +1,3 @@
+export { createMemoryDisk } from './memory-disk';
+export { createMemoryNetwork, type MemoryNetwork, type NetworkProcess } from './memory-network';
+export { createMemoryStateStores } from './memory-state-stores';

@@ -1,0 +1,46 @@
+import { createVirtualTime } from '@milena/platform/testing';
+import type { ClientConnection } from '../client-connection';
+import { DisconnectedMembers } from './disconnected-members';
+
+function scene(timeoutMs = 500) {
+  const time = createVirtualTime();
+  const members = new DisconnectedMembers(time.timers, timeoutMs);
+  const left: string[] = [];
+  const connect = () => {
+    const closing = new AbortController();
+    const connection = { closed: closing.signal } as ClientConnection;
+    return {
+      join: (memberId: string) =>
+        members.joined({ groupId: 'g', memberId }, connection, async () => left.push(memberId)),
+      beat: (memberId: string) => members.heard({ groupId: 'g', memberId }, connection),
+      close: () => closing.abort(),
+    };
+  };
+  return { time, left, first: connect(), second: connect() };
+}
+
+describe('members whose connection has closed', () => {
+  it.each([
+    [500, ['a']],
+    [-1, []],
+  ])('with a timeout of %i: %j are let go, not those heard of again, nor static ones', async (timeoutMs, gone) => {
+    const { time, left, first, second } = scene(timeoutMs);
+    first.join('a');
+    first.join('b');
+    first.beat('static');
+    first.close();
+    await time.advance(499);
+    second.beat('b');
+    expect(left).toEqual([]);
+    await time.advance(60_000);
+    expect(left).toEqual(gone);
+  });
+
+  it('are let go too when it closed while they waited to join, and are a bounded number', async () => {
+    const { time, left, first } = scene();
+    first.close();
+    for (let count = 0; count < 10_000; count += 1) first.join(`${count}`);
+    await time.advance(500);
+    expect([left.length, left.at(-1)]).toEqual([100, '9999']);
+  });
+});
