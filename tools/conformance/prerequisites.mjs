@@ -68,6 +68,12 @@ export const failingDisk = () => join(cached('failing-disk', ...fingerprint('fai
 /** Writes and reads records by librdkafka and measures it: for benchmarks. */
 export const recordClient = () => join(cached('record-client', readFileSync(clientSource, 'utf8')), 'record-client');
 
+const olderVersions = ['20.20.2', '22.24.0'];
+const olderFolder = cached('older-nodes', ...olderVersions);
+/** The versions of Node before ours that milena-kafka runs on. */
+export const olderNodes = () =>
+  olderVersions.map((version) => join(olderFolder, 'node_modules', `v${version}`, 'bin', 'node'));
+
 /** Makes `folder` by `make(temporary)`, whole or not at all. */
 async function once(folder, make) {
   if (existsSync(folder)) return;
@@ -137,6 +143,15 @@ const providers = {
       await goIsThere();
       const args = ['build', '-trimpath', '-ldflags', '-s -w', '-o', `${into}/`, './franz-go', './sarama'];
       await run('go', args, { cwd: ours('client-matrix'), timeoutMs: slowBuildMs });
+    }),
+  olderNodes: () =>
+    once(olderFolder, (into) => {
+      const wanted = olderVersions.map(
+        (version) => `v${version}@npm:node-${process.platform}-${process.arch}@${version}`,
+      );
+      return run('npm', ['install', '--prefix', into, '--ignore-scripts', '--no-bin-links', ...wanted], {
+        timeoutMs: 300_000,
+      });
     }),
   mount: async () => (await mountSmallDisk(1)).remove(),
   failingDisk: () =>

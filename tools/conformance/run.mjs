@@ -1,6 +1,6 @@
 // `npm run conformance`: unmodified clients and Apache Kafka's own tools against real processes.
 //   --only 04          cases whose file name begins so     --results FILE   counts as JSON
-//   --rounds 50        for the cases that can do more: 28 (all damages to all files), 31, 37 (minutes), 39, 42, 43
+//   --rounds 50        for the cases that can do more: 28 (all damages to all files), 31, 37 (minutes), 39, 42, 43, 52
 //   --cluster KIND     what is about clients over another kind of cluster: apache-zookeeper, milena-zookeeper
 //   --all-needs        a case whose needs cannot be met fails instead of being skipped
 // Cases that hardly need the processor (`isQuiet`) run one after the other beside the rest.

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
-import { coveragePage, renderCoveragePage } from './protocol-coverage.mjs';
+import { renderCoveragePages } from './protocol-coverage.mjs';
 import { descriptorModule, renderDescriptorModule } from './descriptors.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
@@ -44,10 +44,7 @@ function generateCode(target) {
 
 /** Generated pages by path, rendered by code that needs what is generated from the protos. */
 async function renderPages() {
-  return new Map([
-    [configurationPage, await renderConfigurationPage()],
-    [coveragePage, await renderCoveragePage()],
-  ]);
+  return new Map([[configurationPage, await renderConfigurationPage()], ...(await renderCoveragePages())]);
 }
 
 const check = process.argv.includes('--check');

@@ -1,33 +1,46 @@
 // The table of Kafka's APIs in docs/protocol-coverage.md: what brokers serve, beside what Apache Kafka's do, and what people
-// have to say of it (api-notes.yaml). The rest of the page is written by hand.
+// have to say of it (api-notes.yaml). The README of milena-kafka gets its gaps. The rest of both pages is written by hand.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
 import { parse } from 'yaml';
 import { loadSource, root } from './load-source.mjs';
 
-/** Path of the page in the repository. */
-export const coveragePage = join(root, 'docs', 'protocol-coverage.md');
+const coveragePage = join(root, 'docs', 'protocol-coverage.md');
+const packagePage = join(root, 'apps', 'milena-kafka', 'published', 'README.md');
 
 const apis = 'libs/server/broker-server/src/api';
 const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt';
 const [begin, end] = ['<!-- APIs:', '<!-- end of APIs -->'];
 
-/** The page with the table as the code is now. */
-export async function renderCoveragePage() {
+/** The pages as the code is now, by path. */
+export async function renderCoveragePages() {
   const { API_HANDLERS } = await loadSource(`${apis}/api-handlers.ts`);
   const notes = parse(readFileSync(join(root, apis, 'api-notes.yaml'), 'utf8'));
-  const table = renderTable(
+  const rows = rowsOf(
     API_HANDLERS.map(({ api }) => api),
     notes,
   );
-  const page = readFileSync(coveragePage, 'utf8');
-  const from = page.indexOf('\n', page.indexOf(begin));
-  const text = `${page.slice(0, from)}\n\n${table}\n\n${page.slice(page.indexOf(end))}`;
-  return format(text, { ...(await resolveConfig(coveragePage)), parser: 'markdown' });
+  const head = ['key', 'API', 'Apache Kafka 4.4', 'here', 'state', 'notes'];
+  const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+  const gaps = rows
+    .filter((row) => row[4] !== 'supported')
+    .map(([, name, , here, state, text]) => `- ${name} ${here}, ${state}: ${text}`);
+  const summary = `Of the ${rows.length} APIs of Apache Kafka 4.4 all are served in full but these:\n\n${gaps.join('\n')}`;
+  return [
+    [coveragePage, await withApis(coveragePage, table)],
+    [packagePage, await withApis(packagePage, summary)],
+  ];
 }
 
-function renderTable(served, notes) {
+async function withApis(path, table) {
+  const page = readFileSync(path, 'utf8');
+  const from = page.indexOf('\n', page.indexOf(begin));
+  const text = `${page.slice(0, from)}\n\n${table}\n\n${page.slice(page.indexOf(end))}`;
+  return format(text, { ...(await resolveConfig(path)), parser: 'markdown' });
+}
+
+function rowsOf(served, notes) {
   const versions = new Map(served.map((api) => [api.name, versionsOf(api)]));
   const unserved = new Map(
     Object.entries(notes.missing ?? {}).flatMap(([names, why]) => names.split(', ').map((name) => [name, why])),
@@ -35,15 +48,13 @@ function renderTable(served, notes) {
   const kafka = referenceVersions();
   for (const name of Object.keys(notes.served)) if (!versions.has(name)) throw new Error(`${name} is not served`);
   for (const name of unserved.keys()) if (versions.has(name)) throw new Error(`${name} is served, not missing`);
-  const rows = [...kafka].map(([name, { key, range }]) => {
+  return [...kafka].map(([name, { key, range }]) => {
     const { partial = false, notes: text = '' } = notes.served[name] ?? {};
     const here = versions.get(name);
     if (here === undefined && !unserved.has(name)) throw new Error(`nobody says why ${name} is missing`);
     const state = here === undefined ? 'missing' : partial || !here.includes(range) ? 'partial' : 'supported';
     return [key, name, range, here ?? '-', state, here === undefined ? unserved.get(name) : text];
   });
-  const head = ['key', 'API', 'Apache Kafka 4.4', 'here', 'state', 'notes'];
-  return [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
 function versionsOf({ versions: { min, max }, servedSince }) {

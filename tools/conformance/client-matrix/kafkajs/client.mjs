@@ -29,7 +29,7 @@ async function producer(name, options) {
  * Each has a key, for what has none may go to another partition when it is sent again, and the next record there then has
  * the number of one that was written: acknowledged as known, and lost.
  */
-const messagesOf = (values) => values.map((value) => ({ key: value, value }));
+const messagesOf = (values) => values.map((value) => ({ key: value.slice(0, 64), value }));
 
 async function read({ topic, committed = false, timestamp }) {
   const starts = timestamp === undefined ? [] : await admin.fetchTopicOffsetsByTimestamp(topic, timestamp);

@@ -1,0 +1,1 @@
+module.exports = { globalSetup: require.resolve('./global-setup.mjs') };

@@ -1,0 +1,1 @@
+export { useKafka } from './index.js';

@@ -1,0 +1,130 @@
+import { createApiHandler, createBrokerServer, DEFAULT_BROKER_LIMITS, type BrokerServer } from '@milena/broker-server';
+import { diskReserveBytes } from '@milena/config-schema';
+import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
+import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
+import { endpointText } from '@milena/model';
+import type { Disk, DiskSpace, Platform } from '@milena/platform';
+import { deriveScramKeys } from '@milena/platform-node/portable';
+import { createActiveControllerChannel } from '@milena/raft-driver';
+import { HOST } from '../control/json-lines';
+import { Life } from './life';
+import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
+import type { RequestFaults } from './request-faults';
+import { serverConfig } from './server-config';
+
+const CONNECTIONS_MAX = 10_000;
+/** What is said to be free of a full disk: too little for producers, enough for offsets and for what followers lack. */
+const SHARE_OF_RESERVE = 0.9;
+
+type Base = Awaited<ReturnType<typeof createNodeBase>>;
+
+/** A broker over all its lives: the same port, the same disk. */
+export class BrokerNode {
+  /** Set while it serves. */
+  server: BrokerServer | undefined;
+  isDiskFull = false;
+  #port: number;
+  #end: (() => Promise<void>) | undefined;
+
+  constructor(
+    readonly id: number,
+    private readonly disk: Disk,
+    private readonly around: Surroundings,
+    private readonly faults: RequestFaults,
+  ) {
+    const { port = 0 } = around.options;
+    this.#port = port === 0 ? 0 : port + id - 1;
+  }
+
+  get address(): string {
+    return endpointText({ host: HOST, port: this.#port });
+  }
+
+  /** Resolves when it serves; does nothing while it lives. */
+  async start(): Promise<void> {
+    if (this.#end !== undefined) return;
+    const { around, id: nodeId } = this;
+    const life = new Life();
+    this.#end = async () => life.end();
+    const server = serverConfig(around.options, nodeId);
+    const start: NodeStart = {
+      nodeId,
+      server,
+      life,
+      disk: life.disk(this.disk, { space: (path) => this.#space(path, start) }),
+    };
+    const base = await createNodeBase(around, start);
+    const listener = this.#createListener(base.platform, start);
+    this.#end = () => {
+      life.end();
+      base.place.crash();
+      listener.closeConnections(() => true);
+      return listener.stop(0);
+    };
+    this.#port = (await listener.start()).port;
+    const broker = await this.#createServer(base, start);
+    base.serviceHost.start();
+    await base.metadataLog.start();
+    await around.activity.race(broker.start(), `broker ${nodeId} is not ready`);
+    this.server = broker;
+    around.activity.happened();
+  }
+
+  /** Resolves when its port is free. */
+  async kill(): Promise<void> {
+    const end = this.#end;
+    this.#end = this.server = undefined;
+    await end?.();
+  }
+
+  #space(path: string, { server }: NodeStart): DiskSpace {
+    const space = this.disk.space(path);
+    const reserveBytes = diskReserveBytes(server.number('log.dir.reserve.bytes'), space.totalBytes);
+    return this.isDiskFull ? { ...space, freeBytes: Math.ceil(reserveBytes * SHARE_OF_RESERVE) - 1 } : space;
+  }
+
+  #createListener({ logger, meter }: Platform, { server, life }: NodeStart): KafkaListener {
+    const { activity } = this.around;
+    const listener = createKafkaListener({
+      ...{ name: 'PLAINTEXT', host: HOST, port: this.#port, logger, meter },
+      limits: connectionLimits(server, CONNECTIONS_MAX),
+      handle: async (frame, connection, turn) => {
+        const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
+        if (life.isOver) return undefined;
+        const close = (): void => listener.closeConnections(({ id }) => id === connection.id);
+        const request = { frame, closed: connection.closed, close, broker: broker.context };
+        try {
+          return await this.faults.apply(request, () => broker.handleRequest(frame, connection, turn));
+        } finally {
+          activity.happened();
+        }
+      },
+    });
+    return listener;
+  }
+
+  async #createServer(base: Base, { nodeId, server, life }: NodeStart): Promise<BrokerServer> {
+    const { time, clusterId } = this.around;
+    const platform = { ...base.platform, clock: time, timers: life.timers(time) };
+    // Nothing is deleted before the topic's own configuration is known.
+    const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
+    const logs = await openLogDirectory({ ...platform, path: base.folder, config });
+    if (!logs.ok) throw new Error(logs.error.message);
+    const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
+    const listeners = [
+      { name: 'PLAINTEXT', host: HOST, port: this.#port, securityProtocol: 'PLAINTEXT' },
+      { name: 'INTERNAL', ...base.serviceHost.endpoint, securityProtocol: 'PLAINTEXT' },
+    ] as const;
+    const rack = server.string('broker.rack');
+    return createBrokerServer({
+      ...{ ...base, platform, controllerChannel: channel(), lifecycleChannel: channel(), controllers: [CONTROLLER] },
+      config: {
+        ...{ nodeId, clusterId, server, listeners, interBrokerListenerName: 'INTERNAL', limits: DEFAULT_BROKER_LIMITS },
+        ...(rack !== undefined && { rack }),
+      },
+      logDirectories: [{ ...base.directory, logs: logs.value }],
+      stateFolder: base.folder,
+      requestHandler: (context) => createApiHandler(context, { deriveScramKeys }),
+    });
+  }
+}

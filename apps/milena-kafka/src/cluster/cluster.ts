@@ -1,0 +1,141 @@
+import { randomBytes } from 'node:crypto';
+import { resolve, sep } from 'node:path';
+import type { BrokerServer } from '@milena/broker-server';
+import type { MetadataImage } from '@milena/metadata';
+import { randomUuid, type TopicPartition } from '@milena/model';
+import { limitOpenFiles, type Disk, type DiskLock } from '@milena/platform';
+import { createMemoryDisk, createMemoryNetwork } from '@milena/platform/memory';
+import { claimedDisk, claimFolder } from '@milena/platform-node/portable';
+import { readMetaProperties } from '@milena/raft-driver';
+import type { KafkaOptions } from '../api/options';
+import { Activity } from './activity';
+import { BrokerNode } from './broker-node';
+import { checkOptions } from './check-options';
+import { Life } from './life';
+import { MovableTime } from './movable-time';
+import { CONTROLLER_ID, type Surroundings } from './node-base';
+import { RequestFaults } from './request-faults';
+import { serverConfig } from './server-config';
+import { startController } from './start-controller';
+
+const MEMORY_BYTES_MAX = 2 ** 30;
+/** Of each broker; the descriptors are those of the user's process. */
+const OPEN_FILES_MAX = 200;
+
+/** A controller and its brokers in one thread. Clients reach them over sockets, they reach each other in memory (decision 57). */
+export class Cluster {
+  readonly activity = new Activity();
+  readonly trueTime = new MovableTime(() => this.activity.happened());
+  readonly time = new MovableTime(() => this.activity.happened());
+  readonly requestFaults = new RequestFaults(this.trueTime, this.activity);
+  readonly brokers: BrokerNode[] = [];
+  readonly #controllerLife = new Life();
+  #claim: DiskLock | undefined;
+
+  constructor(private readonly options: KafkaOptions) {
+    checkOptions(options);
+  }
+
+  async start(): Promise<void> {
+    const { options, time, trueTime, activity } = this;
+    const { brokers = 1, dataDir } = options;
+    const server = serverConfig(options, CONTROLLER_ID);
+    const root = dataDir === undefined ? '/data' : await this.#claimFolder(dataDir, brokers);
+    const life = this.#controllerLife;
+    const disk = life.disk(this.#newDisk(), {});
+    const clusterId = readMetaProperties(disk, `${root}/node-${CONTROLLER_ID}`)?.clusterId ?? randomUuid(randomBytes);
+    const network = createMemoryNetwork({ clock: trueTime, timers: trueTime, latencyMs: { min: 0, max: 0 } });
+    const around: Surroundings = { options, clusterId, network, time, trueTime, activity, root };
+    await startController(around, { nodeId: CONTROLLER_ID, server, life, disk });
+    for (let id = 1; id <= brokers; id += 1) {
+      this.brokers.push(new BrokerNode(id, this.#newDisk(), around, this.requestFaults));
+      await this.broker(id).start();
+    }
+    await this.untilSettled();
+  }
+
+  /** Those that serve. */
+  get servers(): readonly BrokerServer[] {
+    return this.brokers.flatMap(({ server }) => server ?? []);
+  }
+
+  /** One that serves; throws when none does. */
+  get anyServer(): BrokerServer {
+    const [first] = this.servers;
+    if (first === undefined) throw new Error('no broker is running');
+    return first;
+  }
+
+  image(): MetadataImage {
+    return this.anyServer.context.image();
+  }
+
+  broker(id: number): BrokerNode {
+    const broker = this.brokers[id - 1];
+    if (broker === undefined) throw new Error(`there is no broker ${id}; there are 1 to ${this.brokers.length}`);
+    return broker;
+  }
+
+  /** Who leads a partition; throws when nobody does. */
+  leaderOf({ topic, partition }: TopicPartition): BrokerServer {
+    const state = this.image().topicByName(topic)?.partition(partition);
+    const server = state && this.brokers[state.leader - 1]?.server;
+    if (server !== undefined) return server;
+    throw new Error(
+      `${state === undefined ? 'there is no' : 'no running broker leads'} partition ${partition} of ${topic}`,
+    );
+  }
+
+  /** Waits until all brokers know the same and of each other; when all run, until all replicas are in sync too. */
+  async untilSettled(): Promise<void> {
+    await this.activity.until(() => {
+      const images = this.servers.map(({ context }) => context.image());
+      const [image] = images;
+      if (image === undefined) return true;
+      if (images.some(({ provenance }) => provenance.offset !== image.provenance.offset)) return 'the brokers disagree';
+      const mistaken = this.brokers.find(({ id, server }) => image.broker(id)?.fenced !== (server === undefined));
+      if (mistaken !== undefined) return `the cluster has not heard what became of broker ${mistaken.id}`;
+      return images.length < this.brokers.length || outOfSync(image);
+    });
+  }
+
+  async stop(): Promise<void> {
+    const kept = this.#claim === undefined ? [] : this.servers;
+    for (const broker of this.brokers) broker.server = undefined;
+    try {
+      await Promise.all(kept.map((server) => server.stop()));
+    } finally {
+      this.activity.end(new Error('this Kafka was stopped'));
+      for (const each of [this.#controllerLife, this.time, this.trueTime]) each.end();
+      await Promise.all(this.brokers.map((broker) => broker.kill()));
+      this.#claim?.release();
+    }
+  }
+
+  async #claimFolder(dataDir: string, brokers: number): Promise<string> {
+    const root = resolve(dataDir).replaceAll(sep, '/');
+    this.#claim = await claimFolder(root);
+    if (this.#claim === undefined) throw new Error(`dataDir ${root} is in use by another Kafka`);
+    if (claimedDisk.exists(`${root}/node-${brokers + 1}`))
+      throw new Error(`dataDir ${root} is of more brokers than ${brokers}`);
+    return root;
+  }
+
+  #newDisk(): Disk {
+    if (this.#claim !== undefined) return limitOpenFiles(claimedDisk, OPEN_FILES_MAX);
+    const disk = createMemoryDisk();
+    // Told, not enforced: the broker refuses producers in time, and no write has to add up all files.
+    const space = () => ({ totalBytes: MEMORY_BYTES_MAX, freeBytes: MEMORY_BYTES_MAX - disk.usedBytes() });
+    return Object.assign(disk, { space });
+  }
+}
+
+function outOfSync(image: MetadataImage): string | undefined {
+  for (const topic of image.topics()) {
+    for (let index = 0; index < topic.partitionCount; index += 1) {
+      const { isr = [], replicas = [], leader = -1 } = topic.partition(index) ?? {};
+      if (leader < 0 || isr.length < replicas.length) return `partition ${index} of ${topic.name} is not in sync`;
+    }
+  }
+  return undefined;
+}

@@ -1,0 +1,72 @@
+import { DiskError, type Disk, type DiskFile, type DiskLock, type Timers } from '@milena/platform';
+
+/**
+ * What the system does for a process that is killed, done for a node that shares its thread with others: its timers never fire,
+ * its files are closed and its locks free, and whatever of it still runs reaches no disk.
+ */
+export class Life {
+  #isOver = false;
+  readonly #held = new Set<() => void>();
+
+  get isOver(): boolean {
+    return this.#isOver;
+  }
+
+  timers(timers: Timers): Timers {
+    return {
+      after: (delayMs, run) => {
+        if (this.#isOver) return { cancel() {} };
+        const cancel = this.#hold(() => timer.cancel());
+        const timer = timers.after(delayMs, () => {
+          cancel();
+          run();
+        });
+        return { cancel };
+      },
+    };
+  }
+
+  /** `changes` take the place of methods of the disk. */
+  disk(disk: Disk, changes: Partial<Disk>): Disk {
+    return this.#mortal(disk, {
+      ...changes,
+      open: (path, options): DiskFile => {
+        const file = disk.open(path, options);
+        return this.#mortal(file, { close: this.#hold(() => file.close()) });
+      },
+      lock: (path): DiskLock | undefined => {
+        const lock = disk.lock(path);
+        return lock && { release: this.#hold(() => lock.release()) };
+      },
+    });
+  }
+
+  end(): void {
+    this.#isOver = true;
+    for (const release of this.#held) release();
+  }
+
+  /** Gives what releases it, once; the end does so too. */
+  #hold(release: () => void): () => void {
+    const once = (): void => {
+      if (this.#held.delete(once)) release();
+    };
+    this.#held.add(once);
+    return once;
+  }
+
+  #mortal<Port extends object>(port: Port, changes: Partial<Port>): Port {
+    const get = (_: Port, name: string | symbol): unknown => {
+      const member: unknown = Reflect.get(changes, name) ?? Reflect.get(port, name);
+      if (typeof member !== 'function' || name === 'close') return member;
+      return (...args: unknown[]): unknown => {
+        if (this.#isOver) throw new DiskError('EIO', 'of a node that was killed', String(name));
+        const outcome: unknown = Reflect.apply(member, port, args);
+        return outcome instanceof Promise
+          ? outcome.finally(() => this.#isOver && new Promise(() => undefined))
+          : outcome;
+      };
+    };
+    return new Proxy(port, { get });
+  }
+}

@@ -1,0 +1,135 @@
+import type { BrokerContext } from '@milena/broker-server';
+import { ByteReader } from '@milena/bytes';
+import { nearestKey } from '@milena/config-schema';
+import { includesVersion, KAFKA_APIS, readRequestHeader, refusalOf, type Frame } from '@milena/kafka-protocol';
+import { isErrorName, type ErrorName } from '@milena/model';
+import type { Timers } from '@milena/platform';
+import type { RequestScope, Scope } from '../api/faults';
+import type { Activity } from './activity';
+import { checkNames } from './check-options';
+import { namesIn, type Names } from './request-names';
+
+/** What befalls a request. */
+export type RequestEffect = { readonly error: string } | { readonly delayMs: number } | { readonly dropsAnswer: true };
+
+/** A request of a client, and its connection. */
+export interface ClientRequest {
+  readonly frame: Buffer;
+  readonly broker: BrokerContext;
+  readonly closed: AbortSignal;
+  close(): void;
+}
+
+interface Sender extends Names {
+  readonly clientId: string | null;
+  readonly broker: number;
+}
+
+interface Rule {
+  readonly api: string;
+  readonly effect: RequestEffect;
+  readonly scope: RequestScope;
+  /** Lets an answer go that it holds back. */
+  readonly held: Set<() => void>;
+  hits: number;
+  undo(): void;
+}
+
+const APIS = new Map(KAFKA_APIS.map((api) => [api.key, api]));
+const SCOPE = ['clientId', 'topic', 'group', 'broker'] as const;
+/** Of each kind that are remembered of a connection. */
+const NAMES_MAX = 10_000;
+
+function fits({ clientId, topic, group, broker }: Scope, sender: Sender): boolean {
+  const isFrom = (clientId ?? sender.clientId) === sender.clientId && (broker ?? sender.broker) === sender.broker;
+  return (
+    isFrom && (topic === undefined || sender.topics.has(topic)) && (group === undefined || sender.groups.has(group))
+  );
+}
+
+/** Stands between the sockets of a cluster and its brokers. Of several faults that fit a request the oldest befalls it. */
+export class RequestFaults {
+  readonly #rules = new Set<Rule>();
+  readonly #connections = new Map<AbortSignal, Sender & Pick<ClientRequest, 'close'>>();
+
+  constructor(
+    private readonly timers: Timers,
+    private readonly activity: Activity,
+  ) {}
+
+  add(api: string, effect: RequestEffect, scope: RequestScope): Pick<Rule, 'hits' | 'undo'> {
+    checkNames(scope, [...SCOPE, 'times'], 'a scope');
+    const apis = KAFKA_APIS.map(({ name }) => name);
+    if (!apis.includes(api))
+      throw new Error(`Kafka has no API ${api}; it has ${nearestKey(api, apis) ?? apis.join(', ')}`);
+    if ('error' in effect && !isErrorName(effect.error)) throw new Error(`Kafka has no error ${effect.error}`);
+    const undo = (): void => {
+      this.#rules.delete(rule);
+      for (const release of rule.held) release();
+    };
+    const rule: Rule = { api, effect, scope, held: new Set(), hits: 0, undo };
+    this.#rules.add(rule);
+    return rule;
+  }
+
+  closeConnections(scope: Scope): number {
+    checkNames(scope, SCOPE, 'a scope');
+    const meant = [...this.#connections.values()].filter((sender) => fits(scope, sender));
+    for (const { close } of meant) close();
+    return meant.length;
+  }
+
+  /** Answers as a FrameHandler does; `carryOut` is the broker. */
+  async apply(from: ClientRequest, carryOut: () => Promise<Frame | undefined>): Promise<Frame | undefined> {
+    const reader = new ByteReader(from.frame);
+    const { apiKey, apiVersion, correlationId, clientId } = readRequestHeader(reader);
+    const api = APIS.get(apiKey);
+    if (api === undefined || !includesVersion(api.versions, apiVersion)) return carryOut();
+    const request = api.decodeRequest(reader, apiVersion);
+    const sender = { ...namesIn(request, from.broker.image()), clientId, broker: from.broker.nodeId };
+    const rule = [...this.#rules].find(
+      ({ scope, hits, ...each }) => each.api === api.name && hits < (scope.times ?? Infinity) && fits(scope, sender),
+    );
+    this.#remember(from, sender);
+    if (rule === undefined) return carryOut();
+    rule.hits += 1;
+    this.activity.happened();
+    const { effect } = rule;
+    if ('error' in effect) {
+      // Who wants no answer learns of an error by the end of the connection.
+      if (request['acks'] === 0) return void from.close();
+      return api.encodeResponse(
+        apiVersion,
+        correlationId,
+        refusalOf(api, apiVersion, request, effect.error as ErrorName),
+      );
+    }
+    const answer = await carryOut();
+    if ('dropsAnswer' in effect) return void from.close();
+    if (this.#rules.has(rule)) await this.#hold(rule, effect.delayMs);
+    return answer;
+  }
+
+  #hold({ held }: Rule, delayMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const release = (): void => {
+        timer.cancel();
+        held.delete(release);
+        resolve();
+      };
+      const timer = this.timers.after(delayMs, release);
+      held.add(release);
+    });
+  }
+
+  #remember({ closed, close }: ClientRequest, sender: Sender): void {
+    const known = this.#connections.get(closed);
+    if (known !== undefined) {
+      for (const kind of ['topics', 'groups'] as const)
+        for (const name of sender[kind]) if (known[kind].size < NAMES_MAX) known[kind].add(name);
+    } else if (!closed.aborted) {
+      this.#connections.set(closed, { ...sender, close });
+      closed.addEventListener('abort', () => this.#connections.delete(closed));
+    }
+  }
+}

@@ -1,0 +1,29 @@
+import type { MetadataImage } from '@milena/metadata';
+import type { Uuid } from '@milena/model';
+
+/** The topics and groups that requests speak of. */
+export interface Names {
+  readonly topics: Set<string>;
+  readonly groups: Set<string>;
+}
+
+/** Fields, as `list.field`, by what Kafka's schemas call them. */
+const TOPIC = /^(\w*[tT]opics|topicData)\.name$|\.(topic|topicName|topicNames|subscribedTopicNames|resourceName)$/;
+const GROUP = /\.(groupId|groupIds|groups|groupsNames|coordinatorKeys)$|^\.key$/;
+
+/** Of a decoded request of any API. */
+export function namesIn(request: object, image: MetadataImage): Names {
+  const names: Names = { topics: new Set(), groups: new Set() };
+  const visit = (value: unknown, parent: string, field: string): void => {
+    if (Array.isArray(value)) return value.forEach((item) => visit(item, parent, field));
+    if (typeof value === 'string') {
+      const topic = field === 'topicId' ? image.topicById(value as Uuid)?.name : undefined;
+      if (topic !== undefined || TOPIC.test(`${parent}.${field}`)) names.topics.add(topic ?? value);
+      else if (GROUP.test(`${parent}.${field}`)) names.groups.add(value);
+    } else if (typeof value === 'object' && value !== null && !Buffer.isBuffer(value)) {
+      for (const [name, inner] of Object.entries(value)) visit(inner, field, name);
+    }
+  };
+  visit(request, '', '');
+  return names;
+}

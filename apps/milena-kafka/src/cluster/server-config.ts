@@ -1,0 +1,69 @@
+import { environmentEntries } from '@milena/config';
+import {
+  DEVELOPMENT_DEFAULTS,
+  problemText,
+  resolveServerConfig,
+  type ConfigEntry,
+  type ServerConfig,
+} from '@milena/config-schema';
+import type { Config, KafkaOptions } from '../api/options';
+
+/** Keys that say who a node is, where it listens and writes, and how that is secured. */
+const OWN_KEYS =
+  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|sasl|authorizer|controller\.quorum)\..*|.*listener.*)$/;
+
+/** Nobody waits long for a member of KIP-848's groups to hear of a change either. */
+const BRISK_GROUPS = {
+  ...DEVELOPMENT_DEFAULTS,
+  'group.consumer.heartbeat.interval.ms': 500,
+  'group.consumer.min.heartbeat.interval.ms': 500,
+  'group.consumer.assignment.interval.ms': 0,
+};
+
+/** A cluster that is small, and looks often for what time has brought about. */
+function smallCluster(brokers: number): Config {
+  const internal = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
+  return {
+    ...Object.fromEntries(internal.map((topic) => [`${topic}.num.partitions`, brokers])),
+    'default.replication.factor': Math.min(3, brokers),
+    'transaction.state.log.min.isr': 1,
+    'share.coordinator.state.topic.min.isr': 1,
+    'auto.leader.rebalance.enable': false,
+    'metadata.max.idle.interval.ms': 0,
+    // A fetch in a session names no topic, and no fault could tell whether it is meant.
+    'max.incremental.fetch.session.cache.slots': 0,
+    'max.connections.per.ip': 10_000,
+    'log.segment.bytes': 16 * 2 ** 20,
+    'log.segment.delete.delay.ms': 0,
+    'log.cleaner.dedupe.buffer.size': 4 * 2 ** 20,
+    'log.cleaner.backoff.ms': 500,
+    'offsets.retention.check.interval.ms': 500,
+    'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
+  };
+}
+
+function entriesOf(config: Config): readonly ConfigEntry[] {
+  const origin = { source: 'command line', place: 'config' } as const;
+  return Object.entries(config).map(([key, value]) => ({ key, text: String(value), origin }));
+}
+
+/** The configuration of a node; throws with all that is wrong with the options. */
+export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfig {
+  const { brokers = 1, config = {}, env = {}, developmentDefaults = true } = options;
+  const own = Object.keys(config).filter((key) => OWN_KEYS.test(key));
+  if (own.length > 0)
+    throw new Error(`config: ${own.join(', ')} cannot be set here; see the options brokers, port and dataDir`);
+  const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
+  const resolved = resolveServerConfig([
+    ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && BRISK_GROUPS) }),
+    ...environmentEntries(variables).filter(({ key }) => !OWN_KEYS.test(key)),
+    ...entriesOf({
+      ...config,
+      'process.roles': 'broker,controller',
+      'node.id': nodeId,
+      'controller.listener.names': 'CONTROLLER',
+    }),
+  ]);
+  if (!resolved.ok) throw new Error(resolved.problems.map(problemText).join('\n'));
+  return resolved.config;
+}

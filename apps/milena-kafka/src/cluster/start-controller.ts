@@ -1,0 +1,19 @@
+import { createControllerServer } from '@milena/controller-server';
+import { metadataFolder, readBootstrapCheckpoint } from '@milena/raft-driver';
+import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
+
+/** Starts a quorum of one, which lasts as long as its life; resolves when it takes registrations. */
+export async function startController(around: Surroundings, start: NodeStart): Promise<void> {
+  const base = await createNodeBase(around, start);
+  const controller = createControllerServer({
+    ...base,
+    nodeId: start.nodeId,
+    config: { clusterId: around.clusterId, server: start.server },
+    endpoint: CONTROLLER,
+    bootstrapRecords: readBootstrapCheckpoint(start.disk, metadataFolder(base.folder))?.records ?? [],
+  });
+  base.serviceHost.start();
+  controller.start();
+  await base.metadataLog.start();
+  await around.activity.until(() => controller.isReady() || 'the controller is not active');
+}

@@ -1,0 +1,39 @@
+import { connect, type Socket } from 'node:net';
+import { HOST, readLines, sendLine, type Call, type Reply, type ServerAddress } from './json-lines';
+
+/** Calls to a server. It keeps the process alive only while one is under way, and sets no timer that a test could fake. */
+export class ControlClient {
+  readonly #socket: Socket;
+  readonly #waiting = new Map<number, (reply: Omit<Reply, 'id'>) => void>();
+  #calls = 0;
+  #whyClosed: string | undefined;
+
+  constructor({ port, token }: ServerAddress) {
+    this.#socket = connect({ host: HOST, port, noDelay: true });
+    this.#socket.on('close', () => this.close('the server of this Kafka has ended')).write(token);
+    readLines<Reply>(this.#socket, (reply) => this.#waiting.get(reply.id)?.(reply));
+  }
+
+  get isClosed(): boolean {
+    return this.#whyClosed !== undefined;
+  }
+
+  async call(call: Omit<Call, 'id'>): Promise<unknown> {
+    if (this.#whyClosed !== undefined) throw new Error(this.#whyClosed);
+    const id = (this.#calls += 1);
+    sendLine(this.#socket, { ...call, id });
+    this.#socket.ref();
+    const { value, error } = await new Promise<Omit<Reply, 'id'>>((resolve) => this.#waiting.set(id, resolve));
+    this.#waiting.delete(id);
+    if (this.#waiting.size === 0) this.#socket.unref();
+    // Made here, so that its stack leads to the line of the test.
+    if (error !== undefined) throw new Error(error);
+    return value;
+  }
+
+  close(why: string): void {
+    this.#whyClosed ??= why;
+    this.#socket.destroy();
+    for (const settle of this.#waiting.values()) settle({ error: why });
+  }
+}

@@ -1,0 +1,29 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Cluster } from '../cluster/cluster';
+import { untilCoordinated } from '../probes/groups';
+
+/**
+ * The end of a span is gone through timer by timer: a coordinator that finds it was away lets nothing expire for a second, and
+ * sweeps come twice a second. A week of all timers would take minutes.
+ */
+const WALKED_MS = 2_000;
+/** Clients that never pause must not hold the clock. */
+const TURNS_MAX = 1_000;
+
+async function untilQuiet({ time, trueTime }: Cluster): Promise<void> {
+  for (let turn = 0; turn < TURNS_MAX && Math.min(time.nextInMs, trueTime.nextInMs) <= 0; turn += 1) await nextTurn();
+}
+
+/** Lets time pass for the brokers. */
+export async function advanceClock(cluster: Cluster, ms: number): Promise<void> {
+  const { time } = cluster;
+  time.wallAheadMs += ms;
+  for (let leftMs = ms; leftMs > 0;) {
+    const stepMs = Math.min(leftMs, Math.max(leftMs - WALKED_MS, time.nextInMs, 1));
+    leftMs -= stepMs;
+    time.skip(stepMs);
+    await untilQuiet(cluster);
+  }
+  for (const server of cluster.servers) server.lookAtDisks();
+  await untilCoordinated(cluster);
+}

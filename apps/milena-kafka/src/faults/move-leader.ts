@@ -1,0 +1,31 @@
+import { alterPartitionReassignments, electLeaders } from '@milena/kafka-protocol';
+import type { Cluster } from '../cluster/cluster';
+import { ask, granted, TIMEOUT } from '../probes/ask';
+import { untilCoordinated } from '../probes/groups';
+
+/** As an operator does it: the replica is put first, then the preferred leader is elected. Resolves to its broker. */
+export async function moveLeader(
+  cluster: Cluster,
+  topic: string,
+  { partition = 0, to }: { readonly partition?: number; readonly to?: number },
+): Promise<number> {
+  const leader = cluster.leaderOf({ topic, partition }).context.nodeId;
+  if (to === leader) return to;
+  const { replicas = [], isr = [] } = cluster.image().topicByName(topic)?.partition(partition) ?? {};
+  const next = isr.find((id) => id !== leader && id === (to ?? id));
+  const what = `move the leader of ${topic}-${partition}`;
+  if (next === undefined) throw new Error(`cannot ${what}: the brokers that have it in sync are ${isr.join(', ')}`);
+  const partitions = [{ partitionIndex: partition, replicas: [...new Set([next, ...replicas])] }];
+  const ordered = await ask(cluster.anyServer, alterPartitionReassignments, {
+    topics: [{ name: topic, partitions }],
+    ...TIMEOUT,
+  });
+  granted(what, ordered.responses[0]?.partitions[0]);
+  const elected = await ask(cluster.anyServer, electLeaders, {
+    topicPartitions: [{ topic, partitions: [partition] }],
+    ...TIMEOUT,
+  });
+  granted(what, elected.replicaElectionResults[0]?.partitionResult[0]);
+  await untilCoordinated(cluster);
+  return next;
+}

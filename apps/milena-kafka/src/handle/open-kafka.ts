@@ -1,0 +1,47 @@
+import { DEFAULT_TIMEOUT, milliseconds } from '../api/duration';
+import type { Kafka } from '../api/kafka';
+import type { KafkaOptions } from '../api/options';
+import type { ControlClient } from '../control/control-client';
+import { disposers } from './disposers';
+import type { Remote } from './remote';
+import { remoteFaults } from './remote-faults';
+import { waitForMessages } from './wait-for-messages';
+
+/** Has a server start a cluster, and gives the test its handle. `onStopped` is waited for when it has stopped. */
+export async function openKafka(
+  client: ControlClient,
+  options: KafkaOptions,
+  onStopped: () => unknown,
+): Promise<Kafka> {
+  const started = await client.call({ cluster: 0, method: 'start', args: [options] });
+  const { cluster, brokers } = started as { readonly cluster: number; readonly brokers: string[] };
+  let stopping: Promise<void> | undefined;
+  const remote = (async (method, ...args) =>
+    method === 'undo' && stopping !== undefined ? undefined : await client.call({ cluster, method, args })) as Remote;
+  const others = new Set<Kafka>();
+  async function stopAll(): Promise<void> {
+    await Promise.all([...others].map((other) => other.stop()));
+    if (!client.isClosed) await remote('stop');
+  }
+  const stop = (): Promise<void> => (stopping ??= stopAll().finally(onStopped));
+  return {
+    brokers,
+    bootstrapServers: brokers.join(','),
+    faults: remoteFaults(remote),
+    clock: { advance: async (by) => remote('advance', milliseconds(by)), now: () => remote('now') },
+    createTopics: (topics) => remote('createTopics', topics),
+    produce: (topic, messages) => remote('produce', topic, [messages].flat()),
+    messages: waitForMessages.bind(undefined, remote) as Kafka['messages'],
+    offsets: (topic, of = {}) => remote('offsets', topic, of),
+    waitForGroup: async (group, { timeout = DEFAULT_TIMEOUT, ...condition } = {}) =>
+      await remote('waitForGroup', group, condition, milliseconds(timeout)),
+    reset: () => remote('reset'),
+    async fresh(given = {}) {
+      const other: Kafka = await openKafka(client, given, () => others.delete(other));
+      others.add(other);
+      return other;
+    },
+    stop,
+    ...disposers('asyncDispose', stop),
+  };
+}

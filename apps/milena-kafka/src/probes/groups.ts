@@ -1,0 +1,93 @@
+import { consumerAssignment } from '@milena/kafka-protocol';
+import { topicPartitionName } from '@milena/model';
+import type { Group, GroupCondition, GroupMember } from '../api/kafka';
+import { checkNames } from '../cluster/check-options';
+import type { Cluster } from '../cluster/cluster';
+import { committedBy, coordinatorOf, offsetAt } from './offsets';
+import { committedBatches } from './read-messages';
+
+/** Waits until every running broker answers for the groups that are its own. */
+export async function untilCoordinated(cluster: Cluster): Promise<void> {
+  await cluster.servers[0]?.context.groups.locate('');
+  await cluster.untilSettled();
+  for (const { context } of cluster.servers) {
+    const list = () => context.groups.listGroups({ states: [], types: [] });
+    await cluster.activity.until(
+      async () => (await list()).error === 'NONE' || `broker ${context.nodeId} still loads groups`,
+    );
+  }
+}
+
+/** State and members of a group, and whether it is one of the classic protocol. */
+export async function describeGroup(
+  cluster: Cluster,
+  groupId: string,
+): Promise<Omit<Group, 'lag'> & { isClassic: boolean }> {
+  const coordinator = coordinatorOf(cluster, groupId);
+  const modern = await coordinator.describeConsumerGroup(groupId);
+  if (modern.error === 'NONE') {
+    const members = modern.members.map(({ memberId, clientId, assigned }) => {
+      const named = [...assigned].map(
+        ([id, partitions]) => [cluster.image().topicById(id)?.name ?? id, [...partitions]] as const,
+      );
+      return { memberId, clientId, partitions: Object.fromEntries(named) };
+    });
+    return { state: modern.state, members, isClassic: false };
+  }
+  const { state, protocolType, ...classic } = await coordinator.describeGroup(groupId);
+  const members = classic.members.map(({ memberId, clientId, assignment }) => {
+    const isReadable = protocolType === 'consumer' && assignment.length > 0;
+    const assigned = isReadable ? consumerAssignment.decode(assignment).assignedPartitions : [];
+    return {
+      memberId,
+      clientId,
+      partitions: Object.fromEntries(assigned.map(({ topic, partitions }) => [topic, partitions])),
+    };
+  });
+  return { state, members, isClassic: true };
+}
+
+/** Counted in records: the marker at the end of a transaction has an offset that many consumers never commit. */
+async function lagOf(cluster: Cluster, groupId: string, members: readonly GroupMember[]): Promise<number> {
+  const assigned = members
+    .flatMap(({ partitions }) => Object.entries(partitions))
+    .flatMap(([topic, partitions]) => partitions.map((partition) => ({ topic, partition, offset: 0 })));
+  const places = new Map(
+    [...assigned, ...(await committedBy(cluster, groupId))].map((at) => [topicPartitionName(at), at]),
+  );
+  let lag = 0;
+  for (const at of places.values()) {
+    if (cluster.image().topicByName(at.topic) === undefined) continue;
+    const from = Math.max(at.offset, await offsetAt(cluster, at, 'start'));
+    for await (const { header } of committedBatches(cluster, at, from))
+      lag += Math.min(header.recordCount, header.nextOffset - from);
+  }
+  return lag;
+}
+
+function isMet({ members, lag }: GroupCondition, group: Group): boolean {
+  const hasMembers =
+    members === undefined ? lag !== undefined || group.members.length > 0 : group.members.length === members;
+  const isSettled =
+    ['Stable', 'Empty'].includes(group.state) || (group.state === 'Dead' && members === 0 && lag === undefined);
+  return isSettled && hasMembers && group.lag <= (lag ?? Infinity);
+}
+
+/** Resolves to the group once it is as asked. */
+export function waitForGroup(
+  cluster: Cluster,
+  groupId: string,
+  condition: GroupCondition,
+  timeoutMs: number,
+): Promise<Group> {
+  checkNames(condition, ['members', 'lag'], 'a condition of a group');
+  async function look(): Promise<Group | string> {
+    const { state, members } = await describeGroup(cluster, groupId);
+    const group = { state, members, lag: await lagOf(cluster, groupId, members) };
+    if (isMet(condition, group)) return group;
+    if (state === 'Dead') return `there is no group ${groupId}`;
+    const who = members.map(({ clientId, partitions }) => `\n  ${clientId} ${JSON.stringify(partitions)}`).join('');
+    return `group ${groupId} is not ${JSON.stringify(condition)}: it is ${state} with a lag of ${group.lag} and ${members.length} members${who}`;
+  }
+  return cluster.activity.until<Group>(() => look().catch((error: Error) => error.message), timeoutMs);
+}

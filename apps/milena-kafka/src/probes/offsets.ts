@@ -1,0 +1,58 @@
+import type { GroupCoordinators } from '@milena/broker-server';
+import { listOffsets } from '@milena/kafka-protocol';
+import { errorInfo, errorName, type TopicPartition } from '@milena/model';
+import type { PartitionOffsets } from '../api/kafka';
+import type { Cluster } from '../cluster/cluster';
+import { ask, granted } from './ask';
+import { noSuchTopic, partitionsOf } from './partitions';
+
+const TIMESTAMPS = { start: -2, end: -1 } as const;
+
+/** Where a partition begins or ends. A leader that is new may take a moment to know. */
+export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof typeof TIMESTAMPS): Promise<number> {
+  const topics = [{ name: at.topic, partitions: [{ partitionIndex: at.partition, timestamp: TIMESTAMPS[which] }] }];
+  return cluster.activity.until<number>(async () => {
+    const answer = (await ask(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]?.partitions[0];
+    const error = errorName(answer?.errorCode ?? -1);
+    return errorInfo(error).retriable ? `${at.topic} is still ${error}` : granted(`read ${at.topic}`, answer).offset;
+  });
+}
+
+/** The coordinator of a group; throws when there is none. */
+export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinators {
+  const partition = cluster.anyServer.context.groups.partitionFor(group);
+  return cluster.leaderOf({ topic: '__consumer_offsets', partition }).context.groups;
+}
+
+/** All offsets of a group. */
+export async function committedBy(cluster: Cluster, groupId: string): Promise<(TopicPartition & { offset: number })[]> {
+  const { topics, error } = await coordinatorOf(cluster, groupId).fetchOffsets({ groupId });
+  if (error !== 'NONE') throw new Error(`cannot read the offsets of ${groupId}: ${error}`);
+  return topics.flatMap(({ topic, partitions }) =>
+    partitions.map(({ partition, offset }) => ({ topic, partition, offset })),
+  );
+}
+
+/** Of every partition of a topic. */
+export async function offsetsOf(
+  cluster: Cluster,
+  topic: string,
+  { group }: { readonly group?: string },
+): Promise<PartitionOffsets[]> {
+  const partitions = partitionsOf(cluster, topic);
+  if (partitions.length === 0) throw new Error(noSuchTopic(cluster, topic));
+  const commits = group === undefined ? [] : await committedBy(cluster, group);
+  const found = partitions.map(async (at) => {
+    const { partition } = at;
+    const committed = commits.find((each) => each.topic === topic && each.partition === partition)?.offset;
+    const [start, end] = [await offsetAt(cluster, at, 'start'), await offsetAt(cluster, at, 'end')];
+    return {
+      partition,
+      leader: cluster.leaderOf(at).context.nodeId,
+      start,
+      end,
+      ...(committed !== undefined && { committed }),
+    };
+  });
+  return Promise.all(found);
+}

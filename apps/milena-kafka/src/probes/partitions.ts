@@ -1,0 +1,38 @@
+import { createTopics } from '@milena/kafka-protocol';
+import type { TopicPartition } from '@milena/model';
+import type { TopicOptions } from '../api/options';
+import { checkNames, checkWhole } from '../cluster/check-options';
+import type { Cluster } from '../cluster/cluster';
+import { ask, TIMEOUT } from './ask';
+
+/** None when there is no such topic. */
+export function partitionsOf(cluster: Cluster, topic: string): readonly TopicPartition[] {
+  const length = cluster.image().topicByName(topic)?.partitionCount ?? 0;
+  return Array.from({ length }, (_, partition) => ({ topic, partition }));
+}
+
+/** Those of users. */
+export function topicNames(cluster: Cluster): readonly string[] {
+  const internal = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
+  return Array.from(cluster.image().topics(), ({ name }) => name).filter((name) => !internal.includes(name));
+}
+
+/** What to tell somebody who asks for a topic that is not there. */
+export function noSuchTopic(cluster: Cluster, topic: string): string {
+  return `there is no topic ${topic}; there are: ${topicNames(cluster).slice(0, 20).join(', ') || 'none'}`;
+}
+
+/** Has topics made, without their messages; resolves to what the broker says of each, once every broker knows. */
+export async function makeTopics(cluster: Cluster, entries: readonly (readonly [string, TopicOptions])[]) {
+  const topics = entries.map(([name, options]) => {
+    checkNames(options, ['partitions', 'replicationFactor', 'config', 'messages'], `topic ${name}`);
+    checkWhole(`partitions of ${name}`, options.partitions, [1, 10_000]);
+    checkWhole(`replicationFactor of ${name}`, options.replicationFactor, [1, cluster.brokers.length]);
+    const { partitions = -1, replicationFactor = -1, config = {} } = options;
+    const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
+    return { name, numPartitions: partitions, replicationFactor, assignments: [], configs };
+  });
+  const answer = await ask(cluster.anyServer, createTopics, { topics, ...TIMEOUT });
+  await cluster.untilSettled();
+  return answer.topics;
+}

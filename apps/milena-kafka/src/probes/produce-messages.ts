@@ -1,0 +1,64 @@
+import { produce } from '@milena/kafka-protocol';
+import { NO_EPOCH, timestampMs, ZERO_OFFSET, type TopicPartition } from '@milena/model';
+import { encodeBatch, type NewRecord } from '@milena/record-batch';
+import type { Content, NewMessage } from '../api/options';
+import { checkNames, checkWhole } from '../cluster/check-options';
+import type { Cluster } from '../cluster/cluster';
+import { ask, granted, TIMEOUT } from './ask';
+import { partitionOfKey } from './partition-of-key';
+import { makeTopics, partitionsOf } from './partitions';
+
+/** A producer's usual `batch.size`. */
+const BATCH_BYTES = 16 * 1024;
+
+interface Placed {
+  readonly record: NewRecord;
+  readonly partition: number;
+  offset: number;
+}
+
+function bytesOf(content: Content = null): Buffer | null {
+  if (content === null || Buffer.isBuffer(content)) return content;
+  return Buffer.from(typeof content === 'string' ? content : JSON.stringify(content));
+}
+
+function place(message: NewMessage, partitions: number): Placed {
+  checkNames(message, ['key', 'value', 'headers', 'partition', 'timestamp'], 'a message');
+  checkWhole('partition', message.partition, [0, partitions - 1]);
+  checkWhole('timestamp', message.timestamp, [0, Number.MAX_SAFE_INTEGER]);
+  const key = bytesOf(message.key);
+  const { partition = key === null ? 0 : partitionOfKey(key, partitions), timestamp } = message;
+  const headers = Object.entries(message.headers ?? {}).map(([name, value]) => ({ key: name, value: bytesOf(value) }));
+  const time = timestamp !== undefined && { timestamp: timestampMs(timestamp) };
+  return { record: { key, value: bytesOf(message.value), headers, ...time }, partition, offset: -1 };
+}
+
+async function append(cluster: Cluster, to: TopicPartition, placed: readonly Placed[]): Promise<void> {
+  const head = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: cluster.time.wallMs() };
+  const records = encodeBatch({ ...head, records: placed.map(({ record }) => record) });
+  if (records.length > BATCH_BYTES && placed.length > 1) {
+    const step = Math.ceil(placed.length / Math.ceil(records.length / BATCH_BYTES));
+    for (let at = 0; at < placed.length; at += step) await append(cluster, to, placed.slice(at, at + step));
+    return;
+  }
+  const topicData = [{ name: to.topic, partitionData: [{ index: to.partition, records }] }];
+  const answering = ask(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
+  const { responses } = await cluster.activity.race(answering, `the leader of ${to.topic} has not answered`);
+  const { baseOffset } = granted(`write to ${to.topic}`, responses[0]?.partitionResponses[0]);
+  for (const [index, each] of placed.entries()) each.offset = baseOffset + index;
+}
+
+/** Writes with acks=all; resolves to the place of each message. */
+export async function produceMessages(cluster: Cluster, topic: string, messages: readonly NewMessage[]) {
+  const [made] = partitionsOf(cluster, topic).length === 0 ? await makeTopics(cluster, [[topic, {}]]) : [];
+  const partitions = partitionsOf(cluster, topic);
+  if (partitions.length === 0) granted(`create topic ${topic}`, made);
+  const placed = [messages].flat().map((message) => place(message, partitions.length));
+  for (const partition of new Set(placed.map((each) => each.partition)))
+    await append(
+      cluster,
+      { topic, partition },
+      placed.filter((each) => each.partition === partition),
+    );
+  return placed.map(({ partition, offset }) => ({ partition, offset }));
+}

@@ -1,0 +1,76 @@
+import { fetch } from '@milena/kafka-protocol';
+import type { TopicPartition } from '@milena/model';
+import type { Compressor } from '@milena/platform';
+import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type BatchView } from '@milena/record-batch';
+import type { Message } from '../api/kafka';
+import type { Cluster } from '../cluster/cluster';
+import { ask, granted } from './ask';
+import { offsetAt } from './offsets';
+import { noSuchTopic, partitionsOf } from './partitions';
+
+const FETCH = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1 } as const;
+const PAGE_BYTES = 2 ** 20;
+const RECORDS_BYTES_MAX = 2 ** 28;
+
+/** The next offset of each partition, and how long the reader still waits. */
+export interface Reading {
+  readonly next: readonly number[];
+  readonly leftMs: number;
+}
+
+/** The batches of a partition that a reader of committed records takes, from an offset on. */
+export async function* committedBatches(cluster: Cluster, at: TopicPartition, from: number): AsyncGenerator<BatchView> {
+  const end = await offsetAt(cluster, at, 'end');
+  for (let next = Math.max(from, await offsetAt(cluster, at, 'start')); next < end;) {
+    const topics = [
+      { topic: at.topic, partitions: [{ partition: at.partition, fetchOffset: next, partitionMaxBytes: PAGE_BYTES }] },
+    ];
+    const { responses } = await ask(cluster.leaderOf(at), fetch, { ...FETCH, topics });
+    const { records, abortedTransactions } = granted(`read ${at.topic}`, responses[0]?.partitions[0]);
+    if (records === null || records.length === 0) return;
+    const aborted = [...(abortedTransactions ?? [])];
+    for (const batch of batchesOf(records)) {
+      const { producerId, lastOffset, isControl, isTransactional, nextOffset } = batch.header;
+      const abort = aborted.findIndex((each) => each.producerId === producerId && each.firstOffset <= lastOffset);
+      if (isControl && abort >= 0) aborted.splice(abort, 1);
+      if (!isControl && !(isTransactional && abort >= 0)) yield batch;
+      next = nextOffset;
+    }
+  }
+}
+
+async function recordsOf({ header: { compression }, bytes }: BatchView, compressor: Compressor) {
+  if (compression === 'none') return decodeRecords(bytes);
+  const records = await compressor.decompress(compression, bytes.subarray(BATCH_HEADER_BYTES), RECORDS_BYTES_MAX);
+  if (typeof records === 'string') throw new Error(`a batch of ${compression} is ${records}`);
+  return decodeRecords(replaceRecords(bytes, 'none', records));
+}
+
+async function readPage(cluster: Cluster, topic: string, next: Reading['next']) {
+  const { compressor } = cluster.anyServer.context.platform;
+  const messages: Message<Buffer>[] = [];
+  let bytes = 0;
+  for (const at of partitionsOf(cluster, topic)) {
+    const from = Math.max(next[at.partition] ?? 0, await offsetAt(cluster, at, 'start'));
+    for await (const batch of committedBatches(cluster, at, from)) {
+      for (const record of await recordsOf(batch, compressor)) {
+        const headers = Object.fromEntries(record.headers.map(({ key, value }) => [key, value]));
+        if (record.offset >= from) messages.push({ partition: at.partition, ...record, headers });
+      }
+      bytes += batch.bytes.length;
+      if (bytes >= PAGE_BYTES && messages.length > 0) return { messages, hasMore: true };
+    }
+  }
+  return { messages, hasMore: false };
+}
+
+/** Some of the messages that are new to a reader, waiting for the first; none when the time is over. */
+export async function readMessages(cluster: Cluster, topic: string, { next, leftMs }: Reading) {
+  const endMs = cluster.trueTime.monotonicMs() + leftMs;
+  // While a leader changes, only who cannot wait any longer hears of it.
+  const look = () => readPage(cluster, topic, next).catch((error: Error) => error);
+  const page = await cluster.activity.watch(look, (seen) => 'messages' in seen && seen.messages.length > 0, leftMs);
+  if (!('messages' in page)) throw page;
+  const missing = partitionsOf(cluster, topic).length === 0 ? noSuchTopic(cluster, topic) : undefined;
+  return { ...page, missing, leftMs: endMs - cluster.trueTime.monotonicMs() };
+}

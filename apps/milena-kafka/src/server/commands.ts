@@ -1,0 +1,76 @@
+import type { RequestScope, Scope } from '../api/faults';
+import type { KafkaOptions } from '../api/options';
+import { Cluster } from '../cluster/cluster';
+import { advanceClock } from '../faults/advance-clock';
+import { fillDisk, killBroker, restartBroker } from '../faults/broker-faults';
+import { expireMembers } from '../faults/expire-members';
+import { moveLeader } from '../faults/move-leader';
+import type { RequestEffect } from '../cluster/request-faults';
+import { untilCoordinated, waitForGroup } from '../probes/groups';
+import { offsetsOf } from '../probes/offsets';
+import { produceMessages } from '../probes/produce-messages';
+import { readMessages } from '../probes/read-messages';
+import { reset } from '../probes/reset';
+import { createTopics, topicEntries } from '../probes/topics';
+
+/** What tests can have done with a cluster. Arguments and results travel as JSON. */
+export type Commands = ReturnType<typeof commandsOf>;
+
+/** Starts a cluster; resolves when its topics can be written and its groups joined. */
+export async function startCommands(options: KafkaOptions): Promise<Commands> {
+  const cluster = new Cluster(options);
+  try {
+    await cluster.start();
+    const missing = topicEntries(options.topics).filter(([name]) => cluster.image().topicByName(name) === undefined);
+    await Promise.all([createTopics(cluster, Object.fromEntries(missing)), untilCoordinated(cluster)]);
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+  return commandsOf(cluster, options);
+}
+
+function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
+  const { requestFaults, activity } = cluster;
+  const faults = new Map<number, { undo(): unknown; readonly hits?: number }>();
+  let count = 0;
+  const keep = (fault: { undo(): unknown }): number => {
+    faults.set((count += 1), fault);
+    return count;
+  };
+  async function undo(id: number): Promise<void> {
+    const fault = faults.get(id);
+    faults.delete(id);
+    await fault?.undo();
+  }
+  return {
+    addresses: () => cluster.brokers.map(({ address }) => address),
+    createTopics: createTopics.bind(undefined, cluster),
+    produce: produceMessages.bind(undefined, cluster),
+    read: readMessages.bind(undefined, cluster),
+    offsets: offsetsOf.bind(undefined, cluster),
+    waitForGroup: waitForGroup.bind(undefined, cluster),
+    advance: advanceClock.bind(undefined, cluster),
+    now: (): number => cluster.time.wallMs(),
+    moveLeader: moveLeader.bind(undefined, cluster),
+    expireMembers: expireMembers.bind(undefined, cluster),
+    restartBroker: restartBroker.bind(undefined, cluster),
+    closeConnections: (scope: Scope) => requestFaults.closeConnections(scope),
+    killBroker: async (id: number) => keep({ undo: await killBroker(cluster, id) }),
+    fillDisk: (id: number | null) => keep({ undo: fillDisk(cluster, id) }),
+    disturb: (api: string, effect: RequestEffect, scope: RequestScope) => keep(requestFaults.add(api, effect, scope)),
+    async hit(id: number, times: number, timeoutMs: number): Promise<void> {
+      const hits = (): number => faults.get(id)?.hits ?? 0;
+      await activity.until(
+        () => hits() >= times || `the fault has befallen ${hits()} requests, not ${times}`,
+        timeoutMs,
+      );
+    },
+    undo,
+    async reset(): Promise<void> {
+      await Promise.all([...faults.keys()].map(undo));
+      await reset(cluster, topics);
+    },
+    stop: () => cluster.stop(),
+  };
+}

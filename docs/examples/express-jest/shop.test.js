@@ -1,0 +1,30 @@
+const { useKafka } = require('milena-kafka');
+const { startShop } = require('./shop');
+
+const kafka = useKafka({ topics: { orders: { partitions: 3 } } });
+
+describe('the shop', () => {
+  let shop;
+  beforeAll(async () => void (shop = await startShop(kafka.brokers)));
+  afterAll(() => shop.stop());
+
+  const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"cents":250}' };
+  const order = async (id) => (await fetch(`${shop.url}/orders/${id}`, request)).status;
+
+  test('writes an order', async () => {
+    expect(await order('a')).toBe(202);
+    expect(await kafka.messages('orders')).toEqual([expect.objectContaining({ key: 'a', value: '{"cents":250}' })]);
+  });
+
+  test('writes it once when an answer is lost', async () => {
+    await kafka.faults.dropAnswer('Produce', { times: 1 });
+    expect(await order('b')).toBe(202);
+    expect(await kafka.messages('orders')).toHaveLength(1);
+  });
+
+  test('accepts nothing that Kafka has not taken', async () => {
+    await kafka.faults.fillDisk();
+    expect(await order('c')).toBe(503);
+    expect(await kafka.messages('orders')).toStrictEqual([]);
+  });
+});

@@ -1,0 +1,37 @@
+// What a test waits for before it has written and read its first record, with milena-kafka and with Apache Kafka's jars.
+import { performance } from 'node:perf_hooks';
+import { startApacheKafka } from '../conformance/apache-kafka.mjs';
+import { shareOfMemory } from '../conformance/footprint.mjs';
+import { withPackage } from '../conformance/package/install.mjs';
+import { unmet } from '../conformance/prerequisites.mjs';
+import { run as runCommand } from '../conformance/process.mjs';
+import { inTurns, printFigures } from './compare/turns.mjs';
+
+export const title = 'from nothing to the first record that kafkajs has written and read';
+
+const firstRecord = async (cwd, how) =>
+  JSON.parse((await runCommand(process.execPath, ['first-record.mjs', how], { cwd })).stdout);
+
+async function apacheKafka(cwd) {
+  const began = performance.now();
+  const kafka = await startApacheKafka({
+    set: { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.num.partitions': '1' },
+  });
+  const readyMs = performance.now() - began;
+  try {
+    const { ms } = await firstRecord(cwd, kafka.address);
+    return { readyMs, ms: readyMs + ms, mb: (shareOfMemory(kafka.nodes[0].pid) * 2 ** 20) / 1e6 };
+  } finally {
+    await kafka.stop();
+  }
+}
+
+export const run = (print) =>
+  withPackage(async ({ project }) => {
+    const figures = {};
+    await inTurns([{ name: 'alone' }, { name: 'shared' }], ({ name }) => firstRecord(project, name), 9, figures);
+    const jars = await unmet(['kafkaTools']);
+    if (jars === undefined) await inTurns([{ name: 'Apache Kafka' }], () => apacheKafka(project), 3, figures);
+    else print(`without Apache Kafka: ${jars}`);
+    printFigures(figures, print);
+  });

@@ -1,0 +1,107 @@
+// What a test asks of its Kafka, and what it is told when it asks for something wrong.
+import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { useKafka } from 'milena-kafka/node-test';
+import { clientOf, consumerOf, patiently, producerOf, valuesOf } from './clients.mjs';
+
+describe('a Kafka', () => {
+  const prices = { config: { 'cleanup.policy': 'compact' }, messages: [{ key: 'tea', value: { cents: 250 } }] };
+  const kafka = useKafka({ topics: { orders: { partitions: 7 }, prices } });
+
+  test('puts a key where a client does', async (t) => {
+    const messages = Array.from({ length: 50 }, (_, index) => ({ key: 'é'.repeat(index % 5) + 7 ** index, value: '' }));
+    const places = await kafka.produce('orders', messages);
+    await (await producerOf(t, kafka)).send({ topic: 'orders', messages });
+    for (const { key, partition } of await kafka.messages('orders', { until: 100 }))
+      assert.equal(partition, places[messages.findIndex((each) => each.key === key)].partition);
+  });
+
+  test('keeps bytes, nulls, headers and times', async () => {
+    const message = { key: Buffer.of(0xff), value: null, headers: { a: Buffer.of(0), b: null }, timestamp: Date.now() };
+    await kafka.produce('new', message);
+    assert.deepEqual(await kafka.messages('new', { raw: true }), [{ partition: 0, offset: 0, ...message }]);
+  });
+
+  test('writes and reads 20,000 messages, in order', async () => {
+    const values = Array.from({ length: 20_000 }, (_, index) => `${index}`.padStart(200));
+    await kafka.produce(
+      'many',
+      values.map((value) => ({ value })),
+    );
+    assert.ok(`${valuesOf(await kafka.messages('many'))}` === `${values}`);
+  });
+
+  for (const codec of ['gzip', 'snappy', 'lz4', 'zstd'])
+    test(`has ${codec}`, async () => {
+      await kafka.createTopics({ packed: { config: { 'compression.type': codec }, messages: [{ value: codec }] } });
+      assert.deepEqual(valuesOf(await kafka.messages('packed')), [codec]);
+    });
+
+  test('waits for messages of a topic that is not there yet', async () => {
+    const waiting = kafka.messages('later', { until: (all) => all.at(-1)?.value === 'b', ...patiently });
+    for (const value of 'ab') await kafka.produce('later', { value });
+    assert.deepEqual(valuesOf(await waiting), ['a', 'b']);
+  });
+
+  test('is reset under a consumer that goes on', async (t) => {
+    const { seen } = await consumerOf(t, kafka);
+    for (const topic of ['orders', 'prices', 'stray']) await kafka.produce(topic, { key: 'k', value: 'before' });
+    await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+    await kafka.faults.error('Fetch', 'NOT_LEADER_OR_FOLLOWER');
+    await kafka.faults.killBroker();
+    await kafka.reset();
+    await assert.rejects(kafka.messages('stray'), /there is no topic stray/);
+    assert.deepEqual(valuesOf(await kafka.messages('prices')), ['{"cents":250}']);
+    await kafka.produce('orders', { value: 'after' });
+    assert.deepEqual(valuesOf(await kafka.messages('orders')), ['after']);
+    await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+    assert.deepEqual(seen, ['before', 'after']);
+  });
+
+  test('keeps a dataDir to itself, and over kills and starts', async () => {
+    const options = { dataDir: mkdtempSync('data-'), topics: { prices } };
+    const first = await kafka.fresh(options);
+    await first.produce('prices', { key: 'rum', value: '900' });
+    await assert.rejects(kafka.fresh(options), /is in use/);
+    await first.faults.restartBroker();
+    await first.stop();
+    await assert.rejects(first.messages('prices'), /was stopped/);
+    assert.deepEqual(valuesOf(await (await kafka.fresh(options)).messages('prices')), ['{"cents":250}', '900']);
+  });
+
+  test("takes a compose file's variables", async () => {
+    const env = {
+      KAFKA_CFG_NUM_PARTITIONS: 4,
+      KAFKA_MESSAGE_MAX_BYTES: 200,
+      KAFKA_ZOOKEEPER_CONNECT: 'zk:2181',
+      KAFKA_LISTENERS: 'A://:1',
+      KAFKA_OPTS: '-x',
+    };
+    const other = await kafka.fresh({ env, topics: ['a'] });
+    const admin = clientOf(other).admin();
+    assert.equal((await admin.fetchTopicOffsets('a').finally(() => admin.disconnect())).length, 4);
+    await assert.rejects(other.produce('a', { value: 'x'.repeat(200) }), /MESSAGE_TOO_LARGE/);
+  });
+
+  for (const [ask, told] of [
+    [() => kafka.messages('prices', { until: 2, timeout: 20 }), /2 messages; prices has 1\n.*tea/],
+    [() => kafka.messages('order', { until: 1, timeout: 20 }), /no topic order; there are: .*orders/],
+    [() => kafka.waitForGroup('nobody', { timeout: 20 }), /there is no group nobody/],
+    [() => kafka.createTopics(['orders']), /TOPIC_ALREADY_EXISTS/],
+    [() => kafka.createTopics({ a: { partition: 2 } }), /did you mean partitions/],
+    [() => kafka.produce('a b', { value: '' }), /INVALID_TOPIC/],
+    [() => kafka.produce('orders', { value: '', partition: 7 }), /from 0 to 6/],
+    [() => kafka.produce('orders', 'text'), /a message must be an object/],
+    [() => kafka.fresh({ brokers: 0 }), /brokers must be/],
+    [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /taken|in use/],
+    [() => kafka.fresh({ config: { 'num.partition': 2 } }), /did you mean num.partitions/],
+    [() => kafka.fresh({ config: { listeners: 'A://:1' } }), /listeners cannot be set/],
+    [() => kafka.faults.error('produce', 'NONE'), /no API produce; it has Produce/],
+    [() => kafka.faults.error('Produce', 'OOPS'), /no error OOPS/],
+    [() => kafka.faults.killBroker(2), /no broker 2/],
+    [() => kafka.faults.moveLeader('orders'), /in sync are 1/],
+    [() => kafka.clock.advance('a week'), /no duration/],
+  ])
+    test(`says ${told}`, () => assert.rejects(ask, told));
+});

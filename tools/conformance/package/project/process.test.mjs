@@ -1,0 +1,101 @@
+// A Kafka and the process that has started it.
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { test } from 'node:test';
+import { startKafka } from 'milena-kafka';
+import { consumerOf, patiently } from './clients.mjs';
+
+const starts = Number(process.env.STARTS);
+
+/** Resolves when it has said something; `ended` to its exit code. It leads a process group. */
+async function launch(...args) {
+  const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], detached: true });
+  const ended = once(child, 'exit').then(([code]) => code);
+  return { child, ended, said: String(await once(child.stdout, 'data')) };
+}
+
+const script = (text) => launch('--input-type=module', '-e', text);
+const starting = (options) =>
+  `import { startKafka } from 'milena-kafka'; console.log((await startKafka(${JSON.stringify(options)})).brokers[0]);`;
+
+test('a process that forgets to stop it ends', async () => {
+  assert.equal(await (await script(starting({}))).ended, 0);
+});
+
+test('kill -9 leaves no process, no port and no lock, 20 times', async () => {
+  const dataDir = mkdtempSync('data-');
+  for (let round = 0; round < 20; round += 1) {
+    const { child, ended, said } = await script(
+      `${starting(round % 5 === 0 ? { dataDir } : {})} setInterval(() => 0, 1e3);`,
+    );
+    child.kill('SIGKILL');
+    await ended;
+    assert.throws(() => process.kill(-child.pid, 0), { code: 'ESRCH' });
+    await assert.rejects(once(connect(Number(said.split(':')[1]), '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
+  }
+});
+
+for (const developmentDefaults of [true, false])
+  test(`a member that was killed is let go before its session ends: ${developmentDefaults}`, async (t) => {
+    const kafka = await startKafka({
+      topics: ['orders'],
+      developmentDefaults,
+      config: { 'group.initial.rebalance.delay.ms': 0 },
+    });
+    t.after(() => kafka.stop());
+    const { child, ended } = await script(
+      `import { consumerOf } from './clients.mjs'; await consumerOf({ after() {} }, { brokers: ['${kafka.brokers}'] }); console.log();`,
+    );
+    child.kill('SIGKILL');
+    await ended;
+    const emptied = kafka.waitForGroup('billing', { members: 0, timeout: developmentDefaults ? '20s' : '1500ms' });
+    await (developmentDefaults ? emptied : assert.rejects(emptied, /Stable with a lag of 0 and 1 members/));
+  });
+
+test('the command serves a seed until it is told to stop', async (t) => {
+  writeFileSync(
+    'topics.yaml',
+    'topics:\n  empty:\n  orders:\n    messages:\n      - { key: a, value: { paid: true } }\n',
+  );
+  const { child, ended, said } = await launch('node_modules/.bin/milena-kafka', '--port', '0', '--seed', 'topics.yaml');
+  t.after(() => child.kill());
+  const first = Promise.withResolvers();
+  const consumer = await consumerOf(t, { brokers: said.match(/127\S+\d/) }, { work: first.resolve });
+  await first.promise;
+  await consumer.disconnect();
+  child.kill('SIGINT');
+  assert.deepEqual([consumer.seen, await ended], [['{"paid":true}'], 0]);
+});
+
+/** Neither descriptors grow between the first quarter of the starts and the end, nor what `measure` tells by `mbMax`. */
+async function startOften(t, { count, start, measure, mbMax }) {
+  const seen = [];
+  for (let done = 1; done <= count; done += 1) {
+    const kafka = await start({ topics: { orders: { messages: [{ value: 'x'.repeat(100_000) }] } } });
+    await kafka.messages('orders', { until: 1, ...patiently });
+    await kafka.stop();
+    globalThis.gc();
+    if (done === count >> 2 || done === count)
+      seen.push({ mb: Math.round((await measure()) / 1e6), descriptors: readdirSync('/dev/fd').length });
+  }
+  const [early, late] = seen;
+  t.diagnostic(`measured: ${t.name}: after a quarter and at the end ${JSON.stringify(seen)}`);
+  assert.ok(late.descriptors <= early.descriptors && late.mb < early.mb + mbMax, JSON.stringify(seen));
+}
+
+test(`${starts} servers one after the other`, (t) =>
+  startOften(t, { count: starts, start: startKafka, measure: process.memoryUsage.rss, mbMax: 50 }));
+
+test('200 clusters of one server one after the other', async (t) => {
+  const [[thread], kafka] = await Promise.all([once(process, 'worker'), startKafka()]);
+  async function measure() {
+    await once((await thread.getHeapSnapshot()).resume(), 'end'); // the one way to have another thread collect its garbage
+    const { used_heap_size: heap, external_memory: buffers } = await thread.getHeapStatistics();
+    return heap + buffers;
+  }
+  thread.ref();
+  await startOften(t, { count: 200, start: kafka.fresh, measure, mbMax: 10 }).finally(kafka.stop);
+});

@@ -1,0 +1,64 @@
+// `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the folder that is named. It publishes nothing.
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { build } from 'esbuild';
+import typescript from 'typescript';
+import { root } from '../build/input-hash.mjs';
+
+const app = join(root, 'apps', 'milena-kafka');
+const [, , elsewhere] = process.argv;
+const folder = elsewhere ?? join(root, 'dist', 'milena-kafka');
+/** What the types of users reach. */
+const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options'];
+const read = (...path) => readFileSync(join(...path), 'utf8');
+
+function write(name, text) {
+  mkdirSync(dirname(join(folder, name)), { recursive: true });
+  writeFileSync(join(folder, name), text);
+}
+
+/** Our modules do nothing by being loaded, so that those of which nothing is used stay out, with all they import. */
+const withoutSideEffects = {
+  name: 'without-side-effects',
+  setup({ onResolve, resolve }) {
+    onResolve({ filter: /./ }, async ({ path, importer, pluginData, kind, resolveDir }) => {
+      if (pluginData === 'again' || !importer.startsWith(join(root, 'libs'))) return undefined;
+      return { ...(await resolve(path, { importer, kind, resolveDir, pluginData: 'again' })), sideEffects: false };
+    });
+  },
+};
+
+/** The licences of the packages that are in the bundles. */
+function notices({ outputs }) {
+  const files = Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs));
+  const packages = new Set(files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []));
+  const texts = [...packages].sort().map((path) => {
+    const { name, version, license } = JSON.parse(read(root, path, 'package.json'));
+    const file = readdirSync(join(root, path)).find((each) => /^licen[cs]e/i.test(each));
+    return `${name} ${version}: ${license}\n\n${file === undefined ? '' : read(root, path, file)}`;
+  });
+  return texts.join('\n---\n\n');
+}
+
+if (elsewhere === undefined) rmSync(folder, { recursive: true, force: true });
+const { metafile } = await build({
+  absWorkingDir: root,
+  entryPoints: { index: `${app}/src/index.ts`, main: `${app}/src/main.ts`, server: `${app}/src/server/main.ts` },
+  outdir: folder,
+  bundle: true,
+  platform: 'node',
+  target: 'node20',
+  conditions: ['@milena/source'],
+  alias: { '@node-rs/crc32': './libs/adapter/platform-node/src/portable/crc32c.ts' },
+  plugins: [withoutSideEffects],
+  metafile: true,
+  logLevel: 'warning',
+});
+write('main.js', `#!/usr/bin/env node\n${read(folder, 'main.js')}`);
+for (const name of declared)
+  write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
+cpSync(join(app, 'published'), folder, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
+const { version } = JSON.parse(read(app, 'package.json'));
+write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'published', 'manifest.json')) }, null, 2));
+write('THIRD-PARTY-NOTICES.txt', notices(metafile));
+console.log(`milena-kafka ${version} is in ${folder}`);
