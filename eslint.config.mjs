@@ -81,6 +81,7 @@ const noMathRandom = {
 export default tseslint.config(
   {
     ignores: [
+      'apps/milena-kafka/published/**',
       '**/dist/**',
       '.nx/**',
       '.runtime/**',

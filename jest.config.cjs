@@ -18,7 +18,7 @@ const preset = {
     ],
   },
   // What is published as ES modules only is transformed too.
-  transformIgnorePatterns: ['/node_modules/(?!(@milena|commander|d3-[a-z-]+|internmap)/)'],
+  transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|d3-[a-z-]+|internmap)/)'],
   moduleFileExtensions: ['ts', 'js', 'json', 'node'],
 };
 

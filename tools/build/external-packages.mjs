@@ -7,4 +7,5 @@ export const externalPackages = [
   'rocksdb-native',
   'snappy',
   'lz4-napi',
+  'node-forge',
 ];

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { connect } from 'node:net';
 import { kafkaClassPath } from './prerequisites.mjs';
 import { run, until } from './process.mjs';
-import { reservePort, writeProperties } from './properties.mjs';
+import { amended, reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
 const readyWithinMs = 60_000;
@@ -49,7 +49,7 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
 
 async function startNode({ id, port, controllerPort }, { folder, voters, set, javaOptions }) {
   const config = join(folder, `server-${id}.properties`);
-  writeProperties(config, {
+  const properties = {
     'process.roles': 'broker,controller',
     'node.id': `${id}`,
     'controller.quorum.voters': voters,
@@ -62,8 +62,8 @@ async function startNode({ id, port, controllerPort }, { folder, voters, set, ja
     'transaction.state.log.min.isr': '1',
     'share.coordinator.state.topic.replication.factor': '1',
     'share.coordinator.state.topic.min.isr': '1',
-    ...set,
-  });
+  };
+  writeProperties(config, amended(properties, set));
   const command = ['-Xmx512m', ...javaOptions, '-cp', kafkaClassPath()];
   await run('java', [...command, 'kafka.tools.StorageTool', 'format', '-t', clusterId, '-c', config]);
   const server = spawn('java', [...command, 'kafka.Kafka', config], { stdio: ['ignore', 'pipe', 'pipe'] });

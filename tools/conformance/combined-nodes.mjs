@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Cluster, milena, root } from './cluster.mjs';
 import { run } from './process.mjs';
-import { reservePort, writeProperties } from './properties.mjs';
+import { amended, reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
 const listenersOf = {
@@ -44,7 +44,7 @@ export async function startCombinedNodes({
   for (const { id, listeners, config } of nodes) {
     mkdirSync(join(config, '..'));
     const text = (names) => names.map((name) => `${name}://${listeners[name]}`).join(',');
-    writeProperties(config, {
+    const properties = {
       'process.roles': roles.join(','),
       'node.id': `${id}`,
       listeners: text(roles.filter((role) => role !== 'zookeeper').flatMap((role) => listenersOf[role])),
@@ -54,8 +54,8 @@ export async function startCombinedNodes({
       ...(isBroker ? brokerKeys(text(listenersOf.broker)) : {}),
       ...(roles.includes('zookeeper') ? { 'zookeeper.listeners': text(listenersOf.zookeeper) } : {}),
       'log.dirs': join(config, '..', 'data'),
-      ...set,
-    });
+    };
+    writeProperties(config, amended(properties, set));
     await run(process.execPath, [milena, 'storage', 'format', '--cluster-id', clusterId.trim(), '--config', config]);
   }
   const processes = nodes.flatMap(({ id, listeners, config }) => {

@@ -23,3 +23,16 @@ export function writeProperties(path, properties) {
 
 /** As `milena dev --any-port` does, so that no two clusters that run side by side are given the same. */
 export const { reservePort } = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
+
+/** `properties` with what `set` says, which is more of them or a function that is given them. */
+export const amended = (properties, set) => ({ ...properties, ...(typeof set === 'function' ? set(properties) : set) });
+
+/** The keys that give a broker with these properties one more listener. */
+export function withListener(properties, { name, protocol, address }) {
+  const map = 'listener.security.protocol.map';
+  return {
+    listeners: `${properties.listeners},${name}://${address}`,
+    'advertised.listeners': `${properties['advertised.listeners']},${name}://${address}`,
+    [map]: `${properties[map] ?? 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT'},${name}:${protocol}`,
+  };
+}

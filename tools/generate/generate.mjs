@@ -1,12 +1,13 @@
 // Lints proto/ and generates libs/format/proto/src/gen from it, docs/configuration.md from libs/foundation/config-schema, and the
-// table of Kafka's APIs in docs/protocol-coverage.md from those that libs/server/broker-server serves. `--check` writes nothing and
-// fails when what is checked in is stale.
+// table of Kafka's APIs in docs/protocol-coverage.md from those that libs/server/broker-server serves. docs/licences.md is from the lock
+// file. `--check` writes nothing and fails when what is checked in is stale.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
+import { licencesPage, renderLicencesPage } from './licences.mjs';
 import { renderCoveragePages } from './protocol-coverage.mjs';
 import { descriptorModule, renderDescriptorModule } from './descriptors.mjs';
 
@@ -44,7 +45,11 @@ function generateCode(target) {
 
 /** Generated pages by path, rendered by code that needs what is generated from the protos. */
 async function renderPages() {
-  return new Map([[configurationPage, await renderConfigurationPage()], ...(await renderCoveragePages())]);
+  return new Map([
+    [configurationPage, await renderConfigurationPage()],
+    [licencesPage, renderLicencesPage()],
+    ...(await renderCoveragePages()),
+  ]);
 }
 
 const check = process.argv.includes('--check');

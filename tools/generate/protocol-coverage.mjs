@@ -25,7 +25,7 @@ export async function renderCoveragePages() {
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   const gaps = rows
     .filter((row) => row[4] !== 'supported')
-    .map(([, name, , here, state, text]) => `- ${name} ${here}, ${state}: ${text}`);
+    .map(([, name, , here, state, text]) => `- ${name} ${here}, ${state}: ${text.replace(/ \[.*\)$/, '')}`);
   const summary = `Of the ${rows.length} APIs of Apache Kafka 4.4 all are served in full but these:\n\n${gaps.join('\n')}`;
   return [
     [coveragePage, await withApis(coveragePage, table)],

@@ -7,6 +7,7 @@ import { addMetadata } from './definitions/metadata-definitions';
 import type { ProgramContext } from './definitions/program-context';
 import { addQuorum } from './definitions/quorum-definition';
 import { addRecords } from './definitions/record-definitions';
+import { addSecurity } from './definitions/security-definitions';
 import { addServer } from './definitions/server-definition';
 
 /** The command line. What a command needs is loaded when it is run, because most commands need little. */
@@ -24,6 +25,7 @@ export function createProgram(context: ProgramContext): Command {
   addBroker(program);
   addConfig(program);
   addFeatures(program);
+  addSecurity(program);
   addQuorum(program, context);
   addMetadata(program);
   addServer(program, context);

@@ -10,11 +10,13 @@ const oneByOne = ['linger.ms=0', 'batch.num.messages=1'];
 const idleSeconds = 5;
 const removalMs = 300;
 const withinMs = 150_000;
+/** How many were made for loads. */
+let topics = 0;
 
 /** `count`, behind the size or the partitions, have to come through: less would pass for speed. */
 async function client(peer, ...args) {
   const before = peer.cpuSeconds;
-  const { stdout } = await run(recordClient(), args, { timeoutMs: withinMs });
+  const { stdout } = await run(recordClient(), [...args, ...peer.clientKeys], { timeoutMs: withinMs });
   const figures = JSON.parse(stdout);
   const count = Number(args[4]);
   if (figures.records < count) throw new Error(`${peer.name}: ${figures.records} of ${count} records came through`);
@@ -37,7 +39,7 @@ export const consume = (peer, topic, count) =>
  * memory: those that a virtual machine touches first cost several times as much.
  */
 export async function withTopic(peer, config, load) {
-  const topic = `load-${(peer.topics += 1)}`;
+  const topic = `load-${(topics += 1)}`;
   const admin = new Kafka({ brokers: peer.bootstrap.split(','), logLevel: logLevel.NOTHING }).admin();
   await admin.connect();
   try {

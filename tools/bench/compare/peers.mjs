@@ -19,11 +19,9 @@ export const settings = (nodes) => ({
 
 /** A cluster under measurement. */
 export class Peer {
-  /** How many were made for loads. */
-  topics = 0;
-
-  constructor(name, { bootstrap, pids, stop }) {
-    Object.assign(this, { name, bootstrap, pids, stop });
+  /** `clientKeys` are what librdkafka is told beyond a load's own, as `key=value`. */
+  constructor(name, { bootstrap, pids, stop, clientKeys = [] }) {
+    Object.assign(this, { name, bootstrap, pids, stop, clientKeys });
   }
 
   /** Seconds of processor time that its brokers have used. */
@@ -40,14 +38,14 @@ export class Peer {
   }
 }
 
-export async function startKafka(nodes) {
-  const kafka = await startApacheKafka({ nodes, javaOptions: asShipped, set: settings(nodes) });
+export async function startKafka(nodes, set = settings(nodes)) {
+  const kafka = await startApacheKafka({ nodes, javaOptions: asShipped, set });
   const pids = kafka.nodes.map(({ pid }) => pid);
   return new Peer('Apache Kafka', { bootstrap: kafka.address, pids, stop: kafka.stop });
 }
 
-export async function startMilena(nodes) {
-  const cluster = await startCombinedNodes({ count: nodes, set: settings(nodes) });
+export async function startMilena(nodes, set = settings(nodes)) {
+  const cluster = await startCombinedNodes({ count: nodes, set });
   const pids = cluster.ids('broker').map((id) => cluster.pid('broker', id));
   return new Peer('Milena', { bootstrap: cluster.bootstrap, pids, stop: () => cluster.stop() });
 }

@@ -6,7 +6,16 @@ import { expect, until } from '../process.mjs';
 import { python } from '../prerequisites.mjs';
 
 /** Starts the load; `stop()` ends it, waits for every outcome and returns the rows. */
-export async function startLoad({ bootstrap, topic, partitions, producer = 'p', rate = 500, keyBytes = 0, folder }) {
+export async function startLoad({
+  bootstrap,
+  topic,
+  partitions,
+  producer = 'p',
+  rate = 500,
+  keyBytes = 0,
+  set = {},
+  folder,
+}) {
   const acks = join(folder, `acks-${producer}.jsonl`);
   const script = join(import.meta.dirname, 'load.py');
   const args = [
@@ -21,6 +30,8 @@ export async function startLoad({ bootstrap, topic, partitions, producer = 'p', 
     producer,
     '--key-bytes',
     `${keyBytes}`,
+    '--set',
+    JSON.stringify(set),
   ];
   const child = spawn(python(), [...args, '--rate', `${rate}`, '--acks', acks], { stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
@@ -34,6 +45,8 @@ export async function startLoad({ bootstrap, topic, partitions, producer = 'p', 
       .map((line) => JSON.parse(line));
   return {
     rows,
+    /** What its client has logged. */
+    output: () => output,
     isRunning: () => child.exitCode === null,
     /** Where it stands, for messages of failed expectations. */
     describe() {

@@ -21,6 +21,7 @@ def arguments():
     parser.add_argument("--rate", type=int, default=500, help="records per second")
     parser.add_argument("--key-bytes", type=int, default=0, help="size of each record's key; 0 for none")
     parser.add_argument("--seconds", type=float, default=3600)
+    parser.add_argument("--set", type=json.loads, default={}, help="more keys of the client, as JSON")
     parser.add_argument("--acks", required=True, help="file for the outcome of each record")
     return parser.parse_args()
 
@@ -56,6 +57,7 @@ def main():
             # partition with the handle of its leader that it has just given up ("leader unchanged, not migrating away from
             # preferred replica", debug=topic): nothing is sent until the next full refresh, minutes later.
             "metadata.recovery.strategy": "none",
+            **args.set,
         }
     )
     fatal = []

@@ -5,18 +5,19 @@ import { zookeeperClassPath } from '../prerequisites.mjs';
 import { run, until } from '../process.mjs';
 
 const mainClass = 'org.apache.zookeeper.ZooKeeperMain';
-const java = () => ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), mainClass];
+/** What `java` is given to run it. */
+export const zookeeperMain = () => ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), mainClass];
 
 /** Runs one command and gives everything printed; `code` is 0 or 1. */
 export async function zkCli(server, ...command) {
-  const args = [...java(), '-server', server, '-timeout', '10000', ...command];
+  const args = [...zookeeperMain(), '-server', server, '-timeout', '10000', ...command];
   const { code, stdout, stderr } = await run('java', args, { anyExit: true, timeoutMs: 30_000 });
   return { code, text: stdout + stderr };
 }
 
 /** A session that stays: `events` are its watch events in order, as `type path`. */
 export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
-  const args = [...java(), '-server', servers, '-timeout', `${timeoutMs}`];
+  const args = [...zookeeperMain(), '-server', servers, '-timeout', `${timeoutMs}`];
   const child = spawn('java', args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let text = '';
   child.stdin.on('error', () => {});

@@ -1,11 +1,35 @@
 // One question for every API, which any broker can answer.
-import { joining } from './groups.mjs';
-import { newProducer } from './producer-ids.mjs';
+import { until } from '../process.mjs';
+import { joining, stableGroup } from './groups.mjs';
+import { newProducer, producerIds } from './producer-ids.mjs';
 import { recordBatch } from './record-batch.mjs';
-import { fetching, offsetOf, recordsTo } from './topics.mjs';
+import { fetching, newTopic, offsetOf, recordsTo, store } from './topics.mjs';
+
+const transactions = 1;
 
 /** One plain request of every API that is advertised; fields that a version does not have are left out of it. */
-export function plainRequests({ topic, topicId, member, none, producer }) {
+export async function plainRequests(broker) {
+  const { topic, topicId } = await newTopic(broker, 'plain');
+  await store(broker, topic, recordBatch(['a']));
+  await producerIds(broker);
+  const none = broker.named('none');
+  await until('a coordinator of transactions', 30_000, async () => {
+    const body = { CoordinatorType: transactions, CoordinatorKeys: [none] };
+    if ((await broker.ask('FindCoordinator', 4, body)).Coordinators[0].ErrorCode !== 0) return false;
+    const { TransactionStates } = await broker.ask('DescribeTransactions', 0, { TransactionalIDs: [none] });
+    return ![14, 15, 16].includes(TransactionStates[0].ErrorCode);
+  });
+  const producer = { ProducerID: 77, ProducerEpoch: 0 };
+  const member = await stableGroup(broker, 'plain', { SessionTimeoutMillis: 300_000 });
+  const asked = requestsAbout({ topic, topicId, member, producer, none });
+  const { ApiKeys } = await broker.ask('ApiVersions', 0);
+  // Whatever a broker comes to advertise has to be asked for here.
+  if (ApiKeys.length > Object.keys(asked).length)
+    throw new Error(`${ApiKeys.length} APIs are advertised, and questions are there for ${Object.keys(asked).length}`);
+  return asked;
+}
+
+function requestsAbout({ topic, topicId, member, none, producer }) {
   const group = member.Group;
   const committed = [{ Partition: 0, Offset: 1, LeaderEpoch: -1 }];
   const epochs = [{ Partition: 0, CurrentLeaderEpoch: -1, LeaderEpoch: 0 }];

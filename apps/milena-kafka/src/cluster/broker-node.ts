@@ -1,7 +1,7 @@
 import { createApiHandler, createBrokerServer, DEFAULT_BROKER_LIMITS, type BrokerServer } from '@milena/broker-server';
 import { diskReserveBytes } from '@milena/config-schema';
 import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
-import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
+import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { endpointText } from '@milena/model';
 import type { Disk, DiskSpace, Platform } from '@milena/platform';
 import { deriveScramKeys } from '@milena/platform-node/portable';
@@ -22,6 +22,8 @@ type Base = Awaited<ReturnType<typeof createNodeBase>>;
 export class BrokerNode {
   /** Set while it serves. */
   server: BrokerServer | undefined;
+  /** Of its last life. */
+  logs: LogDirectory | undefined;
   isDiskFull = false;
   #port: number;
   #end: (() => Promise<void>) | undefined;
@@ -110,6 +112,7 @@ export class BrokerNode {
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
     const logs = await openLogDirectory({ ...platform, path: base.folder, config });
     if (!logs.ok) throw new Error(logs.error.message);
+    this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
     const listeners = [
       { name: 'PLAINTEXT', host: HOST, port: this.#port, securityProtocol: 'PLAINTEXT' },

@@ -10,7 +10,7 @@ import type { Config, KafkaOptions } from '../api/options';
 
 /** Keys that say who a node is, where it listens and writes, and how that is secured. */
 const OWN_KEYS =
-  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|sasl|authorizer|controller\.quorum)\..*|.*listener.*)$/;
+  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|sasl|authorizer|audit|controller\.quorum)\..*|.*listener.*)$/;
 
 /** Nobody waits long for a member of KIP-848's groups to hear of a change either. */
 const BRISK_GROUPS = {
@@ -32,6 +32,7 @@ function smallCluster(brokers: number): Config {
     'metadata.max.idle.interval.ms': 0,
     // A fetch in a session names no topic, and no fault could tell whether it is meant.
     'max.incremental.fetch.session.cache.slots': 0,
+    'replica.fetch.wait.max.ms': 100,
     'max.connections.per.ip': 10_000,
     'log.segment.bytes': 16 * 2 ** 20,
     'log.segment.delete.delay.ms': 0,

@@ -8,7 +8,8 @@ import { committedBatches } from './read-messages';
 
 /** Waits until every running broker answers for the groups that are its own. */
 export async function untilCoordinated(cluster: Cluster): Promise<void> {
-  await cluster.servers[0]?.context.groups.locate('');
+  // The question makes the topic of groups; its answer may still be that there is none.
+  void (await cluster.servers[0]?.context.groups.locate(''));
   await cluster.untilSettled();
   for (const { context } of cluster.servers) {
     const list = () => context.groups.listGroups({ states: [], types: [] });

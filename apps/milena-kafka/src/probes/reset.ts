@@ -1,4 +1,5 @@
 import { deleteRecords, deleteTopics } from '@milena/kafka-protocol';
+import type { TopicPartition } from '@milena/model';
 import type { Topics } from '../api/options';
 import type { Cluster } from '../cluster/cluster';
 import { ask, granted, TIMEOUT } from './ask';
@@ -15,6 +16,16 @@ async function empty(cluster: Cluster, name: string): Promise<boolean> {
     if (answer.topics[0]?.partitions[0]?.errorCode !== 0) return false;
   }
   return partitions.length > 0;
+}
+
+/** Deleted records come back when a follower that has not heard of it leads, or a broker that has not written it down restarts. */
+async function keepLogStarts(cluster: Cluster): Promise<void> {
+  const directories = cluster.brokers.flatMap(({ logs }) => logs ?? []);
+  const partitions = topicNames(cluster).flatMap((name) => partitionsOf(cluster, name));
+  const isAgreed = (at: TopicPartition) =>
+    new Set(directories.flatMap((logs) => logs.get(at)?.logStartOffset ?? [])).size <= 1;
+  await cluster.activity.until(() => partitions.every(isAgreed) || 'followers still have deleted records');
+  await Promise.all(directories.map((logs) => logs.checkpoint()));
 }
 
 /** Takes away what a test has left, from under clients that stay connected; `first` are the topics of the start. */
@@ -38,4 +49,5 @@ export async function reset(cluster: Cluster, first: Topics | undefined): Promis
   }
   await createTopics(cluster, Object.fromEntries(anew));
   await cluster.untilSettled();
+  await keepLogStarts(cluster);
 }

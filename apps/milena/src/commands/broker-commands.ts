@@ -58,8 +58,8 @@ export async function describeBrokers(ids: readonly string[], options: ClusterOp
   }
 }
 
-async function describedBrokers({ bootstrapServer }: ClusterOptions): Promise<readonly DescribedBroker[]> {
-  return withCluster(bootstrapServer, async (cluster) => {
+async function describedBrokers(options: ClusterOptions): Promise<readonly DescribedBroker[]> {
+  return withCluster(options, async (cluster) => {
     const brokers = await cluster.brokers();
     const answer = await cluster.any.request(metadata, { topics: null, allowAutoTopicCreation: false });
     throwOnError('topics', answer.errorCode);

@@ -1,3 +1,4 @@
+import { mayBeSecret } from '@milena/config-schema';
 import { describeConfigs, incrementalAlterConfigs } from '@milena/kafka-protocol';
 import { CommandFailure } from '../command-failure';
 import { withCluster, type ClusterClient } from '../kafka/cluster-client';
@@ -61,7 +62,7 @@ export async function getConfig(
   options: ConfigGetOptions,
 ): Promise<void> {
   const subject = `${resource} ${name}`;
-  const rows = await withCluster(options.bootstrapServer, async (cluster) => {
+  const rows = await withCluster(options, async (cluster) => {
     const client = await whoKnows(cluster, resource, name);
     const wanted = {
       resourceType: RESOURCE_TYPES[resource],
@@ -98,7 +99,7 @@ export async function setConfig(
     ...options.delete.map((key) => ({ name: key, value: null, change: 'delete' as const })),
   ];
   if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: give key=value, or --delete key');
-  await withCluster(options.bootstrapServer, async (cluster) => {
+  await withCluster(options, async (cluster) => {
     const client = await whoKnows(cluster, resource, name);
     const configs = changes.map(({ name: key, value, change }) => {
       return { name: key, configOperation: OPERATIONS[change], value };
@@ -109,7 +110,11 @@ export async function setConfig(
     const [response] = responses;
     throwOnError(`${resource} ${name}`, response?.errorCode ?? 0, response?.errorMessage);
   });
-  const rows = changes.map(({ name: key, value, change }) => ({ key, value, change }));
+  const rows = changes.map(({ name: key, value, change }) => ({
+    key,
+    value: resource === 'broker' && mayBeSecret(key) ? null : value,
+    change,
+  }));
   await printRows(options.output, rows, [
     { heading: 'KEY', cell: ({ key }) => key },
     { heading: 'VALUE', cell: ({ value }) => value ?? '-' },

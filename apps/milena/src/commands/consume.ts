@@ -1,5 +1,6 @@
 import { CommandFailure } from '../command-failure';
 import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
+import { recordClientSecurity, type CommandConfig } from '../kafka/client-security';
 import { consumeGroup } from '../records/consume-group';
 import { consumePartitions } from '../records/consume-partitions';
 import { recordClientFailure } from '../records/record-client-failure';
@@ -11,7 +12,7 @@ import { parseStartOffset } from '../records/start-offset';
 const NO_GROUP = 'milena-cli';
 
 /** Options of `consume`. */
-export interface ConsumeOptions {
+export interface ConsumeOptions extends CommandConfig {
   readonly bootstrapServer: string;
   /** `start`, `end`, `N`, `-N` or `+N`. */
   readonly offset: string;
@@ -65,6 +66,7 @@ async function consume(
     clientId: NO_GROUP,
     groupId: group ?? NO_GROUP,
     bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
+    ...recordClientSecurity(options),
   });
   try {
     if (group !== undefined && start.from !== 'offset') {

@@ -36,7 +36,7 @@ const COLUMNS: readonly Column<ElectionRow>[] = [
 export async function electLeader(topic: string | undefined, options: ElectLeaderOptions): Promise<void> {
   const named = options.partition.map((text) => partitionNumber(text, '--partition'));
   if (topic === undefined && named.length > 0) throw new CommandFailure(2, '--partition: say of which topic');
-  await withCluster(options.bootstrapServer, async ({ any: client }) => {
+  await withCluster(options, async ({ any: client }) => {
     const partitions = topic === undefined || named.length > 0 ? named : await partitionsOf(client, topic);
     const response = await client.request(
       electLeaders,

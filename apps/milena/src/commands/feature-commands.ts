@@ -36,7 +36,7 @@ const COLUMNS: readonly Column<FeatureRow>[] = [
 
 /** `milena features describe`: the level in force of every feature, and what the asked broker supports. */
 export async function describeFeatures(options: ClusterOptions): Promise<void> {
-  await withCluster(options.bootstrapServer, async ({ any }) => printFeatures(any, options));
+  await withCluster(options, async ({ any }) => printFeatures(any, options));
 }
 
 /** `milena features upgrade|downgrade <feature=level>...`: all of them or none; prints the features afterwards. */
@@ -51,7 +51,7 @@ export async function changeFeatures(
     if (!/^\d{1,4}$/.test(value)) throw new CommandFailure(2, `${name}=${value}: the level must be a number from 0`);
     return { feature: name, maxVersionLevel: Number(value), upgradeType };
   });
-  await withCluster(options.bootstrapServer, async ({ any }) => {
+  await withCluster(options, async ({ any }) => {
     const body = { timeoutMs: TIMEOUT_MS, featureUpdates, validateOnly: options.validateOnly === true };
     const response = await any.request(updateFeatures, body, BOUNDS);
     throwOnError('features', response.errorCode, response.errorMessage);

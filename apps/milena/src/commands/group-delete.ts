@@ -5,7 +5,7 @@ import type { ClusterOptions } from './cluster-options';
 
 /** `milena group delete <group>...`: forgets groups without members and their offsets; the first that cannot be ends it. */
 export async function deleteGroupsCommand(groupIds: readonly string[], options: ClusterOptions): Promise<void> {
-  await withCluster(options.bootstrapServer, async (cluster) => {
+  await withCluster(options, async (cluster) => {
     const deleted: { readonly groupId: string }[] = [];
     try {
       for (const groupId of groupIds) {

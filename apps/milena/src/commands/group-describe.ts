@@ -65,7 +65,7 @@ const OFFSET_COLUMNS: readonly Column<GroupOffset>[] = [
 
 /** `milena group describe <group>...`: members, what they are assigned, offsets and lag. */
 export async function describeGroupsCommand(groupIds: readonly string[], options: ClusterOptions): Promise<void> {
-  const groups = await withCluster(options.bootstrapServer, (cluster) =>
+  const groups = await withCluster(options, (cluster) =>
     Promise.all(groupIds.map((groupId) => describeGroup(cluster, groupId))),
   );
   if (options.output !== 'table') {

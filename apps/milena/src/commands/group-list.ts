@@ -22,7 +22,7 @@ const COLUMNS: readonly Column<ListedGroup>[] = [
 
 /** `milena group list`. */
 export async function listGroupsCommand(options: ClusterOptions): Promise<void> {
-  await printRows(options.output, await withCluster(options.bootstrapServer, allGroups), COLUMNS);
+  await printRows(options.output, await withCluster(options, allGroups), COLUMNS);
 }
 
 /** The groups of every live broker, by name. */

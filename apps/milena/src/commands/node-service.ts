@@ -52,13 +52,13 @@ export function createNodeService(parts: ServiceParts): Service {
 }
 
 function createNodeBase(parts: ServiceParts): NodeBase {
-  const { config, outputs, onFatal } = parts;
+  const { config, outputs } = parts;
   if (config.roles.controller) {
     const isFolderLocked = config.roles.broker && config.dataFolders.includes(config.metadataFolder);
     const controller = createControllerProcess({ ...parts, isFolderLocked });
     return { node: controller.node, controller, start: () => controller.start(), stop: () => controller.stop() };
   }
-  const node = createObserverNode({ config, platform: createNodePlatform(outputs), onFatal });
+  const node = createObserverNode({ ...parts, platform: createNodePlatform(outputs) });
   const { metadataLog } = node;
   let starting: Promise<void> | undefined;
   return {
@@ -68,7 +68,7 @@ function createNodeBase(parts: ServiceParts): NodeBase {
       // Where the folder is new this lasts until the quorum has told which cluster it is; only a broker must wait for it.
       starting = metadataLog.start();
       if (config.roles.broker) await starting;
-      else starting.catch(onFatal);
+      else starting.catch(parts.onFatal);
     },
     async stop() {
       await metadataLog.stop();

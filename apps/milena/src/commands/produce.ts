@@ -1,5 +1,6 @@
 import type { MessageToProduce, Producer } from '@platformatic/kafka';
 import { CommandFailure } from '../command-failure';
+import { recordClientSecurity } from '../kafka/client-security';
 import { printRows, type Column } from '../output/printer';
 import { readLines } from '../records/read-lines';
 import { recordClientFailure } from '../records/record-client-failure';
@@ -54,6 +55,7 @@ export async function produceLines(
   const producer = new RecordProducer({
     clientId: 'milena-cli',
     bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
+    ...recordClientSecurity(options),
     // A retry must not write a record twice; only brokers that confirm can tell.
     idempotent: options.acks === 'all',
     retries: RETRIES,

@@ -45,7 +45,7 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
   const asked = words.map((word) =>
     options.cancel === true ? { partition: partitionNumber(word, 'partition') } : placement(word),
   );
-  await withCluster(options.bootstrapServer, async ({ any: client }) => {
+  await withCluster(options, async ({ any: client }) => {
     const named = asked.map(({ partition }) => partition);
     const isAll = options.cancel === true && named.length === 0;
     const partitions = isAll
@@ -80,7 +80,7 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
 
 /** `milena topic reassignments [topic...]`: what is on the move. */
 export async function listReassignments(topics: readonly string[], options: ClusterOptions): Promise<void> {
-  await withCluster(options.bootstrapServer, async ({ any: client }) => {
+  await withCluster(options, async ({ any: client }) => {
     const all = await moving(client);
     const rows = all.filter(({ topic }) => topics.length === 0 || topics.includes(topic));
     await printRows(options.output, rows, COLUMNS);

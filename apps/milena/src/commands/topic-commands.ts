@@ -8,7 +8,8 @@ import {
 } from '@milena/kafka-protocol';
 import { errorName, ZERO_UUID } from '@milena/model';
 import { CommandFailure } from '../command-failure';
-import { connectToCluster, type KafkaClient } from '../kafka/kafka-client';
+import { withCluster } from '../kafka/cluster-client';
+import type { KafkaClient } from '../kafka/kafka-client';
 import { throwOnError } from '../kafka/kafka-failure';
 import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
@@ -47,7 +48,7 @@ export async function createTopic(name: string, options: CreateOptions): Promise
   const configs = keyValues(options.config, '--config');
   const { partitions: numPartitions = -1, replicationFactor = -1 } = options;
   const topics = [{ name, numPartitions, replicationFactor, assignments: [], configs }];
-  await withClient(options, async (client) => {
+  await withCluster(options, async ({ any: client }) => {
     const body = { topics, timeoutMs: CHANGE_TIMEOUT_MS };
     const response = await client.request(createTopics, body, CHANGE_BOUNDS);
     const [topic] = response.topics;
@@ -70,7 +71,7 @@ export async function createTopic(name: string, options: CreateOptions): Promise
 
 /** `milena topic list`. */
 export async function listTopics(options: ClusterOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await withCluster(options, async ({ any: client }) => {
     const response = await client.request(metadata, { topics: null, allowAutoTopicCreation: false });
     throwOnError('topics', response.errorCode);
     const rows = response.topics
@@ -90,7 +91,7 @@ type DescribedPartition = DescribedTopic['partitions'][number];
 
 /** `milena topic describe <name>...`. */
 export async function describeTopics(names: readonly string[], options: ClusterOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await withCluster(options, async ({ any: client }) => {
     const topics = await describe(client, names);
     const rows = topics.flatMap((topic) =>
       topic.partitions.map((partition) => ({ name: topic.name ?? '', partition })),
@@ -126,7 +127,7 @@ const DELETED_COLUMNS: readonly Column<{ readonly name: string; readonly topicId
 
 /** `milena topic delete <name>...`. */
 export async function removeTopics(names: readonly string[], options: ClusterOptions): Promise<void> {
-  await withClient(options, async (client) => {
+  await withCluster(options, async ({ any: client }) => {
     const body = {
       topics: names.map((name) => ({ name, topicId: ZERO_UUID })),
       topicNames: names,
@@ -142,7 +143,7 @@ export async function removeTopics(names: readonly string[], options: ClusterOpt
 
 /** `milena topic add-partitions <name>`: `total` is their number afterwards. */
 export async function addPartitions(name: string, options: ClusterOptions & { readonly total: number }): Promise<void> {
-  await withClient(options, async (client) => {
+  await withCluster(options, async ({ any: client }) => {
     const topics = [{ name, count: options.total, assignments: null }];
     const body = { topics, timeoutMs: CHANGE_TIMEOUT_MS, validateOnly: false };
     const { results } = await client.request(createPartitions, body, CHANGE_BOUNDS);
@@ -174,13 +175,4 @@ async function describe(client: KafkaClient, names: readonly string[]): Promise<
 function topicRow(topic: DescribedTopic): TopicRow {
   const replicationFactor = topic.partitions[0]?.replicaNodes.length ?? 0;
   return { name: topic.name ?? '', topicId: topic.topicId, partitions: topic.partitions.length, replicationFactor };
-}
-
-async function withClient(options: ClusterOptions, run: (client: KafkaClient) => Promise<void>): Promise<void> {
-  const client = await connectToCluster(options.bootstrapServer);
-  try {
-    await run(client);
-  } finally {
-    client.close();
-  }
 }

@@ -10,7 +10,9 @@ const WITHIN_MS = 1_000;
 export const clusterNames: NameSource = {
   names: (kind, bootstrapServer) =>
     Promise.race([
-      withCluster(bootstrapServer, (cluster) => namesOf(kind, cluster)).catch(() => []),
+      withCluster({ bootstrapServer, commandConfig: process.env['MILENA_COMMAND_CONFIG'] }, (cluster) =>
+        namesOf(kind, cluster),
+      ).catch(() => []),
       new Promise<readonly string[]>((resolve) => setTimeout(() => resolve([]), WITHIN_MS).unref()),
     ]),
 };

@@ -27,7 +27,12 @@ describe('completion', () => {
   });
 
   it('offers options, and the choices of one that waits for its value', async () => {
-    expect((await complete('group', 'list', '--')).words).toEqual(['--bootstrap-server', '--output', '--help']);
+    expect((await complete('group', 'list', '--')).words).toEqual([
+      '--bootstrap-server',
+      '--command-config',
+      '--output',
+      '--help',
+    ]);
     expect((await complete('group', 'list', '-o', '')).words).toEqual(['table', 'json', 'yaml', 'ndjson']);
     expect((await complete('produce', '-z', 'z')).words).toEqual(['zstd']);
     expect(await complete('produce', '--partition', '')).toEqual({ words: [], asked: [] });

@@ -5,11 +5,16 @@ import type { ElectLeaderOptions } from '../commands/elect-leader';
 import type { FeatureChangeOptions } from '../commands/feature-commands';
 import type { ReassignOptions } from '../commands/reassign-commands';
 import type { CreateOptions } from '../commands/topic-commands';
-import { bootstrapServerOption, count, outputOption, repeated } from './option-kinds';
+import { bootstrapServerOption, commandConfigOption, count, outputOption, repeated } from './option-kinds';
 
 /** A command that asks brokers and prints what they say. */
-function clusterCommand(parent: Command, name: string, description: string): Command {
-  return parent.command(name).description(description).addOption(bootstrapServerOption()).addOption(outputOption());
+export function clusterCommand(parent: Command, name: string, description: string): Command {
+  return parent
+    .command(name)
+    .description(description)
+    .addOption(bootstrapServerOption())
+    .addOption(commandConfigOption())
+    .addOption(outputOption());
 }
 
 /** `milena topic`. */

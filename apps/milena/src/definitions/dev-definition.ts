@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import { DEV_DATA } from '../dev/dev-folders';
 import type { DevOptions } from '../dev/dev-options';
 import { bootstrapServerOption, count, countOrNone, repeated } from './option-kinds';
@@ -17,11 +17,13 @@ export function addDev(program: Command, { environment }: ProgramContext): void 
     .option('--data <folder>', 'where the data goes', DEV_DATA)
     .option('--any-port', 'listen on any ports that are free', false)
     .option('--demo', 'example topics with traffic and consumer groups, one of which lags', false)
+    .addOption(new Option('--secure', 'TLS, logins, ACLs and an audit log on every port').conflicts('demo'))
     .option('--set <key=value>', 'a configuration key for every node; may be repeated', repeated, [])
     .option('--json', 'logs on stderr, one line on stdout when ready', false)
-    .action(async (options: DevOptions) => {
+    .action(async (options: DevOptions, command: Command) => {
       const { runDev } = await import('../dev/dev-command.js');
-      runDev({ ...options, data: resolve(options.data) }, environment);
+      const isApart = options.secure === true && command.getOptionValueSource('data') === 'default';
+      runDev({ ...options, data: resolve(isApart ? `${options.data}-secure` : options.data) }, environment);
     });
   program
     .command('demo-traffic', { hidden: true })

@@ -38,3 +38,10 @@ export function countOrNone(text: string): number {
 export function repeated(text: string, before: readonly string[]): readonly string[] {
   return [...before, text];
 }
+
+/** `--command-config`: how to connect, and as whom. */
+export function commandConfigOption(): Option {
+  return new Option('--command-config <file>', "a client's properties, for a cluster that is secured").env(
+    'MILENA_COMMAND_CONFIG',
+  );
+}

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import type { DescribeOptions } from '../commands/quorum/quorum-describe';
 import type { RecoverOptions } from '../commands/quorum/quorum-recover';
 import type { AddControllerOptions, RemoveControllerOptions } from '../commands/quorum/quorum-voters';
-import { outputOption, wholeNumber } from './option-kinds';
+import { commandConfigOption, outputOption, wholeNumber } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
 const TIMEOUT_MS = 30_000;
@@ -47,6 +47,7 @@ function quorumCommand(parent: Command, name: string, description: string): Comm
         '127.0.0.1:9093',
       ),
     )
+    .addOption(commandConfigOption())
     .addOption(outputOption());
 }
 

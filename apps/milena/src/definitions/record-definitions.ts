@@ -1,7 +1,7 @@
 import { Option, type Command } from 'commander';
 import type { ConsumeOptions } from '../commands/consume';
 import type { ProduceOptions } from '../commands/produce';
-import { bootstrapServerOption, outputOption, repeated, wholeNumber } from './option-kinds';
+import { bootstrapServerOption, commandConfigOption, outputOption, repeated, wholeNumber } from './option-kinds';
 
 /** `milena produce` and `milena consume`. */
 export function addRecords(program: Command): void {
@@ -19,6 +19,7 @@ export function addRecords(program: Command): void {
         .default('none'),
     )
     .addOption(bootstrapServerOption())
+    .addOption(commandConfigOption())
     .addOption(outputOption())
     .action(async (topic: string, options: ProduceOptions) =>
       (await import('../commands/produce.js')).produceLines(topic, options, process.stdin),
@@ -35,6 +36,7 @@ export function addRecords(program: Command): void {
     .option('-e, --exit', 'end at what is the end now', false)
     .option('--timeout <ms>', 'give up after this long, with exit code 124', wholeNumber)
     .addOption(bootstrapServerOption())
+    .addOption(commandConfigOption())
     .action(async (topics: string[], options: ConsumeOptions) =>
       (await import('../commands/consume.js')).consumeRecords(topics, options),
     );

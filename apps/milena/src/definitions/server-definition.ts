@@ -23,6 +23,12 @@ export function addServer(program: Command, { environment }: ProgramContext): vo
     .option('--initial-controllers <voters>', 'first voters of a new quorum: id@host:port:directoryId,...')
     .option('--no-initial-controllers', 'a controller that joins a quorum')
     .option('--feature <name=level>', 'level a new cluster starts with; may be repeated', repeated, [])
+    .option(
+      '--add-scram <credential>',
+      'a first user, as SCRAM-SHA-512=[name=admin,password=...]; may be repeated',
+      repeated,
+      [],
+    )
     .option('--release-version <version>', 'the metadata.version of a release of Kafka, as in 4.1')
     .option('--ignore-formatted', 'leave a folder that is already formatted as it is')
     .addOption(outputOption())

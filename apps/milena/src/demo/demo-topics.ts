@@ -9,7 +9,7 @@ const WITHIN_MS = 15_000;
 
 /** Creates the demo's topics; those of an earlier run stay as they are. */
 export async function createDemoTopics(bootstrap: string): Promise<void> {
-  await withCluster(bootstrap, async (cluster) => {
+  await withCluster({ bootstrapServer: bootstrap }, async (cluster) => {
     const live = (await cluster.brokers()).filter(({ isFenced }) => !isFenced);
     const topics = DEMO_TOPICS.map(({ name, partitions }) => ({
       name,

@@ -1,6 +1,7 @@
 import { describeCluster, metadata } from '@milena/kafka-protocol';
 import { parseEndpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
+import type { ClientSecurity } from '../kafka/client-security';
 import { connectToBroker, type KafkaClient } from '../kafka/kafka-client';
 import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
@@ -14,7 +15,7 @@ export type AwaitedService = Pick<DevNode, 'role' | 'id' | 'listeners'>;
 /** Services that make up a cluster, and how to ask each of them. */
 export interface AwaitedCluster<Service extends AwaitedService> {
   readonly processes: readonly Service[];
-  probe(service: Service): ReadinessProbe;
+  probe(service: Service, security?: ClientSecurity): ReadinessProbe;
 }
 
 /**
@@ -24,27 +25,33 @@ export interface AwaitedCluster<Service extends AwaitedService> {
 export async function awaitReady<Service extends AwaitedService>(
   cluster: AwaitedCluster<Service>,
   patience: Patience,
+  { admin, operator }: Partial<Record<'admin' | 'operator', ClientSecurity>> = {},
 ): Promise<void> {
   const { processes } = cluster;
   const brokers = processes.filter(({ role }) => role === 'broker').length;
   await Promise.all(
     processes.map(async (node) => {
-      const probe = cluster.probe(node);
+      const probe = cluster.probe(node, operator);
       const isReady = async () => (await probe.isReady()) || undefined;
       await until(`${node.role} ${node.id} to be ready`, patience, isReady).finally(() => probe.close());
       // Not before: a broker closes the connections of clients that come too early, and warns of them.
-      if (node.role === 'broker') await brokerSeesCluster(node, brokers, patience);
+      if (node.role === 'broker') await brokerSeesCluster(node, brokers, patience, admin);
     }),
   );
 }
 
-async function brokerSeesCluster(broker: AwaitedService, count: number, patience: Patience): Promise<void> {
+async function brokerSeesCluster(
+  broker: AwaitedService,
+  count: number,
+  patience: Patience,
+  admin?: ClientSecurity,
+): Promise<void> {
   const endpoint = parseEndpoint(broker.listeners['PLAINTEXT'] ?? '') ?? { host: '', port: 0 };
   let client: KafkaClient | undefined;
   try {
     await until(`broker ${broker.id} to know all brokers`, patience, async () => {
       try {
-        client ??= await connectToBroker(endpoint, ATTEMPT_TIMEOUT_MS);
+        client ??= await connectToBroker(endpoint, ATTEMPT_TIMEOUT_MS, admin);
         return (await seesCluster(client, count)) || undefined;
       } catch (error) {
         if (!(error instanceof CommandFailure)) throw error;

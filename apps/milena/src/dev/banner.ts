@@ -14,19 +14,22 @@ export interface BannerFacts {
   readonly milena: string;
   readonly readyAfterMs: number;
   readonly demo: boolean;
+  /** The folder of certificates and of the administrator's files, where it is secured. */
+  readonly security?: string | undefined;
 }
 
 /** What people see when a cluster is ready: where it listens, and what to type next. */
 export function banner(processes: readonly DevProcess[], facts: BannerFacts): string {
   const addresses = addressesOf(processes);
+  const scheme = facts.security === undefined ? 'http' : 'https';
   const monitors = processes.flatMap((each) => monitorOf(each) ?? []);
-  const shown = monitors.slice(0, MONITORS_SHOWN).map((address) => `http://${address}/metrics`);
+  const shown = monitors.slice(0, MONITORS_SHOWN).map((address) => `${scheme}://${address}/metrics`);
   const more = monitors.length > shown.length ? `and ${monitors.length - shown.length} more` : [];
   const defaults = Object.entries(DEVELOPMENT_DEFAULTS).map((setting) => setting.join('='));
   const places: readonly (readonly [string, string])[] = [
     ['Kafka', addresses.bootstrap],
     ['admin, gRPC', addresses.admin],
-    ['admin, HTTP', addresses.http.replaceAll(/[^,]+/g, 'http://$&')],
+    ['admin, HTTP', addresses.http.replaceAll(/[^,]+/g, `${scheme}://$&`)],
     ['ZooKeeper', addresses.zookeeper],
     ['controllers', addresses.controllers],
     ['metrics', shown.concat(more).join(', ')],
@@ -47,12 +50,22 @@ function demoText(): string {
   return `${[...topics, ...groups].join(', ')}; ends with this`;
 }
 
-function whatToType(addresses: DevAddresses, { milena, demo }: BannerFacts): string[] {
+function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerFacts): string[] {
   const { bootstrap, controllers, admin, http, zookeeper } = addresses;
   const first = (addresses: string) => addresses.split(',')[0] ?? '';
   const broker = first(bootstrap);
   const atBroker = broker === BY_DEFAULT.broker ? '' : ` --bootstrap-server ${broker}`;
   const atController = controllers === BY_DEFAULT.controller ? '' : ` --bootstrap-controller ${controllers}`;
+  if (security !== undefined) {
+    return [
+      `export MILENA_COMMAND_CONFIG=${security}/admin.properties`,
+      `${milena} user set alice${atBroker}`,
+      `${milena} acl allow alice READ,WRITE topic 'shop.*'${atBroker}`,
+      `${milena} acl why alice READ,DELETE topic shop.orders${atBroker}`,
+      `kcat -F ${security}/admin.kcat.conf -b ${broker} -L`,
+      `${milena} audit verify ${security}/broker-1.audit`,
+    ];
+  }
   return [
     `${milena} topic create quickstart-events --partitions 3${atBroker}`,
     `echo hello | ${milena} produce quickstart-events${atBroker}`,

@@ -1,5 +1,6 @@
 import { silentLogger } from '@milena/platform';
 import { runService } from '@milena/telemetry';
+import { clientSecurity } from '../kafka/client-security';
 import { awaitReady } from './await-ready';
 import { banner } from './banner';
 import { commandLine } from './command-line';
@@ -9,6 +10,7 @@ import { DEV_KINDS } from './dev-kinds';
 import { layOutCluster } from './dev-layout';
 import { writeNodeConfigs, type DevNode } from './dev-node';
 import type { DevOptions } from './dev-options';
+import { secureCluster } from './dev-security';
 import { formatNodes } from './format-nodes';
 import { addressesOf, readyLine } from './ready-line';
 
@@ -25,11 +27,17 @@ export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): voi
 
   async function start(): Promise<void> {
     const state = await layOutCluster(options);
-    const nodes = writeNodeConfigs(state, options, environment);
-    await formatNodes(state, nodes);
+    const secured = await secureCluster(state, options);
+    const nodes = writeNodeConfigs(state, options, environment, secured);
+    await formatNodes(state, nodes, secured?.adminRecords());
     aborted.signal.throwIfAborted();
     cluster = await startCluster(nodes, options, environment);
-    const ready = awaitReady(cluster, { withinMs: READY_WITHIN_MS, signal: aborted.signal });
+    const as = (who: string) => clientSecurity({ commandConfig: secured?.path(`${who}.properties`) });
+    const ready = awaitReady(
+      cluster,
+      { withinMs: READY_WITHIN_MS, signal: aborted.signal },
+      { admin: as('admin'), operator: as('operator') },
+    );
     await Promise.race([ready, cluster.failed]);
     const readyAfterMs = performance.now() - began;
     const { json, data } = options;
@@ -37,7 +45,9 @@ export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): voi
     const { processes } = cluster;
     if (options.demo) demo = startDemo(addressesOf(nodes).bootstrap);
     process.stdout.write(
-      json ? readyLine(processes) : banner(processes, { data, milena, readyAfterMs, demo: options.demo }),
+      json
+        ? readyLine(processes)
+        : banner(processes, { data, milena, readyAfterMs, demo: options.demo, security: secured?.path('') }),
     );
   }
 

@@ -4,6 +4,7 @@ import { loadConfig, propertiesText, type NodeConfig } from '@milena/config';
 import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { unreachable } from '@milena/model';
 import { CommandFailure } from '../command-failure';
+import type { SecurityFolder } from '../commands/security/security-folder';
 import { nodeFolder } from './dev-folders';
 import { DEV_KINDS, MONITOR, type DevRole } from './dev-kinds';
 import type { DevOptions } from './dev-options';
@@ -30,6 +31,7 @@ export function writeNodeConfigs(
   state: DevState,
   options: DevOptions,
   environment: NodeJS.ProcessEnv,
+  secured?: SecurityFolder,
 ): readonly DevNode[] {
   const settings = Object.fromEntries(options.set.map(keyAndValue));
   const servers = state.controllers.map(({ listeners }) => listeners['CONTROLLER'] ?? '').join(',');
@@ -45,7 +47,11 @@ export function writeNodeConfigs(
       const folder = nodeFolder(options.data, role, id);
       const configFile = `${folder}.properties`;
       const own = { 'process.roles': role, 'node.id': `${id}`, ...listenerKeys(role, listeners), 'log.dirs': folder };
-      writeFileSync(configFile, `# Written by milena dev at each start.\n${propertiesText({ ...own, ...common })}`);
+      const security = secured?.serverKeys({ name: `${role}-${id}`, clients: 'PLAINTEXT' });
+      writeFileSync(
+        configFile,
+        `# Written by milena dev at each start.\n${propertiesText({ ...own, ...security, ...common })}`,
+      );
       const loaded = loadConfig({ file: configFile, environment, hostname: hostname() });
       if (!loaded.ok) throw new CommandFailure(2, loaded.problems.join('\n'));
       return { role, id, folder, configFile, listeners, config: loaded.config };

@@ -11,6 +11,7 @@ import type { DevState } from './dev-state';
 export async function formatNodes(
   state: Pick<DevState, 'clusterId' | 'controllers'>,
   nodes: readonly Pick<DevNode, 'id' | 'config'>[],
+  bootstrapRecords: readonly Buffer[] = [],
 ): Promise<void> {
   const voters = firstVoters(state);
   const platform = storagePlatform();
@@ -23,6 +24,7 @@ export async function formatNodes(
         clusterId: state.clusterId,
         nodeId: id,
         voters: config.roles.controller ? voters : { kind: 'none' },
+        bootstrapRecords,
         ignoreFormatted: true,
       }),
     ),

@@ -1,6 +1,7 @@
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from '@milena/proto';
 import { createGrpcConnector, createServiceClient } from '@milena/rpc';
 import type { Endpoint } from '@milena/model';
+import type { ClientSecurity } from '../kafka/client-security';
 
 const ANSWER_WITHIN_MS = 1_000;
 
@@ -11,8 +12,8 @@ export interface ReadinessProbe {
 }
 
 /** Asks the health service of another process. */
-export function createHealthProbe(endpoint: Endpoint): ReadinessProbe {
-  const channel = createGrpcConnector().connect(endpoint, 'health');
+export function createHealthProbe(endpoint: Endpoint, security?: ClientSecurity): ReadinessProbe {
+  const channel = createGrpcConnector(security).connect(endpoint, 'health');
   const client = createServiceClient(channel, Health);
   return {
     async isReady() {

@@ -55,8 +55,8 @@ export function startSpawnedCluster(nodes: readonly DevNode[], environment: Node
     }
   }
 
-  const probe = ({ role, listeners }: DevNode) =>
-    createHealthProbe(parseEndpoint(listeners[devKind(role).grpc] ?? '') ?? { host: '', port: 0 });
+  const probe: DevCluster['probe'] = ({ role, listeners }, security) =>
+    createHealthProbe(parseEndpoint(listeners[devKind(role).grpc] ?? '') ?? { host: '', port: 0 }, security);
   return { processes: children.map((child) => child.process), failed, probe, stop };
 }
 

@@ -1,5 +1,6 @@
 import { describeCluster, findCoordinator, type ResponseOf } from '@milena/kafka-protocol';
 import { CommandFailure } from '../command-failure';
+import { clientSecurity, type ClientSecurity, type CommandConfig } from './client-security';
 import { connectToBroker, connectToCluster, type KafkaClient } from './kafka-client';
 import { throwOnError } from './kafka-failure';
 import { retryPassingErrors, type CodedAnswer } from './retry-passing-errors';
@@ -26,11 +27,12 @@ export interface ClusterClient {
 
 /** Connects to the first of the bootstrap servers that answers, and closes every connection after `run`. */
 export async function withCluster<Value>(
-  bootstrap: string,
+  options: CommandConfig & { readonly bootstrapServer: string },
   run: (cluster: ClusterClient) => Promise<Value>,
 ): Promise<Value> {
-  const any = await connectToCluster(bootstrap);
-  const cluster = new ConnectedCluster(any);
+  const security = clientSecurity(options);
+  const any = await connectToCluster(options.bootstrapServer, undefined, security);
+  const cluster = new ConnectedCluster(any, security);
   try {
     return await run(cluster);
   } finally {
@@ -43,7 +45,10 @@ class ConnectedCluster implements ClusterClient {
   readonly #opened = new Map<number, Promise<KafkaClient>>();
   #brokers: Promise<readonly ClusterBroker[]> | undefined;
 
-  constructor(readonly any: KafkaClient) {}
+  constructor(
+    readonly any: KafkaClient,
+    private readonly security: ClientSecurity,
+  ) {}
 
   brokers(): Promise<readonly ClusterBroker[]> {
     this.#brokers ??= this.#describe();
@@ -65,7 +70,7 @@ class ConnectedCluster implements ClusterClient {
 
   async #connect(id: number): Promise<KafkaClient> {
     const found = (await this.brokers()).find(({ brokerId, isFenced }) => brokerId === id && !isFenced);
-    if (found !== undefined) return connectToBroker({ host: found.host, port: found.port });
+    if (found !== undefined) return connectToBroker({ host: found.host, port: found.port }, undefined, this.security);
     throw new CommandFailure(3, `broker ${id}: there is no such live broker; milena broker list shows them`);
   }
 

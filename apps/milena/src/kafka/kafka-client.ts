@@ -1,9 +1,20 @@
 import { connect, type Socket } from 'node:net';
-import { apiVersions, type Api, type Fields, type Message, type MessageInput } from '@milena/kafka-protocol';
+import { connect as connectSecurely } from 'node:tls';
+import {
+  apiVersions,
+  saslAuthenticate,
+  saslHandshake,
+  type Api,
+  type Fields,
+  type Message,
+  type MessageInput,
+} from '@milena/kafka-protocol';
 import { endpointText, type Endpoint } from '@milena/model';
 import { CommandFailure, type FailureExitCode } from '../command-failure';
 import { bootstrapEndpoints } from './bootstrap-endpoints';
-import { NO_BROKER_HINT } from './kafka-failure';
+import type { ClientSecurity } from './client-security';
+import { NO_BROKER_HINT, throwOnError } from './kafka-failure';
+import { logIn } from './log-in';
 
 const CLIENT_ID = 'milena-cli';
 const SIZE_BYTES = 4;
@@ -30,11 +41,15 @@ export interface KafkaClient {
 }
 
 /** Connects to the first broker of `bootstrap` (`host:port,...`) that answers. */
-export async function connectToCluster(bootstrap: string, timeoutMs = 5_000): Promise<KafkaClient> {
+export async function connectToCluster(
+  bootstrap: string,
+  timeoutMs = 5_000,
+  security: ClientSecurity = {},
+): Promise<KafkaClient> {
   let last: unknown;
   for (const endpoint of bootstrapEndpoints(bootstrap)) {
     try {
-      return await connectToBroker(endpoint, timeoutMs);
+      return await connectToBroker(endpoint, timeoutMs, security);
     } catch (error) {
       last = error;
     }
@@ -42,10 +57,32 @@ export async function connectToCluster(bootstrap: string, timeoutMs = 5_000): Pr
   throw last;
 }
 
-/** Connects to one broker and asks which versions it speaks. */
-export async function connectToBroker(endpoint: Endpoint, timeoutMs = 5_000): Promise<KafkaClient> {
+/** Connects to one broker, asks which versions it speaks, and logs in. */
+export async function connectToBroker(
+  endpoint: Endpoint,
+  timeoutMs = 5_000,
+  { tls, sasl }: ClientSecurity = {},
+): Promise<KafkaClient> {
+  const client = await greet(endpoint, timeoutMs, tls);
+  if (sasl === undefined) return client;
+  const who = `user ${sasl.username}`;
+  try {
+    throwOnError(who, (await client.request(saslHandshake, sasl)).errorCode, null);
+    await logIn(sasl, async (message) => {
+      const answer = await client.request(saslAuthenticate, { authBytes: Buffer.from(message) });
+      throwOnError(who, answer.errorCode, answer.errorMessage);
+      return answer.authBytes.toString();
+    });
+    return client;
+  } catch (error) {
+    client.close();
+    throw error;
+  }
+}
+
+async function greet(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity['tls']): Promise<KafkaClient> {
   const broker = endpointText(endpoint);
-  const exchange = createExchange(await openSocket(endpoint, timeoutMs), broker);
+  const exchange = createExchange(await openSocket(endpoint, timeoutMs, tls), broker);
   const header = { apiVersion: 0, correlationId: 0, clientId: CLIENT_ID };
   const frame = await exchange.send(apiVersions.encodeRequest(header, {}), timeoutMs);
   const spoken = new Map(
@@ -74,10 +111,13 @@ export async function connectToBroker(endpoint: Endpoint, timeoutMs = 5_000): Pr
   };
 }
 
-function openSocket(endpoint: Endpoint, timeoutMs: number): Promise<Socket> {
+function openSocket(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity['tls']): Promise<Socket> {
   const broker = endpointText(endpoint);
   return new Promise((resolve, reject) => {
-    const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });
+    const { host, port } = endpoint;
+    const socket: Socket = (
+      tls === undefined ? connect({ host, port }) : connectSecurely({ ...tls.options(host), port })
+    ).setNoDelay();
     const timer = setTimeout(() => fail(124, `no connection within ${timeoutMs} ms`), timeoutMs);
     const onError = (error: NodeJS.ErrnoException) => fail(1, error.code ?? error.message);
     const fail = (exitCode: FailureExitCode, reason: string) => {
@@ -86,7 +126,7 @@ function openSocket(endpoint: Endpoint, timeoutMs: number): Promise<Socket> {
       reject(new CommandFailure(exitCode, `cannot connect to broker ${broker}: ${reason}; ${NO_BROKER_HINT}`));
     };
     socket.once('error', onError);
-    socket.once('connect', () => {
+    socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer);
       socket.off('error', onError);
       resolve(socket);
@@ -122,7 +162,7 @@ function createExchange(socket: Socket, broker: string): Exchange {
     waiting = undefined;
   });
   socket.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? error.message));
-  socket.on('close', () => fail('closed the connection'));
+  socket.on('close', () => fail('closed the connection; if it is secured, give --command-config'));
 
   return {
     send: (request, timeoutMs) =>

@@ -9,3 +9,5 @@ export { propertiesText, readProperties } from './properties-file';
 export { serviceArguments, type ParsedServiceArguments, type ServiceArguments } from './service-arguments';
 export type { ZookeeperConfig } from './zookeeper-config';
 export type { ZookeeperTls } from './zookeeper-tls';
+export { STANDARD_AUTHORIZER } from './check-security';
+export type { ListenerSecurity } from './listener-security';

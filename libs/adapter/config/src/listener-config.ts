@@ -1,5 +1,6 @@
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
+import { protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listener-security';
 import { isReachableHost, parseListeners, type ListenerItem } from './listeners';
 
 /** A listener of this node. */
@@ -9,7 +10,7 @@ export interface NodeListener {
   readonly bind: Endpoint;
   /** What others are told. */
   readonly advertised: Endpoint;
-  readonly securityProtocol: 'PLAINTEXT';
+  readonly securityProtocol: SecurityProtocol;
 }
 
 /** The listeners of a node by what they serve. */
@@ -24,7 +25,6 @@ export interface ListenerConfig {
 
 const DEFAULT_BROKER = ['PLAINTEXT://localhost:9092', 'INTERNAL://localhost:9094'];
 const DEFAULT_CONTROLLER = ['CONTROLLER://localhost:9093'];
-const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
 /** Reads the listeners' keys; what is wrong is added to `problems`. `hostname` is advertised where a listener names no host. */
 export function listenerConfig(server: ServerConfig, hostname: string, problems: ConfigProblem[]): ListenerConfig {
@@ -82,24 +82,13 @@ function nodeListener(
     const key = endpoint.port === 0 ? 'listeners' : 'advertised.listeners';
     report(server, key, `${name} has port 0, which others cannot be told; give it a port`, problems);
   }
-  checkSecurityProtocol(name, server, problems);
-  return { name, bind: endpoint, advertised: told, securityProtocol: 'PLAINTEXT' };
-}
-
-function checkSecurityProtocol(name: string, server: ServerConfig, problems: ConfigProblem[]): void {
-  const key = 'listener.security.protocol.map';
-  const pair = server
-    .string(key)
-    .split(',')
-    .map((item) => item.split(':'))
-    .find(([listener]) => listener?.trim().toUpperCase() === name);
-  const protocol = pair?.[1]?.trim().toUpperCase();
-  if (pair === undefined || pair.length !== 2 || protocol === undefined) {
-    report(server, key, `gives no security protocol for the listener ${name}; add ${name}:PLAINTEXT`, problems);
-  } else if (protocol !== 'PLAINTEXT') {
-    const reason = SECURITY_PROTOCOLS.includes(protocol) ? 'is not supported yet' : 'is not a security protocol';
-    report(server, key, `${name}:${protocol}: ${protocol} ${reason}; use PLAINTEXT`, problems);
+  const protocol = protocolMap(server).get(name);
+  if (protocol === undefined) {
+    const message = `gives no security protocol for the listener ${name}; add ${name}:PLAINTEXT`;
+    report(server, 'listener.security.protocol.map', message, problems);
   }
+  const securityProtocol = SECURITY_PROTOCOLS.find((each) => each === protocol) ?? 'PLAINTEXT';
+  return { name, bind: endpoint, advertised: told, securityProtocol };
 }
 
 interface RoleNames {

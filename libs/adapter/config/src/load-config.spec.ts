@@ -20,6 +20,7 @@ node.id=201
 controller.listener.names=CONTROLLER
 controller.quorum.bootstrap.servers=localhost:9093
 `;
+const OPEN = 'allow.unauthenticated.network.access=true\n';
 
 describe('loadConfig', () => {
   let folder: string;
@@ -65,7 +66,7 @@ describe('loadConfig', () => {
   });
 
   it('advertises the hostname for a listener that names no host', () => {
-    const { listeners } = configOf(`${BROKER}listeners=PLAINTEXT://:9092,INTERNAL://:9094\n`);
+    const { listeners } = configOf(`${BROKER}${OPEN}listeners=PLAINTEXT://:9092,INTERNAL://:9094\n`);
     expect(listeners.clients[0]).toMatchObject({ bind: { host: '' }, advertised: { host: 'kafka-1', port: 9092 } });
   });
 
@@ -154,7 +155,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       zookeeper: { client: { host: 'localhost', port: 2181 }, grpc: { host: 'localhost', port: 9095 } },
       monitor: { host: 'localhost', port: 9404 },
     });
-    const all = `${BROKER.replace('=broker', '=broker,gateway,zookeeper')}admin.listeners=HTTP://:1,GRPC://:2\nmonitor.listeners=HTTP://:0\n`;
+    const all = `${BROKER.replace('=broker', '=broker,gateway,zookeeper')}${OPEN}admin.listeners=HTTP://:1,GRPC://:2\nmonitor.listeners=HTTP://:0\n`;
     expect(configOf(all).endpoints).toMatchObject({
       admin: { grpc: { host: '', port: 2 }, http: { host: '', port: 1 } },
       monitor: { host: '', port: 0 },
@@ -258,9 +259,9 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       'listener.security.protocol.map: gives no security protocol for the listener OUTSIDE; add OUTSIDE:PLAINTEXT',
     ],
     [
-      'a protocol that is not there yet',
+      'SASL without a mechanism',
       `${BROKER}listener.security.protocol.map=PLAINTEXT:SASL_SSL,INTERNAL:PLAINTEXT\n`,
-      'server.properties:6: listener.security.protocol.map: PLAINTEXT:SASL_SSL: SASL_SSL is not supported yet; use PLAINTEXT',
+      'sasl.enabled.mechanisms: of PLAINTEXT must be some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER',
     ],
     ['a folder twice', `${BROKER}log.dirs=/a,/a/\n`, 'server.properties:6: log.dirs: names a folder twice'],
   ])('answers %s with one line', (_, content, line) => {

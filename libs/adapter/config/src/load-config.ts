@@ -1,6 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { problemText, resolveServerConfig, type ConfigEntry, type ConfigProblem } from '@milena/config-schema';
+import { securityProblems } from './check-security';
 import { environmentEntries } from './environment-entries';
+import { ListenerOverrides } from './listener-overrides';
 import { nodeConfig, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
 
@@ -35,10 +37,12 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     const key = override.slice(0, split).trim();
     entries.push({ key, text: override.slice(split + 1), origin: { source: 'command line', place: '--set' } });
   }
-  const resolved = resolveServerConfig(entries);
+  const overrides = new ListenerOverrides(entries);
+  const resolved = resolveServerConfig(overrides.others);
   if (!resolved.ok) return { ok: false, problems: resolved.problems.map(problemText) };
-  const problems: ConfigProblem[] = [];
-  const config = nodeConfig(resolved.config, sources, problems);
+  const problems: ConfigProblem[] = [...overrides.problems];
+  const config = nodeConfig(resolved.config, { ...sources, overrides }, problems);
+  if (problems.length === 0) problems.push(...securityProblems(config));
   if (problems.length > 0) return { ok: false, problems: problems.map(problemText) };
   return { ok: true, config, warnings: resolved.warnings.map(problemText) };
 }

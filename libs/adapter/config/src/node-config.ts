@@ -1,6 +1,8 @@
 import { resolve } from 'node:path';
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 import { listenerConfig, type ListenerConfig } from './listener-config';
+import type { ListenerOverrides } from './listener-overrides';
+import { listenerSecurity, type ListenerSecurity } from './listener-security';
 import { checkNodeId } from './node-id';
 import { quorumConfig, type QuorumConfig } from './quorum-config';
 import { serviceEndpoints, type ServiceEndpoints } from './service-endpoints';
@@ -35,6 +37,10 @@ export interface NodeConfig {
   /** Set in ZooKeeper mode, where brokers have no quorum. */
   readonly zookeeper: ZookeeperConfig | undefined;
   readonly server: ServerConfig;
+  /** How the listener of that name is secured, here or where this node calls it. */
+  readonly security: (listener: string) => ListenerSecurity;
+  /** Names of the listeners at which services call each other. This node calls with the keys of the first. */
+  readonly serviceListeners: readonly string[];
 }
 
 /** The same configuration, of the node that turned out to have this id. */
@@ -46,7 +52,11 @@ export function withNodeId(config: NodeConfig, nodeId: number): NodeConfig {
 /** Works out a node's configuration from its keys; what is wrong is added to `problems`. */
 export function nodeConfig(
   server: ServerConfig,
-  { file, hostname }: { readonly file?: string | undefined; readonly hostname: string },
+  {
+    file,
+    hostname,
+    overrides,
+  }: { readonly file?: string | undefined; readonly hostname: string; readonly overrides: ListenerOverrides },
   problems: ConfigProblem[],
 ): NodeConfig {
   const roles = server.list('process.roles');
@@ -57,6 +67,8 @@ export function nodeConfig(
     problems.push({ origin: server.origin('log.dirs'), key: 'log.dirs', message });
   }
   checkNodeId(server, problems);
+  const zookeeper = zookeeperConfig(server, problems);
+  const ofControllers = zookeeper === undefined ? server.list('controller.listener.names').slice(0, 1) : [];
   return {
     file,
     nodeId: server.number('node.id'),
@@ -72,7 +84,9 @@ export function nodeConfig(
     listeners: listenerConfig(server, hostname, problems),
     endpoints: serviceEndpoints(server, problems),
     quorum: quorumConfig(server, problems),
-    zookeeper: zookeeperConfig(server, problems),
+    zookeeper,
     server,
+    security: (listener) => listenerSecurity(server, overrides, listener),
+    serviceListeners: [...ofControllers, server.string('inter.broker.listener.name')].map((name) => name.toUpperCase()),
   };
 }

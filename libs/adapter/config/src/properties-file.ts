@@ -15,6 +15,8 @@ export function readProperties(name: string, content: string): readonly ConfigEn
 
 /** The content of a properties file with these keys, in their order. */
 export function propertiesText(texts: Readonly<Record<string, string>>): string {
-  const lines = Object.entries(texts).map(([key, text]) => `${escapeKey(key)}=${escapeValue(text)}`);
+  // Behind the first separator others need no escape, and people read these files.
+  const value = (text: string): string => escapeValue(text).replace(/\\([:=])/g, '$1');
+  const lines = Object.entries(texts).map(([key, text]) => `${escapeKey(key)}=${value(text)}`);
   return `${lines.join('\n')}\n`;
 }

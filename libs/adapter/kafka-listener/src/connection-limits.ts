@@ -26,6 +26,8 @@ export interface ConnectionLimits {
   readonly responseBacklogBytesMax: number;
   /** A client that takes none of such a backlog for this long is cut off. */
   readonly responseStallTimeoutMs: number;
+  /** Where clients log in: the largest request before they have [sasl.server.max.receive.size], and how long they may take. */
+  readonly beforeLogin?: { readonly requestBytesMax: number; readonly timeoutMs: number };
 }
 
 /** The limits that can change while a listener runs. */

@@ -30,7 +30,7 @@ export class FrameAssembler {
 
   constructor(
     readonly buffers: FrameBuffers,
-    readonly frameBytesMax: number,
+    public frameBytesMax: number,
   ) {}
 
   /** Whether a frame has begun and is not complete. */

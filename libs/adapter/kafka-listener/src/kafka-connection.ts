@@ -17,6 +17,10 @@ export interface ConnectionInfo {
 export interface KafkaConnection extends ConnectionInfo {
   /** Aborted when the connection is closed: nobody will take an answer any more. */
   readonly closed: AbortSignal;
+  /** A login has succeeded: the limits for strangers hold no more. */
+  admit(): void;
+  /** Closes behind the answer to the request that is under way. */
+  dismiss(): void;
 }
 
 /** An answer without its size prefix, whole or in parts. Late parts are read as the client takes them. */

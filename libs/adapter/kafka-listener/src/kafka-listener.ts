@@ -2,6 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { performance } from 'node:perf_hooks';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
+import type { Handshake } from '@milena/tls';
 import type { AnswerSharing } from './answer-output';
 import { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
 import { FrameBuffers } from './frame-buffers';
@@ -13,7 +14,7 @@ import { ServedConnection } from './served-connection';
 import { attachReader, READ_BYTES } from './socket-reader';
 import { UnfinishedRequests } from './unfinished-requests';
 
-/** Who every client is until authentication exists. */
+/** Who a client is that has shown no certificate. */
 const ANONYMOUS = 'User:ANONYMOUS';
 /** How long buffers are kept that nobody needs. */
 const TRIM_INTERVAL_MS = 3_000;
@@ -28,6 +29,8 @@ export interface KafkaListenerOptions {
   /** 0 asks the system for a free one. */
   readonly port: number;
   readonly handle: FrameHandler;
+  /** Plain text when left out. */
+  readonly handshake?: Handshake | undefined;
   /** What differs from DEFAULT_CONNECTION_LIMITS. */
   readonly limits?: Partial<ConnectionLimits>;
   /**
@@ -67,6 +70,7 @@ class Listener implements KafkaListener {
   readonly #perAddress = new Map<string, number>();
   readonly #starved = new Set<ServedConnection>();
   readonly #turnedAway = new Set<Socket>();
+  readonly #shaking = new Set<Socket>();
   readonly #unfinished: UnfinishedRequests<ServedConnection>;
   readonly #refusals: RefusalLog;
   readonly #accepted: Counter;
@@ -129,7 +133,7 @@ class Listener implements KafkaListener {
 
   async stop(drainMs: number): Promise<void> {
     this.#server.close();
-    for (const socket of this.#turnedAway) socket.destroy();
+    for (const socket of [...this.#turnedAway, ...this.#shaking]) socket.destroy();
     for (const connection of [...this.#connections]) connection.drain();
     if (this.#connections.size > 0) await this.#closedOrCutOff(drainMs);
     clearInterval(this.#sweep);
@@ -153,14 +157,30 @@ class Listener implements KafkaListener {
     }
     const waitMs = this.#options.turnAwayAfterMs?.(address) ?? 0;
     if (waitMs > 0) return this.#turnAway(accepted, waitMs);
-    const info: ConnectionInfo = {
+    this.#perAddress.set(address, (this.#perAddress.get(address) ?? 0) + 1);
+    const { handshake } = this.#options;
+    if (handshake === undefined) this.#serve(accepted, { address });
+    else void this.#secure(accepted, address, handshake);
+  }
+
+  async #secure(accepted: Socket, address: string, handshake: Handshake): Promise<void> {
+    this.#shaking.add(accepted);
+    const secured = await handshake(accepted);
+    this.#shaking.delete(accepted);
+    if (secured === undefined) return this.#countOut(address);
+    this.#serve(secured.socket, { address, principal: secured.principal });
+  }
+
+  #serve(
+    accepted: Socket,
+    { address, principal = ANONYMOUS }: { address: string; principal?: string | undefined },
+  ): void {
+    const connection = this.#connection({
       id: this.#nextConnectionId++,
       listenerName: this.#options.name,
       remoteAddress: endpointText({ host: address, port: accepted.remotePort ?? 0 }),
-      principal: ANONYMOUS,
-    };
-    this.#perAddress.set(address, (this.#perAddress.get(address) ?? 0) + 1);
-    const connection = this.#connection(info);
+      principal,
+    });
     this.#connections.add(connection);
     this.#accepted.add(1);
     const { socket } = attachReader(accepted, this.#readBuffer, (chunk) => connection.receive(chunk));
@@ -197,7 +217,7 @@ class Listener implements KafkaListener {
   }
 
   #refusal(address: string): string | undefined {
-    if (this.#connections.size >= this.#limits.connectionsMax) return 'too many connections';
+    if (this.#connections.size + this.#shaking.size >= this.#limits.connectionsMax) return 'too many connections';
     const fromAddress = this.#perAddress.get(address) ?? 0;
     return fromAddress >= this.#limits.connectionsPerAddressMax ? 'too many connections from this address' : undefined;
   }
@@ -205,10 +225,14 @@ class Listener implements KafkaListener {
   #forget(connection: ServedConnection, address: string): void {
     this.#connections.delete(connection);
     this.#starved.delete(connection);
+    this.#countOut(address);
+    if (this.#connections.size === 0) this.#allClosed?.();
+  }
+
+  #countOut(address: string): void {
     const left = (this.#perAddress.get(address) ?? 1) - 1;
     if (left > 0) this.#perAddress.set(address, left);
     else this.#perAddress.delete(address);
-    if (this.#connections.size === 0) this.#allClosed?.();
   }
 
   /** Lets connections read on that waited for memory. */

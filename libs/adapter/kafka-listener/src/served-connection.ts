@@ -58,6 +58,7 @@ export class ServedConnection {
   /** Full reads one after the other. */
   #fullReads = 0;
   #lastTrafficMs: number;
+  #loginByMs: number;
   #frameCheck: { readonly atMs: number; readonly receivedBytes: number } | undefined;
   #stalledSinceMs: number | undefined;
   /** When the client made room for another piece of its answers. */
@@ -65,8 +66,19 @@ export class ServedConnection {
 
   constructor(options: ServedConnectionOptions) {
     this.#options = options;
-    const connection: KafkaConnection = { ...options.info, closed: this.#closing.signal };
-    this.#assembler = new FrameAssembler(options.buffers, options.limits.requestBytesMax);
+    const { beforeLogin, requestBytesMax } = options.limits;
+    const admit = (): void => {
+      this.#loginByMs = Infinity;
+      this.#assembler.frameBytesMax = requestBytesMax;
+    };
+    const connection: KafkaConnection = {
+      ...options.info,
+      closed: this.#closing.signal,
+      admit,
+      dismiss: () => this.drain(),
+    };
+    this.#loginByMs = options.now() + (beforeLogin?.timeoutMs ?? Infinity);
+    this.#assembler = new FrameAssembler(options.buffers, beforeLogin?.requestBytesMax ?? requestBytesMax);
     this.#requests = new RequestPipeline({
       capacity: options.limits.queuedRequestsMax,
       handle: ({ bytes }, turn) => options.handle(bytes, connection, turn),
@@ -156,6 +168,7 @@ export class ServedConnection {
   enforceTimeouts(): void {
     const { limits, now } = this.#options;
     const nowMs = now();
+    if (nowMs > this.#loginByMs) return this.cutOff('no login');
     const waitingSinceMs = this.#stalledSinceMs ?? this.#endedAtMs;
     if (
       waitingSinceMs !== undefined &&

@@ -17,7 +17,7 @@ interface ServerSocketInternals {
 /**
  * Takes over a socket accepted with `pauseOnConnect` so that it reads into `buffer`, which all sockets of a listener
  * may share because bytes are handed on within the read. `net.createServer` has no such option, while a client socket
- * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work the
+ * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work, as under TLS, the
  * accepted socket is used as it is and reads through its stream. The returned socket is paused.
  */
 export function attachReader(
@@ -27,7 +27,7 @@ export function attachReader(
 ): { readonly socket: Socket; readonly path: ReadPath } {
   const internals = accepted as unknown as ServerSocketInternals;
   const handle = internals._handle;
-  if (typeof handle !== 'object' || handle === null || !('useUserBuffer' in handle)) {
+  if ('encrypted' in accepted || typeof handle !== 'object' || handle === null || !('useUserBuffer' in handle)) {
     return { socket: attachStream(accepted, onBytes), path: 'stream' };
   }
   const socket = new Socket({

@@ -6,4 +6,4 @@ export { nodeTimers } from './node-timers';
 export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
 export { scratchDisk } from './scratch-disk';
-export { deriveScramKeys } from './scram-keys';
+export { deriveScramKeys, scramHashes } from './scram-keys';

@@ -1,4 +1,4 @@
-import { Client, connectivityState, Metadata, type ChannelCredentials, type ChannelOptions } from '@grpc/grpc-js';
+import { Client, connectivityState, Metadata, type ChannelOptions } from '@grpc/grpc-js';
 import { endpointText, type Endpoint } from '@milena/model';
 import type {
   CallOptions,
@@ -11,6 +11,7 @@ import type {
 } from '@milena/platform';
 import type { ObserveCall } from './call-instruments';
 import { CANCELLED, channelFailure } from './channel-failure';
+import { clientCredentials, type ClientTls } from './client-credentials';
 import { openClientStream, type ClientStreamSettings } from './client-stream';
 import { openFramedStream } from './framed/open-framed-stream';
 import { CALL_ID_KEY } from './incoming-call-id';
@@ -19,7 +20,7 @@ import type { RequestCounts } from './request-counts';
 
 /** What all channels of a connector share. */
 export interface GrpcChannelSettings {
-  readonly credentials: ChannelCredentials;
+  readonly tls: ClientTls | undefined;
   readonly channelOptions: ChannelOptions;
   readonly observe: ObserveCall;
   readonly requests: RequestCounts;
@@ -142,10 +143,10 @@ export class GrpcChannel implements Channel {
   /** The client to use, or why there is none: the channel is closed, or grpc-js cannot read the endpoint's host. */
   #currentClient(): Client | ChannelFailure {
     if (this.#closed) return CANCELLED;
-    const { credentials, channelOptions } = this.settings;
+    const { tls, channelOptions } = this.settings;
     if (this.#client !== undefined && isIdle(this.#client)) this.#drop(this.#client);
     try {
-      this.#client ??= new Client(endpointText(this.endpoint), credentials, channelOptions);
+      this.#client ??= new Client(endpointText(this.endpoint), clientCredentials(this.endpoint, tls), channelOptions);
       return this.#client;
     } catch (error) {
       // A host may come from a peer; one that does not parse is no better than one that does not resolve.

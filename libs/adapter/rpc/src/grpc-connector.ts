@@ -1,16 +1,15 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
 import { noMeter, noTracer, type Connector, type Meter, type Tracer } from '@milena/platform';
 import { createCallInstruments } from './call-instruments';
-import { endWithClient } from './end-with-client';
+import type { ClientTls } from './client-credentials';
 import { GrpcChannel } from './grpc-channel';
 import { isPortRefused } from './port-probe';
 import { createRequestCounts } from './request-counts';
-import { clientCredentials, type TlsFiles } from './tls-files';
 
 /** Settings of outgoing connections. Times are milliseconds, sizes bytes. */
 export interface GrpcConnectorOptions {
   /** Plain text when left out. */
-  readonly tls?: TlsFiles;
+  readonly tls?: ClientTls;
   readonly tracer?: Tracer;
   readonly meter?: Meter;
   /** A connection with calls under way is probed this often; 5 s. */
@@ -50,7 +49,7 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
 export function createGrpcConnector(options: GrpcConnectorOptions = {}): Connector {
   const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 5000, maxQueuedBytes = 64 * MIB } = options;
   const settings = {
-    credentials: endWithClient(clientCredentials(options.tls)),
+    tls: options.tls,
     channelOptions: channelOptions(options),
     observe: createCallInstruments({ side: 'client', tracer, meter }),
     requests: createRequestCounts(meter),

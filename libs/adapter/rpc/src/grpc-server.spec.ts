@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { failure, success } from '@milena/model';
 import { noMeter, type Meter, type Tracer } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
@@ -105,21 +103,6 @@ describe('a gRPC server', () => {
     const { port } = await server.start();
     const outcome = await connect(port).unary(ECHO, Buffer.alloc(2000), { timeoutMs: 1000 });
     expect(outcome).toMatchObject({ ok: false, error: { reason: 'status', status: 'RESOURCE_EXHAUSTED' } });
-  });
-
-  it('speaks TLS, to callers that trust its certificate only', async () => {
-    const read = (name: string): Buffer => readFileSync(join(__dirname, '..', 'testdata', name));
-    const certificateChain = read('localhost.cert.pem');
-    const server = create({ tls: { certificateChain, privateKey: read('localhost.key.pem') } });
-    server.unary(ECHO, (_request, { peer }) => Promise.resolve(success(Buffer.from(peer.slice(0, 10)))));
-    const { port } = await server.start();
-    const trusting = connect(port, { tls: { certificateAuthorities: certificateChain } }, 'localhost');
-    const outcome = await trusting.unary(ECHO, Buffer.from('x'), { timeoutMs: 3000 });
-    expect(outcome.ok && Buffer.from(outcome.value).toString()).toMatch(/^(127\.0\.0\.1|\[::)/);
-    const wary = connect(port, { tls: {} }, 'localhost');
-    expect(await wary.unary(ECHO, Buffer.from('x'), { timeoutMs: 3000 })).toMatchObject({ ok: false });
-    const plain = connect(port);
-    expect(await plain.unary(ECHO, Buffer.from('x'), { timeoutMs: 3000 })).toMatchObject({ ok: false });
   });
 });
 

@@ -1,6 +1,7 @@
 import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';
 import {
   Server,
+  ServerCredentials,
   type ServerDuplexStream,
   type ServerOptions,
   type ServerUnaryCall,
@@ -22,26 +23,27 @@ import {
 } from '@milena/platform';
 import { Health } from '@milena/proto';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
+import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
 import type { HealthService } from './health-service';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
 import { incomingTrace } from './incoming-trace';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
-import { createReflection, REFLECTION_METHODS } from './reflection-service';
+import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
 import { acceptServerStream } from './server-stream';
 import { answerUnary } from './server-unary';
+import { sortConnection, type Sorting } from './sort-connection';
 import { limitStreamResets } from './stream-reset-limit';
-import { serverCredentials, type TlsFiles } from './tls-files';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
-export interface GrpcServerOptions {
+export interface GrpcServerOptions extends Sorting {
   /** Address to listen on; empty for all. */
   readonly host: string;
   /** Port to listen on; 0 lets the system choose. */
   readonly port: number;
-  /** Plain text when left out. */
-  readonly tls?: TlsFiles;
+  /** Asked before every call of a registered method; all are admitted without it. Health and reflection are for everybody. */
+  readonly admits?: (method: string, caller: CallContext) => boolean;
   /** Served beside the registered methods. */
   readonly health?: HealthService;
   readonly logger?: Logger;
@@ -116,7 +118,11 @@ class RegisteringServer implements GrpcServer {
 
   unary(method: string, handler: UnaryHandler): void {
     this.#checkNew(method);
-    this.#unary.set(method, handler);
+    this.#unary.set(method, (request, caller) =>
+      this.#admits(method, caller)
+        ? handler(request, caller)
+        : Promise.resolve({ ok: false, error: notAdmitted(method) }),
+    );
   }
 
   stream(method: string, accept: StreamAcceptor): void {
@@ -140,14 +146,14 @@ class RegisteringServer implements GrpcServer {
       const served = { method, accept: reflection, maxQueuedBytes: REFLECTION_QUEUED_BYTES_MAX };
       this.#registerStream(grpc, connections, served);
     }
-    const injector = grpc.createConnectionInjector(serverCredentials(this.options.tls));
+    const injector = grpc.createConnectionInjector(ServerCredentials.createInsecure());
     const sockets = createServer((socket) => {
       this.#watch(socket, connections);
-      acceptFramedStream(socket, {
-        maxQueuedBytes,
-        maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
-        accept: (method, stream) => this.#streams.get(method)?.(stream, { peer: connections.of(socket).peer }),
-        otherwise: () => injector.injectConnection(socket),
+      sortConnection(socket, this.options, ({ socket: sorted, tls, isFramed }) => {
+        const connection = connections.identify(sorted, tls);
+        if (connection === undefined) return;
+        if (isFramed) this.#serveFramed(sorted, connection, maxQueuedBytes);
+        else injector.injectConnection(sorted.setTimeout(0));
       });
     });
     sockets.maxConnections = this.options.maxConnections ?? 10_000;
@@ -175,6 +181,19 @@ class RegisteringServer implements GrpcServer {
     grpc.forceShutdown();
     connections.destroyAll();
     await closed;
+  }
+
+  #admits(method: string, caller: CallContext): boolean {
+    return this.options.admits?.(method, caller) ?? true;
+  }
+
+  #serveFramed(socket: Socket, { context }: PeerConnection, maxQueuedBytes: number): void {
+    acceptFramedStream(socket, {
+      maxQueuedBytes,
+      maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
+      accept: (method, stream) =>
+        this.#admits(method, context) ? this.#streams.get(method)?.(stream, context) : undefined,
+    });
   }
 
   #serviceNames(): readonly string[] {
@@ -216,8 +235,10 @@ class RegisteringServer implements GrpcServer {
       const observed = this.#begin(method, connection, true, parent);
       const { trace } = observed;
       const callId = incomingCallId(call.metadata.get(CALL_ID_KEY)[0]);
+      const [authorization] = call.metadata.get('authorization');
       const context: CallContext = {
-        peer: connection.peer,
+        ...connection.context,
+        ...(typeof authorization === 'string' ? { authorization } : {}),
         ...(trace === undefined ? {} : { trace }),
         ...(callId === undefined ? {} : { callId }),
       };
@@ -229,15 +250,24 @@ class RegisteringServer implements GrpcServer {
   #registerStream(grpc: Server, connections: PeerConnections, { method, accept, maxQueuedBytes }: ServedStream): void {
     const answer = (call: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
       const connection = connections.find(call.getPeer());
+      if (this.#streams.has(method) && !this.#admits(method, connection.context))
+        return void call.emit('error', failureStatus(notAdmitted(method)));
       const observed = this.#begin(method, connection, false);
-      acceptServerStream(call, accept, { context: { peer: connection.peer }, connection, observed, maxQueuedBytes });
+      acceptServerStream(call, accept, { context: connection.context, connection, observed, maxQueuedBytes });
     };
     grpc.register(method, answer, serializeBytes, deserializeBytes, 'bidi');
   }
 
-  #begin(method: string, { peer }: PeerConnection, traced: boolean, parent?: TraceContext): ObservedCall {
+  #begin(method: string, { context: { peer } }: PeerConnection, traced: boolean, parent?: TraceContext): ObservedCall {
     return this.#observe({ method, traced, parent, attributes: { 'network.peer.address': peer } });
   }
+}
+
+function notAdmitted(method: string) {
+  return {
+    code: 'CLUSTER_AUTHORIZATION_FAILED',
+    message: `this certificate is of no role that may call ${method}`,
+  } as const;
 }
 
 /** Waits until a promise has resolved, or the time is over. */

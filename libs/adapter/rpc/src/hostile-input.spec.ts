@@ -5,7 +5,7 @@ import { success } from '@milena/model';
 import { ServerReflectionRequestSchema } from '@milena/proto';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
-import { REFLECTION_METHODS } from './reflection-service';
+import { REFLECTION_METHODS } from './reflection/reflection-service';
 
 const ECHO = '/milena.test.v1.TestService/Echo';
 const STREAM = '/milena.test.v1.TestService/Stream';

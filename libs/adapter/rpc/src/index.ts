@@ -12,7 +12,6 @@ export { incomingTrace } from './incoming-trace';
 export { rethrowOutside } from './pass-through';
 export { failureDetails, type FailureDetail } from './failure-details';
 export { createHealthService, type HealthService } from './health-service';
-export type { TlsFiles } from './tls-files';
 export {
   createServiceClient,
   decodeMessage,

@@ -1,49 +1,49 @@
 import type { Socket } from 'node:net';
 import { endpointText } from '@milena/model';
+import type { CallContext } from '@milena/platform';
 
 /** The TCP connection that a call came in on. */
 export interface PeerConnection {
-  /** Remote address, `host:port`. */
-  readonly peer: string;
+  /** What all its calls have in common. */
+  readonly context: Pick<CallContext, 'peer' | 'tls'>;
   /** Whether the connection is gone or the peer has closed its side. */
   isBroken(): boolean;
   /** Breaks the connection and with it every call on it. */
   destroy(): void;
 }
 
-const gone: PeerConnection = { peer: 'unknown', isBroken: () => true, destroy() {} };
+const gone: PeerConnection = { context: { peer: 'unknown' }, isBroken: () => true, destroy() {} };
 
 /** The open connections of a server, found by what grpc-js calls their peer. */
 export class PeerConnections {
   readonly #byPeer = new Map<string, PeerConnection>();
   readonly #sockets = new Set<Socket>();
 
+  /** A socket was accepted. */
   add(socket: Socket): void {
-    const { remoteAddress: host, remotePort: port } = socket;
-    if (host === undefined || port === undefined) {
-      socket.destroy();
-      return;
-    }
-    const key = `${host}:${port}`;
     this.#sockets.add(socket);
-    this.#byPeer.set(key, {
-      peer: endpointText({ host, port }),
+    socket.once('close', () => this.#sockets.delete(socket));
+  }
+
+  /** It is known who is on it; undefined, and it is closed, when it cannot be told from another. */
+  identify(socket: Socket, tls: CallContext['tls']): PeerConnection | undefined {
+    const { remoteAddress: host, remotePort: port } = socket;
+    const key = `${host}:${port}`;
+    // One port of a caller can be connected to two addresses of ours: neither may pass for the other.
+    if (host === undefined || port === undefined || this.#byPeer.has(key)) return void socket.destroy();
+    const connection: PeerConnection = {
+      context: { peer: endpointText({ host, port }), ...(tls && { tls }) },
       isBroken: () => socket.destroyed || socket.readableEnded,
       destroy: () => void socket.destroy(),
-    });
-    socket.once('close', () => {
-      this.#sockets.delete(socket);
-      this.#byPeer.delete(key);
-    });
+    };
+    this.#byPeer.set(key, connection);
+    socket.once('close', () => this.#byPeer.delete(key));
+    return connection;
   }
 
   /** The connection of a grpc-js peer text (`address:port`, no brackets). */
   find(peer: string): PeerConnection {
     return this.#byPeer.get(peer) ?? gone;
-  }
-
-  of({ remoteAddress, remotePort }: Socket): PeerConnection {
-    return this.find(`${remoteAddress}:${remotePort}`);
   }
 
   destroyAll(): void {

@@ -1,6 +1,7 @@
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Endpoint } from '@milena/model';
+import { secureHttp, type Handshake } from '@milena/tls';
 import type { MonitorHandler } from './monitor-handler';
 import { limitPipelining } from './pipelining-limit';
 
@@ -23,7 +24,11 @@ export interface MonitorServer {
 }
 
 /** Makes a server of the monitor's pages and nothing else: bodies are refused, everything is bounded. */
-export function createMonitorServer({ host, port }: Endpoint, handler: MonitorHandler): MonitorServer {
+export function createMonitorServer(
+  { host, port }: Endpoint,
+  handler: MonitorHandler,
+  handshake?: Handshake,
+): MonitorServer {
   const server = createServer({
     maxHeaderSize: HEADER_BYTES_MAX,
     headersTimeout: HEADERS_WITHIN_MS,
@@ -34,6 +39,7 @@ export function createMonitorServer({ host, port }: Endpoint, handler: MonitorHa
   server.maxHeadersCount = HEADERS_MAX;
   server.maxConnections = CONNECTIONS_MAX;
   limitPipelining(server, UNANSWERED_MAX);
+  if (handshake !== undefined) secureHttp(server, handshake);
   server.on('request', (request, response) => {
     // Whoever sends a body loses the connection with the answer, so that none of it is read.
     if (Number(request.headers['content-length'] ?? 0) > 0 || request.headers['transfer-encoding'] !== undefined) {

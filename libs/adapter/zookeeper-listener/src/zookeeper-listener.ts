@@ -2,6 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import { performance } from 'node:perf_hooks';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
+import type { Handshake } from '@milena/tls';
 import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import type { ZookeeperHandler } from './zookeeper-handler';
@@ -12,6 +13,8 @@ export interface ZookeeperListenerOptions {
   /** 0 asks the system for a free one. */
   readonly port: number;
   readonly handler: ZookeeperHandler;
+  /** Plain text when left out. */
+  readonly handshake?: Handshake | undefined;
   /** What differs from DEFAULT_LISTENER_LIMITS. */
   readonly limits?: Partial<ListenerLimits>;
   readonly logger: Logger;
@@ -36,6 +39,7 @@ class Listener implements ZookeeperListener {
   readonly #limits: ListenerLimits;
   readonly #server: Server;
   readonly #connections = new Set<AcceptedConnection>();
+  readonly #shaking = new Set<Socket>();
   readonly #perAddress = new Map<string, number>();
   readonly #received: Counter;
   readonly #sent: Counter;
@@ -70,6 +74,7 @@ class Listener implements ZookeeperListener {
 
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    for (const socket of this.#shaking) socket.destroy();
     for (const connection of [...this.#connections]) connection.close();
     const cutOff = setTimeout(() => {
       for (const connection of [...this.#connections]) connection.destroy();
@@ -89,6 +94,17 @@ class Listener implements ZookeeperListener {
       return;
     }
     this.#perAddress.set(address, (this.#perAddress.get(address) ?? 0) + 1);
+    const { handshake } = this.#options;
+    if (handshake === undefined) return this.#serve(socket, address);
+    this.#shaking.add(socket);
+    void handshake(socket).then((secured) => {
+      this.#shaking.delete(socket);
+      if (secured === undefined) this.#countOut(address);
+      else this.#serve(secured.socket, address);
+    });
+  }
+
+  #serve(socket: Socket, address: string): void {
     const connection = new AcceptedConnection(socket, {
       remoteAddress: endpointText({ host: address, port: socket.remotePort ?? 0 }),
       handler: this.#options.handler,
@@ -105,13 +121,17 @@ class Listener implements ZookeeperListener {
   }
 
   #refusal(address: string): string | undefined {
-    if (this.#connections.size >= this.#limits.connectionsMax) return 'too many connections';
+    if (this.#connections.size + this.#shaking.size >= this.#limits.connectionsMax) return 'too many connections';
     const fromAddress = this.#perAddress.get(address) ?? 0;
     return fromAddress >= this.#limits.connectionsPerAddressMax ? 'too many connections from this address' : undefined;
   }
 
   #forget(connection: AcceptedConnection, address: string): void {
     this.#connections.delete(connection);
+    this.#countOut(address);
+  }
+
+  #countOut(address: string): void {
     const left = (this.#perAddress.get(address) ?? 1) - 1;
     if (left > 0) this.#perAddress.set(address, left);
     else this.#perAddress.delete(address);

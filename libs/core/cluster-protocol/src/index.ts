@@ -76,3 +76,4 @@ export { writeLettersRpc, type LetterBatch } from './share/write-letters-rpc';
 export { writeShareStateRpc, type WriteShareState } from './share/write-share-state-rpc';
 export { addPartitionsRpc, type AddTransactionPartitions } from './transaction/add-partitions-rpc';
 export { writeMarkersRpc, type TransactionEnd } from './transaction/write-markers-rpc';
+export { alterAclsRpc } from './controller/alter-acls-rpc';

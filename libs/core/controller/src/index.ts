@@ -1,6 +1,6 @@
 export { decide, type AppendedRange, type Decision, type UnfinishedSweep } from './decision';
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
-export { abortRecords, bootstrapRecords } from './cluster/bootstrap';
+export { abortRecords, bootstrapRecords, type FirstLevels } from './cluster/bootstrap';
 export { hasControllerRecords, levelsRefusal } from './cluster/feature-levels';
 export { ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
 export { kraftVersionRecords } from './cluster/kraft-version';
@@ -125,3 +125,4 @@ export {
   type UnregisterControllerResponse,
 } from './cluster/unregister-controller';
 export type { AlterConfigsContext, AlterConfigsResponse } from './configs/decide-configs';
+export { alterAcls, type AlterAclsRequest, type AlterAclsResponse } from './security/alter-acls';

@@ -1,24 +1,35 @@
 import { Map } from 'immutable';
+import { aclKey } from './acls/acl';
 import { quotaEntityKey } from './client-quotas';
 import type { ImageContents } from './metadata-image';
-import type { ClientQuotaRecord, RemoveUserScramCredentialRecord, UserScramCredentialRecord } from './metadata-record';
+import type {
+  AccessControlEntryRecord,
+  ClientQuotaRecord,
+  RemoveAccessControlEntryRecord,
+  RemoveUserScramCredentialRecord,
+  UserScramCredentialRecord,
+} from './metadata-record';
 import { scramCredentialKey } from './scram-credential';
 
-type Clients = Pick<ImageContents, 'clientQuotas' | 'scramCredentials'>;
+type Clients = Pick<ImageContents, 'clientQuotas' | 'scramCredentials' | 'acls'>;
 
-/** The part of a delta that holds what is set for clients: their quotas, and what users authenticate by. */
+/** The part of a delta that holds what is set for clients: their quotas, what users authenticate by, and what they may do. */
 export class ClientsDelta {
   hasChanged = false;
   readonly #clientQuotas: Clients['clientQuotas'];
   readonly #scramCredentials: Clients['scramCredentials'];
+  /** Stays the same object unless it is changed: authorizers keep an index of it. */
+  #acls: Clients['acls'];
 
-  constructor({ clientQuotas, scramCredentials }: Clients) {
+  constructor({ clientQuotas, scramCredentials, acls }: Clients) {
+    this.#acls = acls;
     this.#clientQuotas = clientQuotas.asMutable();
     this.#scramCredentials = scramCredentials.asMutable();
   }
 
   apply(): Clients {
     return {
+      acls: this.#acls,
       clientQuotas: this.#clientQuotas.asImmutable(),
       scramCredentials: this.#scramCredentials.asImmutable(),
     };
@@ -30,6 +41,12 @@ export class ClientsDelta {
     const limits = value === undefined ? before.delete(key) : before.set(key, value);
     if (limits.isEmpty()) this.#clientQuotas.delete(entityKey);
     else this.#clientQuotas.set(entityKey, { entity, limits });
+    this.hasChanged = true;
+  }
+
+  changeAcl({ type, ...acl }: AccessControlEntryRecord | RemoveAccessControlEntryRecord): void {
+    this.#acls =
+      type === 'AccessControlEntryRecord' ? this.#acls.set(aclKey(acl), acl) : this.#acls.delete(aclKey(acl));
     this.hasChanged = true;
   }
 

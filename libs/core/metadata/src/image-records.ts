@@ -4,6 +4,7 @@ import { quotaEntityKey } from './client-quotas';
 import type { ControllerRegistration } from './controller-registration';
 import type { MetadataImage } from './metadata-image';
 import type { MetadataRecord, RegisterBrokerRecord, RegisterControllerRecord } from './metadata-record';
+import { aclKey } from './acls/acl';
 import { scramCredentialKey } from './scram-credential';
 import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 
@@ -57,7 +58,7 @@ export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
   }
 }
 
-/** The records that make the quotas of clients and what users authenticate by. */
+/** The records that make the quotas of clients, what users authenticate by, and what they may do. */
 export function* clientRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const { entity, limits } of byText(image.clientQuotas(), (quota) => quotaEntityKey(quota.entity))) {
     for (const [key, value] of byText(limits, ([name]) => name)) {
@@ -67,6 +68,7 @@ export function* clientRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const credential of byText(image.scramCredentials(), scramCredentialKey)) {
     yield { type: 'UserScramCredentialRecord', ...credential };
   }
+  for (const acl of byText(image.acls.values(), aclKey)) yield { type: 'AccessControlEntryRecord', ...acl };
 }
 
 /** The records that make sessions, time and znodes; none of znodes where no client ever made one. */

@@ -50,10 +50,10 @@ function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
   return left.size === right.size && [...left].every(([name, value]) => right.get(name) === value);
 }
 
-/** Whether two images have the same quotas, and users who authenticate by the same. */
+/** Whether two images have the same quotas and ACLs, and users who authenticate by the same. */
 export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
   const [one, other] = [left.contents(), right.contents()];
-  if (one.clientQuotas === other.clientQuotas && one.scramCredentials === other.scramCredentials) return true;
+  if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
   const encoded = (image: MetadataImage): Buffer => Buffer.concat([...clientRecords(image)].map(encodeMetadataRecord));
   return encoded(left).equals(encoded(right));
 }

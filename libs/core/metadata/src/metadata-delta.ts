@@ -159,6 +159,9 @@ export class MetadataDelta {
         return this.#settings.changeFeature(record);
       case 'ClientQuotaRecord':
         return this.#clients.changeQuota(record);
+      case 'AccessControlEntryRecord':
+      case 'RemoveAccessControlEntryRecord':
+        return this.#clients.changeAcl(record);
       case 'UserScramCredentialRecord':
         return this.#clients.setCredential(record);
       case 'RemoveUserScramCredentialRecord':

@@ -5,6 +5,7 @@ import { quotaEntityKey, type ClientQuota, type QuotaEntity } from './client-quo
 import type { ControllerRegistration } from './controller-registration';
 import { configResourceKey, type ConfigResource } from './config-resource';
 import type { PartitionState } from './partition-state';
+import type { Acl } from './acls/acl';
 import { scramCredentialKey, type ScramCredential } from './scram-credential';
 import type { TopicImage } from './topic-image';
 import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
@@ -41,6 +42,7 @@ export interface ImageContents {
   readonly features: Map<string, number>;
   readonly clientQuotas: Map<string, { readonly entity: QuotaEntity; readonly limits: Map<string, number> }>;
   readonly scramCredentials: Map<string, ScramCredential>;
+  readonly acls: Map<string, Acl>;
   readonly nextProducerId: ProducerId;
   readonly znodes: ZnodesImage;
   readonly openTransaction: OpenTransaction | undefined;
@@ -198,6 +200,11 @@ export class MetadataImage {
     return this.#contents.scramCredentials.get(scramCredentialKey(wanted));
   }
 
+  /** By `aclKey`; the same object for as long as no ACL changes. */
+  get acls(): Map<string, Acl> {
+    return this.#contents.acls;
+  }
+
   /** True when no record but control records was ever replayed. */
   isEmpty(): boolean {
     return this.#contents.provenance.offset === NO_OFFSET;
@@ -219,6 +226,7 @@ export const emptyImage: MetadataImage = new MetadataImage({
   features: Map(),
   clientQuotas: Map(),
   scramCredentials: Map(),
+  acls: Map(),
   nextProducerId: producerId(0),
   znodes: noZnodes,
   openTransaction: undefined,

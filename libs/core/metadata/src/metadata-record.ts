@@ -3,6 +3,7 @@ import type { BrokerListener, SupportedFeature } from './broker-registration';
 import type { QuotaEntity } from './client-quotas';
 import type { ConfigResourceType } from './config-resource';
 import type { LeaderRecoveryState } from './partition-state';
+import type { Acl } from './acls/acl';
 import type { ScramCredential } from './scram-credential';
 import type {
   EndZookeeperSessionRecord,
@@ -203,6 +204,16 @@ export interface RemoveUserScramCredentialRecord extends Pick<ScramCredential, '
   readonly type: 'RemoveUserScramCredentialRecord';
 }
 
+/** An ACL holds from now on. */
+export interface AccessControlEntryRecord extends Acl {
+  readonly type: 'AccessControlEntryRecord';
+}
+
+/** It holds no more. */
+export interface RemoveAccessControlEntryRecord extends Acl {
+  readonly type: 'RemoveAccessControlEntryRecord';
+}
+
 /** Everything that can stand in the metadata log: Kafka's records under Kafka's names, and those of ZooKeeper clients. */
 export type MetadataRecord =
   | RegisterBrokerRecord
@@ -227,6 +238,8 @@ export type MetadataRecord =
   | ClientQuotaRecord
   | UserScramCredentialRecord
   | RemoveUserScramCredentialRecord
+  | AccessControlEntryRecord
+  | RemoveAccessControlEntryRecord
   | ZookeeperSessionRecord
   | EndZookeeperSessionRecord
   | ZnodeTransactionRecord
@@ -251,6 +264,8 @@ export const METADATA_RECORD_IDS: Readonly<Record<MetadataRecordType, number>> =
   ClientQuotaRecord: 14,
   ProducerIdsRecord: 15,
   BrokerRegistrationChangeRecord: 17,
+  AccessControlEntryRecord: 18,
+  RemoveAccessControlEntryRecord: 19,
   NoOpRecord: 20,
   RemoveUserScramCredentialRecord: 22,
   BeginTransactionRecord: 23,

@@ -142,3 +142,4 @@ export { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue 
 export { transactionLogKey, transactionLogValue } from './records/transaction-log';
 export type { RecordSchema, RecordVersions } from './records/record-schema';
 export { refusalOf } from './refusal';
+export { ANSWERED_ITEMS } from './answered-items';

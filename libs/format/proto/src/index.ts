@@ -174,6 +174,8 @@ export {
   type AlterationOutcome,
   AlterClientQuotasRequestSchema,
   AlterClientQuotasResponseSchema,
+  AlterAclsRequestSchema,
+  AlterAclsResponseSchema,
   AlterUserScramCredentialsRequestSchema,
   AlterUserScramCredentialsResponseSchema,
 } from './gen/milena/controller/v1/client_admin_pb';
@@ -310,6 +312,7 @@ export {
   type UnregisterControllerRecord,
   UnregisterControllerRecordSchema,
   ClientQuotaRecordSchema,
+  AccessControlEntrySchema,
   RemoveUserScramCredentialRecordSchema,
   UserScramCredentialRecordSchema,
 } from './gen/milena/metadata/v1/records_pb';
@@ -430,3 +433,4 @@ export {
 } from './gen/grpc/reflection/v1/reflection_pb';
 export { ServerReflection as ServerReflectionAlpha } from './gen/grpc/reflection/v1alpha/reflection_pb';
 export { WriteLettersRequestSchema, WriteLettersResponseSchema } from './gen/milena/share/v1/dead_letters_pb';
+export { AclService } from './gen/milena/admin/v1/acl_pb';

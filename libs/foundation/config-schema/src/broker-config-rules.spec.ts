@@ -22,16 +22,16 @@ describe('dynamic configuration of brokers', () => {
   });
 
   it('names each key that cannot change there, and each bad value', () => {
-    const entries = { 'num.partitions': '5', 'ssl.client.auth': 'none', 'message.max.bytes': 'x' };
+    const entries = { 'num.partitions': '5', 'ssl.provider': 'none', 'message.max.bytes': 'x' };
     expect(refusal(entries)).toEqual([
       'INVALID_REQUEST',
       expect.stringMatching(
         /num\.partitions is read at start only; ssl.* single broker only; message\.max\.bytes must be/,
       ),
     ]);
-    expect(refusal({ 'ssl.keystore.location': '/x' }, 'one')).toEqual([
+    expect(refusal({ 'listener.name.a.ssl.keystore.location': '/x' }, 'one')).toEqual([
       'INVALID_REQUEST',
-      expect.stringMatching(/single listener only/),
+      expect.stringMatching(/its file is replaced/),
     ]);
   });
 

@@ -5,8 +5,8 @@ import { serverKey } from './server-config-layers';
 /** Keys that one controller decides for all brokers, so that one broker cannot have a value of its own. */
 const CLUSTER_ONLY: ReadonlySet<string> = new Set(['unclean.leader.election.enable']);
 
-/** Keys that Kafka lets change for a single listener only, under `listener.name.<listener>.`. */
-const LISTENER_ONLY = /^ssl\.(key\.|keystore\.|truststore\.|engine\.)/;
+/** Kafka lets these change. To keep them here would look as if a listener had been secured by them. */
+const OF_A_LISTENER = /^listener\.name\..*\.(ssl|sasl)\./;
 
 /**
  * Checks all that a broker's dynamic configuration is to have; `brokers` says whether it is one broker's or the default of
@@ -22,12 +22,18 @@ export function validateBrokerConfig(
 }
 
 function refusal(key: string, text: string, brokers: 'one' | 'all'): string | undefined {
+  if (OF_A_LISTENER.test(key)) return `${key} is read at start only; a store is read again when its file is replaced`;
   const definition = serverKey(key);
   if (definition === undefined) return undefined;
   if (definition.update === 'read-only') return `${key} is read at start only`;
   if (definition.update === 'per-broker' && brokers === 'all') return `${key} can be set for a single broker only`;
-  if (LISTENER_ONLY.test(key)) return `${key} can be set for a single listener only`;
   if (CLUSTER_ONLY.has(key) && brokers === 'one') return `${key} can be set for all brokers only`;
   const parsed = parseValue(definition, text);
   return parsed.ok ? undefined : `${key} ${parsed.message}`;
+}
+
+/** Whether the value of a broker's key is never to be shown: one that is not ours may be anybody's password. */
+export function mayBeSecret(key: string): boolean {
+  const definition = serverKey(key);
+  return definition === undefined || definition.sensitive === true;
 }

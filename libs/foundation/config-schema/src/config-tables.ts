@@ -11,6 +11,7 @@ import { METADATA_KEYS } from './keys/metadata-keys';
 import { QUOTA_KEYS } from './keys/quota-keys';
 import { REMOTE_LOG_KEYS } from './keys/remote-log-keys';
 import { REPLICATION_KEYS } from './keys/replication-keys';
+import { SECURITY_IDLE_KEYS } from './keys/security-idle-keys';
 import { SECURITY_KEYS } from './keys/security-keys';
 import { SERVICE_KEYS } from './keys/service-keys';
 import { SOCKET_KEYS } from './keys/socket-keys';
@@ -43,6 +44,7 @@ export const SERVER_KEYS = {
   ...QUOTA_KEYS,
   ...REMOTE_LOG_KEYS,
   ...SECURITY_KEYS,
+  ...SECURITY_IDLE_KEYS,
   ...TRANSACTION_KEYS,
   ...WORKER_KEYS,
 } as const;

@@ -9,7 +9,7 @@ export { acceptedText, parseValue, type ParsedText } from './parse-value';
 export { DISK_REFILLED, diskReserveBytes } from './disk-reserve-bytes';
 export { nearestKey } from './nearest-key';
 export { renderConfiguration } from './render-configuration';
-export { validateBrokerConfig } from './broker-config-rules';
+export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
 export { validateGroupConfig } from './group-config';
 export { layeredServerConfig, serverKey, type ServerConfigLayers } from './server-config-layers';

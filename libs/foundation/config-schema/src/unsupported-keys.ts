@@ -1,6 +1,6 @@
 /** Server keys of older Kafkas, and of its own tests, without effect here: each is named once in a warning, because people bring their files. */
 export const UNSUPPORTED_KEYS: readonly string[] = `
-advertised.host.name advertised.port allow.everyone.if.no.acl.found auto.include.jmx.reporter
+advertised.host.name advertised.port auto.include.jmx.reporter
 broker.session.uuid control.plane.listener.name controlled.shutdown.max.retries
 controlled.shutdown.retry.backoff.ms controller.performance.always.log.threshold.ms
 controller.performance.sample.period.ms delegation.token.master.key eligible.leader.replicas.enable
@@ -11,7 +11,7 @@ log.message.timestamp.difference.max.ms metadata.log.segment.min.bytes offsets.c
 password.encoder.cipher.algorithm password.encoder.iterations password.encoder.key.length
 password.encoder.keyfactory.algorithm password.encoder.old.secret password.encoder.secret port
 producer.id.expiration.check.interval.ms server.max.startup.time.ms
-share.coordinator.state.topic.prune.interval.ms super.users unstable.api.versions.enable
+share.coordinator.state.topic.prune.interval.ms unstable.api.versions.enable
 unstable.feature.versions.enable zookeeper.metadata.migration.enable zookeeper.ssl.cipher.suites
 zookeeper.ssl.crl.enable zookeeper.ssl.enabled.protocols zookeeper.ssl.ocsp.enable zookeeper.ssl.protocol
 zookeeper.ssl.truststore.password zookeeper.sync.time.ms

@@ -104,6 +104,10 @@ export interface Connector {
 export interface CallContext extends CallOrigin {
   /** Remote address, `host:port`. */
   readonly peer: string;
+  /** Set over TLS: who the caller's verified certificate says it is, if it has one, and the URIs in it. */
+  readonly tls?: { readonly principal: string | undefined; readonly uris: readonly string[] };
+  /** The header of that name, of a unary call: a secret. */
+  readonly authorization?: string;
 }
 
 /**

@@ -1,8 +1,9 @@
 import type { NodeConfig } from '@milena/config';
+import { NodeSecurity } from '@milena/node-security';
 import type { Platform } from '@milena/platform';
 import type { ServiceNode } from '@milena/service-process';
 import { createBrokerServers, listen, type BrokerServers } from './broker-servers';
-import { quorumMetadata, type MetadataSource } from './metadata-source';
+import { quorumMetadata, type MetadataSource, type MetadataSourceOptions } from './metadata-source';
 import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
 import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
@@ -17,6 +18,8 @@ const DRAIN_MS = 500;
 /** What a broker process is made from. */
 export interface BrokerProcessOptions {
   readonly config: NodeConfig;
+  /** That of the process; made from `config` when left out. */
+  readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   /** Called when the process must end at once, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -39,7 +42,8 @@ export interface BrokerProcess {
 
 /** Makes a broker from its configuration; throws UnusableLogFolder when its folder is not formatted or another's. */
 export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {
-  return new RunningBroker(options);
+  const { config, outputs, security = new NodeSecurity(config, outputs.logger) } = options;
+  return new RunningBroker({ ...options, security });
 }
 
 class RunningBroker implements BrokerProcess {
@@ -50,7 +54,7 @@ class RunningBroker implements BrokerProcess {
   #servers: BrokerServers | undefined;
   #isStopping = false;
 
-  constructor(private readonly options: BrokerProcessOptions) {
+  constructor(private readonly options: MetadataSourceOptions) {
     const { config } = options;
     this.#config = config;
     this.#metadata = config.zookeeper === undefined ? quorumMetadata(options) : new ZookeeperMetadata(options);
@@ -69,9 +73,10 @@ class RunningBroker implements BrokerProcess {
     this.#opening ??= openLogs(metadata.platform, this.#config);
     const logs = await this.#opening;
     if (this.#isStopping) return;
-    const { onFatal } = this.options;
+    const { onFatal, security } = this.options;
     const servers = createBrokerServers({
       config: this.#config,
+      security,
       storage,
       metadata,
       logs,

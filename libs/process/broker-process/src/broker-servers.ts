@@ -8,6 +8,7 @@ import {
 import type { NodeConfig } from '@milena/config';
 import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
 import { invariant } from '@milena/model';
+import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
 import {
   createActiveControllerChannel,
@@ -31,6 +32,7 @@ import type { RequestGate } from './request-gate';
 
 /** The largest message a peer may send: one batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
+const LOGIN_WITHIN_MS = 10_000;
 
 /** What serves clients and peers, once the logs are open. */
 export interface BrokerServers {
@@ -45,6 +47,7 @@ export interface BrokerServers {
 /** What they are made from. */
 export interface BrokerServersOptions {
   readonly config: NodeConfig;
+  readonly security: NodeSecurity;
   readonly storage: MetaProperties;
   readonly metadata: MetadataSource;
   readonly logs: OpenedLogs;
@@ -54,12 +57,18 @@ export interface BrokerServersOptions {
 
 /** Makes the servers of a broker; nothing listens yet. */
 export function createBrokerServers(options: BrokerServersOptions): BrokerServers {
-  const { config, storage, metadata, logs, gate, onFatal } = options;
+  const { config, security, storage, metadata, logs, onFatal } = options;
   const { platform, connector } = metadata;
   const { peer } = config.listeners;
   invariant(peer !== undefined, 'a broker has a peer listener', { nodeId: config.nodeId });
   const health = createHealthService();
-  const grpc = createGrpcServer({ ...peer.bind, ...platform, health, maxReceiveBytes: PEER_MESSAGE_BYTES_MAX });
+  const grpc = createGrpcServer({
+    ...peer.bind,
+    ...platform,
+    ...security.serving(peer.name),
+    health,
+    maxReceiveBytes: PEER_MESSAGE_BYTES_MAX,
+  });
   const { metadataLog, registrar } = metadata.follow(storage, grpc);
   const bootstrap = config.quorum.bootstrap;
   const channel = () => createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
@@ -85,31 +94,39 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     serviceHost: grpc,
     ...logs,
     stateFolder: config.metadataFolder,
-    requestHandler: (context) => createApiHandler(context, { deriveScramKeys }),
+    requestHandler: (context) =>
+      createApiHandler(context, { deriveScramKeys, audit: security.audit, logins: (name) => security.logins(name) }),
     onConfigured: (server) => {
-      for (const listener of listeners) listener.limitConnections(connectionLimits(server, connectionsMost));
+      for (const listener of listeners)
+        listener.limitConnections(connectionLimits(server, clientConnectionsMax(config)));
     },
     onFatal,
     staysWithoutLogs: hasOtherRoles(config),
   });
-  const connectionsMost = clientConnectionsMax(config);
+  const listeners = clientListeners(options, broker);
+  registerIdleGauges(platform.meter);
+  return { broker, metadataLog, grpc, health, listeners, channels: [controllerChannel, lifecycleChannel] };
+}
+
+function clientListeners(
+  { config, security, gate }: BrokerServersOptions,
+  broker: BrokerServer,
+): readonly KafkaListener[] {
+  const { logger, meter } = broker.context.platform;
   const turnAwayAfterMs = createConnectionQuota(broker.context);
-  const listeners: readonly KafkaListener[] = config.listeners.clients.map(({ name, bind }) =>
-    createKafkaListener({
-      name,
-      ...bind,
+  return config.listeners.clients.map(({ name, bind }) => {
+    const { hasSasl, keys } = config.security(name);
+    const beforeLogin = { requestBytesMax: keys().number('sasl.server.max.receive.size'), timeoutMs: LOGIN_WITHIN_MS };
+    return createKafkaListener({
+      ...{ name, ...bind, turnAwayAfterMs, logger, meter },
+      handshake: security.handshake(name),
       handle: async (frame, connection, turn) => {
         await gate.passed();
         return broker.handleRequest(frame, connection, turn);
       },
-      limits: connectionLimits(config.server, connectionsMost),
-      turnAwayAfterMs,
-      logger: platform.logger,
-      meter: platform.meter,
-    }),
-  );
-  registerIdleGauges(platform.meter);
-  return { broker, metadataLog, grpc, health, listeners, channels: [controllerChannel, lifecycleChannel] };
+      limits: { ...connectionLimits(config.server, clientConnectionsMax(config)), ...(hasSasl && { beforeLogin }) },
+    });
+  });
 }
 
 function hasOtherRoles({ roles }: NodeConfig): boolean {

@@ -1,5 +1,6 @@
 import type { NodeConfig } from '@milena/config';
 import type { Registrar } from '@milena/broker-server';
+import type { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform, ServiceHost } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetadataLog, type MetaProperties } from '@milena/raft-driver';
@@ -27,17 +28,24 @@ export interface MetadataSource {
 /** What a source is made from; `node` when another role of this process has the metadata log. */
 export interface MetadataSourceOptions {
   readonly config: NodeConfig;
+  readonly security: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   readonly onFatal: (error: unknown) => void;
   readonly node?: ServiceNode;
 }
 
 /** The metadata log of a quorum. Throws UnusableLogFolder when the broker's folder is not formatted or another's. */
-export function quorumMetadata({ config, outputs, node: shared, onFatal }: MetadataSourceOptions): MetadataSource {
+export function quorumMetadata({
+  config,
+  security,
+  outputs,
+  node: shared,
+  onFatal,
+}: MetadataSourceOptions): MetadataSource {
   const platform = shared?.platform ?? createNodePlatform(outputs);
   const { metadataFolder, nodeId, file: configFile } = config;
   const storage = ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
-  const node = shared ?? createObserverNode({ config, platform, onFatal });
+  const node = shared ?? createObserverNode({ config, security, platform, onFatal });
   const { connector, metadataLog } = node;
   return {
     platform,

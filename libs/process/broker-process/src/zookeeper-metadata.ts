@@ -24,7 +24,7 @@ export class ZookeeperMetadata implements MetadataSource {
     const { config, outputs } = options;
     invariant(config.zookeeper !== undefined, 'a broker in ZooKeeper mode has a ZooKeeper', { nodeId: config.nodeId });
     this.platform = createNodePlatform(outputs);
-    this.connector = createGrpcConnector(this.platform);
+    this.connector = createGrpcConnector({ ...this.platform, ...options.security.calling() });
     this.#config = config;
     this.#zookeeper = zookeeperAccess(config.zookeeper);
     this.#introduction = new ZookeeperIntroduction(this.#zookeeper, this.platform);

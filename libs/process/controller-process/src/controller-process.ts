@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import { createControllerServer, type ControllerServer } from '@milena/controller-server';
 import { invariant, type Endpoint } from '@milena/model';
+import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataFolder, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
@@ -27,6 +28,8 @@ const DRAIN_MS = 200;
 /** What a controller process is made from. */
 export interface ControllerProcessOptions {
   readonly config: NodeConfig;
+  /** That of the process; made from `config` when left out. */
+  readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   /** Called when the process must end at once, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -49,7 +52,13 @@ export interface ControllerProcess {
 
 /** Makes a controller from its configuration; throws UnusableLogFolder when its folder is not formatted or another's. */
 export function createControllerProcess(options: ControllerProcessOptions): ControllerProcess {
-  const { config, outputs, onFatal, isFolderLocked = false } = options;
+  const {
+    config,
+    outputs,
+    onFatal,
+    isFolderLocked = false,
+    security = new NodeSecurity(config, outputs.logger),
+  } = options;
   const listener = config.listeners.controller;
   invariant(listener !== undefined, 'a controller has a controller listener', { nodeId: config.nodeId });
   const platform = createNodePlatform(outputs);
@@ -57,9 +66,9 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     nodeId: config.nodeId,
     configFile: config.file,
   });
-  const connector = createGrpcConnector(outputs);
+  const connector = createGrpcConnector({ ...outputs, ...security.calling() });
   const health = createHealthService();
-  const server = createGrpcServer({ ...listener.bind, ...outputs, health });
+  const server = createGrpcServer({ ...listener.bind, ...outputs, ...security.serving(listener.name), health });
   const metadataLog = createRaftDriver({
     ...storage,
     platform,

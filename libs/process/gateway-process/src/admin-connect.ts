@@ -1,10 +1,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { type Code, ConnectError, createConnectRouter, type HandlerContext } from '@connectrpc/connect';
+import {
+  type Code,
+  ConnectError,
+  createConnectRouter,
+  createContextKey,
+  createContextValues,
+  type HandlerContext,
+} from '@connectrpc/connect';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
 import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/connect/protocol';
-import type { AdminMethod } from '@milena/gateway-server';
 import { errorInfo, type Failure } from '@milena/model';
-import type { Logger, Platform } from '@milena/platform';
+import type { CallContext, Logger, Platform } from '@milena/platform';
 import {
   createCallInstruments,
   failureDetails,
@@ -14,8 +20,8 @@ import {
   rethrowOutside,
   type ObserveCall,
 } from '@milena/rpc';
-import { ANONYMOUS } from './admin-grpc';
 import { withErrorDetails } from './connect-error-details';
+import type { ListenerMethod } from './listener-methods';
 
 /** Longest request body that is read. */
 const BODY_BYTES_MAX = 1024 * 1024;
@@ -24,9 +30,10 @@ const TIMEOUT_MS_MAX = 60_000;
 /** Calls that are read and answered at one time: together with the limit of a body this bounds what they may hold. */
 const CALLS_MAX = 128;
 const MESSAGE_CHARACTERS_MAX = 1024;
+const CALLER = createContextKey<CallContext>({ peer: 'unknown' });
 
 /** Answers an HTTP request of the Connect protocol; others with a line that says what is wrong. */
-export type ConnectHandler = (request: IncomingMessage, response: ServerResponse) => void;
+export type ConnectHandler = (request: IncomingMessage, response: ServerResponse, caller: CallContext) => void;
 
 /**
  * The admin API over the Connect protocol: a POST of JSON (or protobuf) to `/package.Service/Method`, a GET for methods
@@ -34,7 +41,7 @@ export type ConnectHandler = (request: IncomingMessage, response: ServerResponse
  * out of the server's event for a request without a usable Host.
  */
 export function createAdminConnect(
-  methods: readonly AdminMethod[],
+  methods: readonly ListenerMethod[],
   { tracer, meter, logger }: Pick<Platform, 'tracer' | 'meter' | 'logger'>,
 ): ConnectHandler {
   const observe = createCallInstruments({ side: 'server', system: 'connectrpc', tracer, meter, startsTraces: true });
@@ -53,7 +60,7 @@ export function createAdminConnect(
   }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
   let underWay = 0;
-  return (request, response) => {
+  return (request, response, caller) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
     if (route === undefined) return explain(response, 404, pathsText(methods));
@@ -63,20 +70,20 @@ export function createAdminConnect(
     }
     underWay += 1;
     response.once('close', () => (underWay -= 1));
-    void serve(route, request, response, logger);
+    void serve(route, request, response, { caller, logger });
   };
 }
 
 async function answered(
-  { method, answer }: AdminMethod,
-  request: Parameters<AdminMethod['answer']>[0],
+  { method, answer }: ListenerMethod,
+  request: Parameters<ListenerMethod['answer']>[0],
   context: HandlerContext,
   observe: ObserveCall,
 ) {
   const parent = incomingTrace(context.requestHeader.get('traceparent'));
   const observed = observe({ method: methodPath(method), parent, traced: true, attributes: {} });
   const { trace } = observed;
-  const call = { principal: ANONYMOUS, ...(trace === undefined ? {} : { trace }) };
+  const call = { ...context.values.get(CALLER), ...(trace === undefined ? {} : { trace }) };
   const answering = answer(request, call).catch((error: unknown) => {
     rethrowOutside(error);
     throw error;
@@ -115,14 +122,16 @@ async function serve(
   route: UniversalHandler,
   request: IncomingMessage,
   response: ServerResponse,
-  logger: Logger,
+  { caller, logger }: { readonly caller: CallContext; readonly logger: Logger },
 ): Promise<void> {
   if (!route.allowedMethods.includes(request.method ?? '')) {
     response.setHeader('allow', route.allowedMethods.join(', '));
     return explain(response, 405, `only ${route.allowedMethods.join(' and ')}\n`);
   }
   try {
-    const outcome = await route(universalRequestFromNodeRequest(request, response, undefined, undefined));
+    const outcome = await route(
+      universalRequestFromNodeRequest(request, response, undefined, createContextValues().set(CALLER, caller)),
+    );
     if (outcome.status === 415) return explain(response, 415, 'the content-type must be application/json\n');
     await universalResponseToNodeResponse(await withDetails(outcome), response);
   } catch (error) {
@@ -157,7 +166,7 @@ function explain(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, headers).end(text);
 }
 
-function pathsText(methods: readonly AdminMethod[]): string {
+function pathsText(methods: readonly ListenerMethod[]): string {
   const paths = methods.map(({ method }) => `POST ${methodPath(method)}`);
   return ['Milena admin API. JSON in, JSON out:', ...paths, ''].join('\n');
 }

@@ -1,8 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Endpoint } from '@milena/model';
-import type { Logger } from '@milena/platform';
+import { endpointText, type Endpoint } from '@milena/model';
+import type { CallContext, Logger } from '@milena/platform';
 import { limitPipelining } from '@milena/telemetry';
+import { secureHttp, type Handshake } from '@milena/tls';
 
 const CONNECTIONS_MAX = 1000;
 /** Requests of one connection that wait for their answers; clients send one at a time. */
@@ -19,7 +20,9 @@ export interface AdminHttpServerOptions extends Endpoint {
   /** The monitor's pages: says whether a request was for one of them. */
   readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** Everything else. */
-  readonly handle: (request: IncomingMessage, response: ServerResponse) => void;
+  readonly handle: (request: IncomingMessage, response: ServerResponse, caller: CallContext) => void;
+  /** Plain text when left out. */
+  readonly handshake: Handshake | undefined;
   readonly logger: Logger;
 }
 
@@ -43,8 +46,15 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
   server.maxHeadersCount = HEADERS_MAX;
   server.maxConnections = CONNECTIONS_MAX;
   limitPipelining(server, UNANSWERED_MAX);
+  const principalOf = options.handshake && secureHttp(server, options.handshake);
   server.on('request', (request, response) => {
-    if (!options.monitor(request, response)) options.handle(request, response);
+    if (options.monitor(request, response)) return;
+    const { socket, headers } = request;
+    options.handle(request, response, {
+      peer: endpointText({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }),
+      ...(principalOf && { tls: { principal: principalOf(socket), uris: [] } }),
+      ...(headers.authorization !== undefined && { authorization: headers.authorization }),
+    });
   });
   return {
     start: () => listening(server, options),

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { NodeConfig } from '@milena/config';
 import { createGatewayServer, type GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
+import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
@@ -16,6 +17,7 @@ import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
+import { listenerMethods } from './listener-methods';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
@@ -27,6 +29,8 @@ const DRAIN_MS = 300;
 /** What a gateway process is made from. */
 export interface GatewayProcessOptions {
   readonly config: NodeConfig;
+  /** That of the process; made from `config` when left out. */
+  readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   /** Called when the process must end at once, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -67,11 +71,18 @@ class RunningGateway implements GatewayProcess {
   #isStopping = false;
 
   constructor(private readonly options: GatewayProcessOptions) {
-    const { config, outputs, onFatal, monitor = () => false } = options;
+    const {
+      config,
+      outputs,
+      onFatal,
+      monitor = () => false,
+      security = new NodeSecurity(config, outputs.logger),
+    } = options;
     const { admin } = config.endpoints;
     invariant(admin !== undefined, 'a gateway has listeners', { nodeId: config.nodeId });
     this.#endpoints = admin;
-    this.#node = options.node ?? createObserverNode({ config, platform: createNodePlatform(outputs), onFatal });
+    this.#node =
+      options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
     const { platform, connector, metadataLog } = this.#node;
     const { bootstrap } = config.quorum;
     this.#channel = createActiveControllerChannel({ platform, connector, metadataLog, bootstrap });
@@ -82,19 +93,26 @@ class RunningGateway implements GatewayProcess {
       connector,
       controllerChannel: this.#channel,
       bootstrap,
+      audit: security.audit,
       clusterId: () => this.#node.clusterId(),
     });
-    const { methods } = this.#gateway;
     this.#health = createHealthService();
     this.#grpc = createGrpcServer({
       ...admin.grpc,
       ...outputs,
+      handshake: security.handshake('GRPC', ['h2']),
       startsTraces: true,
       health: this.#health,
     });
-    serveAdminGrpc(this.#grpc, methods);
-    const handle = createAdminConnect(methods, outputs);
-    this.#http = createAdminHttpServer({ ...admin.http, monitor, handle, logger: outputs.logger });
+    serveAdminGrpc(this.#grpc, listenerMethods(this.#gateway, security, 'GRPC'));
+    const handle = createAdminConnect(listenerMethods(this.#gateway, security, 'HTTP'), outputs);
+    this.#http = createAdminHttpServer({
+      ...admin.http,
+      monitor,
+      handle,
+      handshake: security.handshake('HTTP'),
+      logger: outputs.logger,
+    });
     this.#tellHealth(false);
   }
 

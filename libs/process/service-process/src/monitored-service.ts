@@ -1,5 +1,6 @@
 import type { NodeConfig } from '@milena/config';
 import { endpointText, type Endpoint } from '@milena/model';
+import { NodeSecurity } from '@milena/node-security';
 import type { Logger } from '@milena/platform';
 import {
   createMonitorServer,
@@ -12,6 +13,7 @@ import {
 /** What a service is made from, whichever it is. */
 export interface ServiceParts {
   readonly config: NodeConfig;
+  readonly security: NodeSecurity;
   readonly outputs: ServiceTelemetry['outputs'];
   /** Called when the process must end at once, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -38,9 +40,11 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     whyNotReady: (): string | undefined => service.whyNotReady?.(),
   };
   const monitor = telemetry.monitor(readiness);
-  const service = create({ config, outputs, onFatal, monitor });
+  const security = new NodeSecurity(config, outputs.logger);
+  const service = create({ config, security, outputs, onFatal, monitor });
   const { monitor: endpoint } = config.endpoints;
-  const server = endpoint === undefined ? undefined : createMonitorServer(endpoint, monitor);
+  const server =
+    endpoint === undefined ? undefined : createMonitorServer(endpoint, monitor, security.handshake('MONITOR'));
   const isDefault = !config.server.isGiven('monitor.listeners');
   let isStopping = false;
   return {

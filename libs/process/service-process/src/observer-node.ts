@@ -1,4 +1,5 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
+import { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform } from '@milena/platform';
 import {
   checkMetaProperties,
@@ -17,6 +18,8 @@ import type { ServiceNode } from './service-node';
 /** What a node without a controller is made from. */
 export interface ObserverNodeOptions {
   readonly config: NodeConfig;
+  /** That of the process; made from `config` when left out. */
+  readonly security?: NodeSecurity;
   readonly platform: Platform;
   readonly onFatal: (error: unknown) => void;
 }
@@ -27,8 +30,8 @@ export interface ObserverNodeOptions {
  * cluster that is, `metadataLog.start` stays pending. Throws UnusableLogFolder when the folder is another node's.
  */
 export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
-  const { config, platform } = options;
-  const connector = createGrpcConnector(platform);
+  const { config, platform, security = new NodeSecurity(config, platform.logger) } = options;
+  const connector = createGrpcConnector({ ...platform, ...security.calling() });
   const found = ownFolder(options);
   if (found !== undefined) {
     const metadataLog = createObserver(options, connector, found);

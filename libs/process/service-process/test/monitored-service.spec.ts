@@ -92,9 +92,9 @@ describe('createMonitoredService', () => {
 
   it('starts without a monitor when only its default port is taken', async () => {
     const config = configOf(takenPort, 'zookeeper');
-    const server = Object.assign(Object.create(config.server) as typeof config.server, { isGiven: () => false });
+    config.server.isGiven = () => false;
     const events: string[] = [];
-    await create({ ...config, server }, events).start();
+    await create(config, events).start();
     expect(events).toEqual(['started']);
   });
 });

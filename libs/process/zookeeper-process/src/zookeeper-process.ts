@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import type { NodeConfig } from '@milena/config';
 import { invariant } from '@milena/model';
+import { NodeSecurity } from '@milena/node-security';
 import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import {
@@ -30,6 +31,8 @@ const DRAIN_MS = 200;
 /** What a shim process is made from. */
 export interface ZookeeperProcessOptions {
   readonly config: NodeConfig;
+  /** That of the process; made from `config` when left out. */
+  readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
   /** Called when the process must end at once, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
@@ -65,11 +68,12 @@ class RunningShim implements ZookeeperProcess {
   #isStopping = false;
 
   constructor(options: ZookeeperProcessOptions) {
-    const { config, outputs, onFatal } = options;
+    const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
     invariant(endpoints !== undefined, 'a shim has listeners', { nodeId: config.nodeId });
     this.#options = options;
-    this.#node = options.node ?? createObserverNode({ config, platform: createNodePlatform(outputs), onFatal });
+    this.#node =
+      options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
     const { platform, connector, metadataLog } = this.#node;
     this.#channel = createActiveControllerChannel({
       platform,
@@ -78,7 +82,12 @@ class RunningShim implements ZookeeperProcess {
       bootstrap: config.quorum.bootstrap,
     });
     this.#health = createHealthService();
-    this.#grpc = createGrpcServer({ ...endpoints.grpc, ...outputs, health: this.#health });
+    this.#grpc = createGrpcServer({
+      ...endpoints.grpc,
+      ...outputs,
+      handshake: security.handshake('GRPC', ['h2']),
+      health: this.#health,
+    });
     this.#server = createZookeeperServer({
       platform,
       settings: shimSettings(config),
@@ -90,6 +99,7 @@ class RunningShim implements ZookeeperProcess {
     });
     this.#listener = createZookeeperListener({
       ...endpoints.client,
+      handshake: security.handshake('ZOOKEEPER'),
       handler: {
         accept: (socket) => this.#server.accept(socket),
         answerWord: (word) => this.#server.answerWord(word),

@@ -10,4 +10,8 @@ export interface ClientConnection {
   readonly principal: string;
   /** Aborted when it is closed: nobody will take an answer any more. */
   readonly closed: AbortSignal;
+  /** Where a listener has limits for strangers: a login has succeeded. */
+  admit?(): void;
+  /** Closes behind the answer to the request that is under way. */
+  dismiss?(): void;
 }

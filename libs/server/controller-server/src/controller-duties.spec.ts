@@ -77,14 +77,14 @@ describe('controllers', () => {
 });
 
 describe('an idle controller', () => {
-  it('writes a no-op record every half second, and none while one waits', async () => {
+  it('writes a no-op record every five seconds, and none while one waits', async () => {
     const cluster = await ledBy101();
     await cluster.time.advance(3000);
     const before = cluster.quorum.batches.length;
-    await cluster.time.advance(2000);
+    await cluster.time.advance(20_000);
     expect(written(cluster, before).map(types)).toEqual(Array(4).fill(['NoOpRecord']));
     cluster.quorum.autoCommit = false;
-    await cluster.time.advance(2000);
+    await cluster.time.advance(9000);
     expect(cluster.quorum.batches.length).toBe(before + 5);
   });
 });

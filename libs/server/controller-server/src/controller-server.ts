@@ -6,6 +6,7 @@ import { alterConfigsApi } from './api/alter-configs-api';
 import { alterPartitionApi } from './api/alter-partition-api';
 import { alterPartitionReassignmentsApi } from './api/alter-partition-reassignments-api';
 import { assignDirectoriesApi } from './api/assign-directories-api';
+import { alterAclsApi } from './api/alter-acls-api';
 import { alterUserScramCredentialsApi } from './api/alter-user-scram-credentials-api';
 import { attachZookeeperSessionApi } from './api/attach-zookeeper-session-api';
 import { brokerHeartbeatApi } from './api/broker-heartbeat-api';
@@ -63,6 +64,7 @@ export function createControllerServer(options: ControllerServerOptions): Contro
   serveApi(serviceHost, controller, unregisterControllerApi);
   serveApi(serviceHost, controller, alterClientQuotasApi);
   serveApi(serviceHost, controller, alterUserScramCredentialsApi);
+  serveApi(serviceHost, controller, alterAclsApi);
   serveApi(serviceHost, controller, alterConfigsApi);
   serveApi(serviceHost, controller, incrementalAlterConfigsApi);
   serveApi(serviceHost, controller, alterPartitionApi);

@@ -6,6 +6,6 @@ it('takes the feature levels out of the records that format left', () => {
     encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }),
     encodeMetadataRecord({ type: 'NoOpRecord' }),
   ];
-  expect(firstLevels(records)).toEqual(new Map([['metadata.version', 27]]));
-  expect(firstLevels([])).toBeUndefined();
+  expect(firstLevels(records).chosen).toEqual(new Map([['metadata.version', 27]]));
+  expect(firstLevels([]).chosen).toBeUndefined();
 });

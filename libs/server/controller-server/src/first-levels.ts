@@ -1,14 +1,13 @@
+import type { FirstLevels } from '@milena/controller';
 import { decodeMetadataRecord } from '@milena/metadata';
 
 /**
- * The feature levels that `storage format` chose for a new cluster, out of the record values it left beside the first voters;
- * undefined when it chose none.
+ * The feature levels and users that `storage format` chose for a new cluster, out of the record values it left beside the first voters.
  */
-export function firstLevels(records: readonly Buffer[]): ReadonlyMap<string, number> | undefined {
-  const levels = new Map<string, number>();
-  for (const value of records) {
-    const record = decodeMetadataRecord(value);
-    if (record.type === 'FeatureLevelRecord') levels.set(record.name, record.featureLevel);
-  }
-  return levels.size === 0 ? undefined : levels;
+export function firstLevels(values: readonly Buffer[]): Omit<FirstLevels, 'kraftVersion'> {
+  const records = values.map((value) => decodeMetadataRecord(value));
+  const levels = records.filter((record) => record.type === 'FeatureLevelRecord');
+  const chosen =
+    levels.length === 0 ? undefined : new Map(levels.map(({ name, featureLevel }) => [name, featureLevel]));
+  return { chosen, others: records.filter(({ type }) => type === 'UserScramCredentialRecord') };
 }

@@ -245,6 +245,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.recovery.start();
     this.zookeeper.start(startOffset);
     this.#fencing.probeAll();
+    this.#registrar.look();
   }
 
   onLeaderChange(leader: LeaderInfo): void {
@@ -280,7 +281,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
     }
     const kraftVersion = this.#options.metadataLog.kraftVersion();
-    const first = { chosen: firstLevels(this.#options.bootstrapRecords ?? []), kraftVersion };
+    const first = { ...firstLevels(this.#options.bootstrapRecords ?? []), kraftVersion };
     if (bootstrapRecords(this.latestImage, this.defaults, first).length > 0) {
       logger.info('writing the bootstrap records of a new cluster', { epoch });
       this.submitInBackground('bootstrap', (image) => decide(bootstrapRecords(image, this.defaults, first), undefined));

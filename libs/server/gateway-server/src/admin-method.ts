@@ -1,20 +1,28 @@
 import type { DescMessage, DescMethod, DescService, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { invariant, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
+import type { Access } from '@milena/security';
 
-/** What a handler knows of a call besides its request. */
-export interface AdminCall {
+/** Who calls. */
+export interface AdminCaller {
   /** On whose behalf it is made, in Kafka's text form. */
   readonly principal: string;
+  /** `host:port`. */
+  readonly remoteAddress: string;
   /** The span of the call; undefined when nothing is traced. */
   readonly trace?: TraceContext;
 }
 
+/** What a handler knows of a call besides its request. */
+export interface AdminCall extends AdminCaller {
+  readonly access: Access;
+}
+
 /** One unary method of the admin API, whatever it is called over. */
-export interface AdminMethod {
+export interface AdminMethod<Call = AdminCall> {
   readonly method: DescMethod & { readonly methodKind: 'unary' };
   /** Answers a request of the method's input type with fields of its output type. Never rejects for what a caller sent. */
-  answer(request: MessageShape<DescMessage>, call: AdminCall): Promise<Result<MessageInitShape<DescMessage>>>;
+  answer(request: MessageShape<DescMessage>, call: Call): Promise<Result<MessageInitShape<DescMessage>>>;
 }
 
 /** A service descriptor as protoc-gen-es writes it: its methods are known by name. */

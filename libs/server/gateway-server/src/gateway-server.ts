@@ -1,4 +1,5 @@
 import type { ServerConfig } from '@milena/config-schema';
+import type { MetadataImage } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { failure, offset, success, type Endpoint, type Result, type TimestampMs } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
@@ -10,7 +11,8 @@ import {
   type QuorumLeaderChannel,
   type RaftDriver,
 } from '@milena/raft-driver';
-import type { AdminMethod } from './admin-method';
+import { Authorizer, type Audit } from '@milena/security';
+import type { AdminCaller, AdminMethod } from './admin-method';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
 import { clusterService } from './cluster/cluster-service';
@@ -21,6 +23,8 @@ import { groupService } from './groups/group-service';
 import { QuorumReadiness } from './cluster/quorum-readiness';
 import { quorumService } from './cluster/quorum-service';
 import { readMetadata } from './read-metadata';
+import { aclService } from './security/acl-service';
+import { guarded } from './security/permissions';
 import { topicService } from './topics/topic-service';
 
 /** Everything a gateway is made from. */
@@ -33,6 +37,7 @@ export interface GatewayServerOptions {
   readonly controllerChannel: ActiveControllerChannel;
   /** Controllers to ask while the metadata log knows no leader. */
   readonly bootstrap: readonly Endpoint[];
+  readonly audit?: Audit;
   /** Resolves when the cluster id is known. */
   readonly clusterId: () => Promise<string>;
 }
@@ -40,7 +45,9 @@ export interface GatewayServerOptions {
 /** An admin gateway minus its sockets. */
 export interface GatewayServer {
   /** Every method of the admin API with its handler. */
-  readonly methods: readonly AdminMethod[];
+  readonly methods: readonly AdminMethod<AdminCaller>[];
+  /** As far as it has been read. */
+  image(): MetadataImage;
   /** Starts to follow the metadata log; call once, before or after the log itself starts. */
   start(): void;
   /** Looks whether the image follows a live quorum; wants to be asked several times a second. */
@@ -55,7 +62,7 @@ export function createGatewayServer(options: GatewayServerOptions): GatewayServe
 }
 
 class Gateway implements GatewayServer {
-  readonly methods: readonly AdminMethod[];
+  readonly methods: readonly AdminMethod<AdminCaller>[];
   readonly #follower: MetadataFollower;
   readonly #readiness: QuorumReadiness;
   readonly #brokers: BrokerCalls;
@@ -79,9 +86,15 @@ class Gateway implements GatewayServer {
     this.#brokers = new BrokerCalls({ connector, peerListenerName });
     this.#quorum = createQuorumLeaderChannel(options);
     const context = this.#context();
-    this.methods = [clusterService, quorumService, brokerService, topicService, groupService].flatMap((service) =>
-      service(context),
-    );
+    const { audit = () => undefined } = options;
+    const guarding = { authorizer: new Authorizer(server, audit), audit, metadata: () => this.#metadata() };
+    this.methods = [clusterService, quorumService, brokerService, topicService, groupService, aclService]
+      .flatMap((service) => service(context))
+      .map((method) => guarded(method, guarding));
+  }
+
+  image(): MetadataImage {
+    return this.#follower.image;
   }
 
   start(): void {

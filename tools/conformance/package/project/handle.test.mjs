@@ -59,6 +59,15 @@ describe('a Kafka', () => {
     assert.deepEqual(seen, ['before', 'after']);
   });
 
+  for (const brokers of [1, 3])
+    test(`brings back nothing from before a reset when the leader of ${brokers} is killed`, async () => {
+      const other = await kafka.fresh({ brokers, topics: ['a'] });
+      await other.produce('a', { value: 'before' });
+      await other.reset();
+      await other.faults.restartBroker((await other.offsets('a'))[0].leader);
+      assert.deepEqual(await other.messages('a'), []);
+    });
+
   test('keeps a dataDir to itself, and over kills and starts', async () => {
     const options = { dataDir: mkdtempSync('data-'), topics: { prices } };
     const first = await kafka.fresh(options);

@@ -3,11 +3,12 @@ import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raf
 import type { ResponseFacts } from '@milena/raft';
 import { createGrpcConnector } from '@milena/rpc';
 import { CommandFailure } from '../../command-failure';
+import { clientSecurity, type CommandConfig } from '../../kafka/client-security';
 import type { OutputFormat } from '../../output/printer';
 import { storagePlatform } from '../storage/storage-platform';
 
 /** Options of every command that asks controllers. */
-export interface QuorumOptions {
+export interface QuorumOptions extends CommandConfig {
   /** `host:port,...`. */
   readonly bootstrapController: string;
   readonly output: OutputFormat;
@@ -15,12 +16,12 @@ export interface QuorumOptions {
 
 /** Asks the leader of the quorum, wherever it is; throws CommandFailure with what the quorum answered otherwise. */
 export async function askQuorum<Response extends ResponseFacts & { readonly message?: string }>(
-  { bootstrapController }: Pick<QuorumOptions, 'bootstrapController'>,
+  { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
   ask: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
 ): Promise<Response> {
   const quorum = createQuorumLeaderChannel({
     platform: storagePlatform(),
-    connector: createGrpcConnector(),
+    connector: createGrpcConnector(clientSecurity({ commandConfig })),
     bootstrap: controllers(bootstrapController),
   });
   try {

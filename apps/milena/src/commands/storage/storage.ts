@@ -4,6 +4,7 @@ import { isUuid, parseReachableEndpoint, randomUuid, ZERO_UUID } from '@milena/m
 import { formatStorage, UnusableLogFolder, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printRows, type OutputFormat } from '../../output/printer';
+import { addScramRecord } from '../security/credentials';
 import { firstFeatureRecords } from './first-features';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
@@ -19,6 +20,7 @@ export interface FormatOptions {
   readonly initialControllers?: string | false;
   /** `name=level`. */
   readonly feature: readonly string[];
+  readonly addScram?: readonly string[];
   readonly releaseVersion?: string;
   readonly ignoreFormatted?: true;
   readonly output: OutputFormat;
@@ -31,11 +33,14 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
     throw new CommandFailure(2, `--cluster-id ${options.clusterId}: must be an id as storage random-uuid makes`);
   }
   const voters = firstVoters(config, options);
-  const bootstrapRecords = firstFeatureRecords(options.feature, options.releaseVersion);
+  const bootstrapRecords = [
+    ...firstFeatureRecords(options.feature, options.releaseVersion),
+    ...(options.addScram ?? []).map(addScramRecord),
+  ];
   if (voters.kind === 'none' && bootstrapRecords.length > 0) {
     throw new CommandFailure(
       2,
-      '--feature and --release-version are for the first voters of a new quorum: with --standalone or --initial-controllers',
+      '--add-scram, --feature and --release-version are for the first voters of a new quorum: with --standalone or --initial-controllers',
     );
   }
   const formatted = await formatStorage({

@@ -1,6 +1,8 @@
-import { Socket } from 'node:net';
+import { connect, Socket, type OnReadOpts } from 'node:net';
+import { connect as connectSecurely } from 'node:tls';
 import type { Endpoint } from '@milena/model';
 import type { ChannelStream, StreamHandlers } from '@milena/platform';
+import type { ClientTls } from '../client-credentials';
 import type { ClientStreamSettings } from '../client-stream';
 import { FrameReader, type FrameEvents } from './frame-reader';
 import { FramedStream } from './framed-stream';
@@ -8,15 +10,26 @@ import { FramedStream } from './framed-stream';
 /** Whom to call, and within which limits. */
 export interface FramedCall extends ClientStreamSettings {
   readonly endpoint: Endpoint;
+  readonly tls: ClientTls | undefined;
   readonly method: string;
   readonly maxReceiveBytes: number;
   /** The server knows gRPC only, as an older one or a proxy does; the stream ends with `reset`. */
   readonly onStranger: () => void;
 }
 
+function connectTo({ endpoint: { host, port }, tls }: FramedCall, onread: OnReadOpts): Socket {
+  try {
+    const to = { host, port, onread };
+    return tls === undefined ? connect(to) : connectSecurely({ ...tls.options(host), ...to });
+  } catch (error) {
+    // The endpoint comes from a peer, and Node throws on one that cannot be.
+    return new Socket().destroy(error as Error);
+  }
+}
+
 /** The caller's end of a framed stream. Messages are handed on where the system has put them. */
 export function openFramedStream(call: FramedCall, handlers: StreamHandlers): ChannelStream {
-  const { endpoint, method, connectTimeoutMs, requests } = call;
+  const { method, connectTimeoutMs, requests } = call;
   const events: FrameEvents = {
     onPreface: () => clearTimeout(late),
     onFrame: (message) => stream.receive(message),
@@ -39,13 +52,7 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
       return true;
     },
   };
-  const socket = new Socket({ onread });
-  try {
-    socket.connect({ host: endpoint.host, port: endpoint.port });
-  } catch (error) {
-    // The endpoint comes from a peer, and Node throws on one that cannot be.
-    socket.destroy(error as Error);
-  }
+  const socket = connectTo(call, onread);
   const stream = new FramedStream(socket, handlers, call.maxQueuedBytes);
   const message = `no connection within ${connectTimeoutMs} ms`;
   const late = setTimeout(() => stream.fail({ reason: 'timeout', message }), connectTimeoutMs);

@@ -10,6 +10,8 @@ export interface FirstLevels {
   readonly chosen: ReadonlyMap<string, number> | undefined;
   /** The quorum's kraft.version, which nobody chooses here. */
   readonly kraftVersion: number;
+  /** What else it has put down: the credentials of the first users. */
+  readonly others?: readonly MetadataRecord[];
 }
 
 /**
@@ -20,7 +22,7 @@ export interface FirstLevels {
 export function bootstrapRecords(
   image: MetadataImage,
   defaults: Pick<ControllerDefaults, 'minInsyncReplicas' | 'supportedFeatures'>,
-  { chosen, kraftVersion }: FirstLevels,
+  { chosen, kraftVersion, others = [] }: FirstLevels,
 ): readonly MetadataRecord[] {
   if (image.featureLevel(METADATA_VERSION_FEATURE) > 0) return [];
   const highest = defaults.supportedFeatures.map(({ name, maxLevel }) => [name, maxLevel] as const);
@@ -30,6 +32,7 @@ export function bootstrapRecords(
       .filter(([, level]) => level > 0)
       .map(([name, featureLevel]) => ({ type: 'FeatureLevelRecord' as const, name, featureLevel })),
     ...((levels.get(ELR_FEATURE) ?? 0) > 0 ? minIsrRecords(image, defaults) : []),
+    ...others,
   ];
   if ((levels.get(METADATA_VERSION_FEATURE) ?? 0) < CONTROLLER_RECORDS_LEVEL) return records;
   return [{ type: 'BeginTransactionRecord', name: 'bootstrap' }, ...records, { type: 'EndTransactionRecord' }];

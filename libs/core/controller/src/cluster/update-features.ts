@@ -4,7 +4,7 @@ import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';
 import { minIsrRecords } from './elr-safety';
 import { CONTROLLER_RECORDS_LEVEL, hasControllerRecords, supportInCluster, supportRefusal } from './feature-levels';
-import { ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './feature-names';
+import { ACL_FEATURE, ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './feature-names';
 
 /**
  * Which way a level may go. A SAFE_DOWNGRADE is refused when something would be lost by it, an UNSAFE_DOWNGRADE is not
@@ -121,7 +121,7 @@ function directionRefusal(image: MetadataImage, { name, level, upgradeType }: Fe
   if (level > current) return upgradeType === 'UPGRADE' ? undefined : `that is above the present level ${current}`;
   if (upgradeType === 'UPGRADE') return `that is below the present level ${current}, and a downgrade was not asked for`;
   if (name === KRAFT_VERSION_FEATURE) return 'a quorum whose voters are in its log does not go back to static ones';
-  if (name === METADATA_VERSION_FEATURE || name === ZNODES_FEATURE)
+  if ([METADATA_VERSION_FEATURE, ZNODES_FEATURE, ACL_FEATURE].includes(name))
     return 'metadata may have been written that older programs cannot read';
   if (name === ELR_FEATURE && upgradeType === 'SAFE_DOWNGRADE') return withoutIsr(image);
   return undefined;

@@ -1,9 +1,17 @@
 import {
+  AccessControlEntrySchema,
   ClientQuotaRecordSchema,
   RemoveUserScramCredentialRecordSchema,
   UserScramCredentialRecordSchema,
 } from '@milena/proto';
-import type { ClientQuotaRecord, RemoveUserScramCredentialRecord, UserScramCredentialRecord } from '../metadata-record';
+import { numberedAcl, readAcl } from '../acls/acl-forms';
+import type {
+  AccessControlEntryRecord,
+  ClientQuotaRecord,
+  RemoveAccessControlEntryRecord,
+  RemoveUserScramCredentialRecord,
+  UserScramCredentialRecord,
+} from '../metadata-record';
 import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
 import { quotaEntityOnWire, scramMechanismOnWire } from './wire-values';
 
@@ -59,4 +67,18 @@ export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCred
     user: name,
     mechanism: scramMechanismOnWire.fromWire(mechanism),
   }),
+);
+
+/** AccessControlEntryRecord as a message. */
+export const accessControlEntryMessage: RecordMessage<AccessControlEntryRecord> = recordMessage(
+  AccessControlEntrySchema,
+  (record: AccessControlEntryRecord) => numberedAcl(record),
+  (message) => ({ type: 'AccessControlEntryRecord', ...readAcl(message) }),
+);
+
+/** RemoveAccessControlEntryRecord as a message. */
+export const removeAccessControlEntryMessage: RecordMessage<RemoveAccessControlEntryRecord> = recordMessage(
+  AccessControlEntrySchema,
+  (record: RemoveAccessControlEntryRecord) => numberedAcl(record),
+  (message) => ({ type: 'RemoveAccessControlEntryRecord', ...readAcl(message) }),
 );

@@ -115,6 +115,19 @@ const RECORDS: MetadataRecord[] = [
     iterations: 4096,
   },
   { type: 'RemoveUserScramCredentialRecord', user: 'alice', mechanism: 'SCRAM-SHA-256' },
+  ...(['AccessControlEntryRecord', 'RemoveAccessControlEntryRecord'] as const).map(
+    (type) =>
+      ({
+        type,
+        resourceType: 'GROUP',
+        resourceName: 'g',
+        patternType: 'PREFIXED',
+        principal: 'User:a',
+        host: '*',
+        operation: 'READ',
+        permissionType: 'DENY',
+      }) as const,
+  ),
   { type: 'ClearElrRecord' },
   { type: 'ClearElrRecord', topicName: 'orders' },
 ];

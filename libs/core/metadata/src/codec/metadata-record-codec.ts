@@ -7,7 +7,13 @@ import {
   unfenceBrokerMessage,
   unregisterBrokerMessage,
 } from './broker-records';
-import { clientQuotaMessage, removeUserScramCredentialMessage, userScramCredentialMessage } from './client-records';
+import {
+  accessControlEntryMessage,
+  clientQuotaMessage,
+  removeAccessControlEntryMessage,
+  removeUserScramCredentialMessage,
+  userScramCredentialMessage,
+} from './client-records';
 import { configMessage, featureLevelMessage, noOpMessage, producerIdsMessage } from './cluster-records';
 import { registerControllerMessage, unregisterControllerMessage } from './controller-records';
 import type { RecordMessage } from './record-message';
@@ -58,6 +64,8 @@ const MESSAGES: MessageTable = {
   ClearElrRecord: clearElrMessage,
   UnregisterControllerRecord: unregisterControllerMessage,
   ClientQuotaRecord: clientQuotaMessage,
+  AccessControlEntryRecord: accessControlEntryMessage,
+  RemoveAccessControlEntryRecord: removeAccessControlEntryMessage,
   UserScramCredentialRecord: userScramCredentialMessage,
   RemoveUserScramCredentialRecord: removeUserScramCredentialMessage,
   ZookeeperSessionRecord: zookeeperSessionMessage,

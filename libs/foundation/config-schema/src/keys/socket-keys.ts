@@ -22,7 +22,8 @@ export const SOCKET_KEYS = {
     scope: 'both',
     update: 'read-only',
     doc: 'Security protocol of each listener, as NAME:PROTOCOL separated by commas.',
-    differs: 'Names the listeners of our own defaults; PLAINTEXT is the only protocol served yet. Read at start only.',
+    differs:
+      'Names the listeners of our own defaults; also takes GRPC and HTTP of a gateway, ZOOKEEPER and MONITOR. Read at start only.',
   },
   'inter.broker.listener.name': {
     type: 'string',

@@ -198,9 +198,13 @@ export class BrokerNode implements WatchedBroker {
     try {
       await broker.stop();
     } catch (error) {
-      // Its disk failed before the logs were closed, or its process is gone, and the disk with it.
-      onFatal(error);
-      return false;
+      // A directory that fails only now is told of by a process that was ending anyway.
+      const isOfSpare = error instanceof DiskError && error.code === 'EIO' && error.path.startsWith(SPARE_FOLDER);
+      if (!isOfSpare || this.machine.hasFailedSync) {
+        // Its disk failed before the logs were closed, or its process is gone, and the disk with it.
+        onFatal(error);
+        return false;
+      }
     }
     if (!isAlive()) return false;
     this.machine.crash('keep');

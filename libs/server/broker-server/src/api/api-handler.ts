@@ -1,5 +1,6 @@
 import type { Api, RequestOf, ResponseInputOf } from '@milena/kafka-protocol';
 import type { TraceContext, Turn } from '@milena/platform';
+import type { Access } from '@milena/security';
 import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 import type { ClientTelemetry } from '../client-metrics/client-telemetry';
@@ -7,6 +8,7 @@ import type { ClientThrottle } from '../client-quotas/client-throttle';
 import type { DisconnectedMembers } from '../coordinator/disconnected-members';
 import type { ApiPorts } from './api-ports';
 import type { FetchSessions } from './records/fetch-sessions';
+import type { SaslSession } from './security/sasl-session';
 import type { TopicAutoCreation } from './topics/topic-auto-creation';
 
 /** An API and the versions of it that are advertised. */
@@ -22,6 +24,10 @@ export interface RequestContext {
   readonly ports: ApiPorts;
   /** Carries the principal on whose behalf everything is done. */
   readonly connection: ClientConnection;
+  /** What that principal may do. `permissions/` has asked it before a handler is called, unless it says otherwise. */
+  readonly access: Access;
+  /** Set on a listener with SASL. */
+  readonly sasl: SaslSession | undefined;
   readonly clientId: string | null;
   readonly apiVersion: number;
   /** Its place among the requests of its connection. */

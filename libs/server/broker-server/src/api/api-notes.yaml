@@ -127,17 +127,17 @@ served:
   RemoveRaftVoter:
     notes: Carried out by the leader, be it itself that goes
   SaslHandshake:
-    notes: There is no SASL. ILLEGAL_SASL_STATE, as on Kafka's PLAINTEXT listeners
+    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [security.md](security.md)
   SaslAuthenticate:
     notes: likewise
   DescribeAcls:
-    notes: There is no authorizer. SECURITY_DISABLED, as on Kafka's brokers without one
+    notes: SECURITY_DISABLED without `authorizer.class.name`. Changes need `acl.version` 1; at most 100,000 ACLs
   CreateAcls:
     notes: likewise
   DeleteAcls:
     notes: likewise
   CreateDelegationToken:
-    notes: DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, as on Kafka's PLAINTEXT listeners
+    notes: There are none. DELEGATION_TOKEN_AUTH_DISABLED, and DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for who has not logged in
   RenewDelegationToken:
     notes: likewise
   ExpireDelegationToken:
@@ -148,7 +148,7 @@ served:
     notes: From the asked broker's own image
   AlterUserScramCredentials:
     notes: >-
-      Kept in the metadata log, for when listeners have SASL; the salted password ends at the asked broker. Needs
+      Kept in the metadata log; the salted password ends at the asked broker. Needs
       `metadata.version` 29
   DescribeClientQuotas:
     notes: From the asked broker's own image

@@ -6,6 +6,7 @@ import {
   type Frame,
   type RequestHeader,
 } from '@milena/kafka-protocol';
+import { Authorizer } from '@milena/security';
 import type { BrokerContext } from '../broker-context';
 import { ClientTelemetry } from '../client-metrics/client-telemetry';
 import { ClientThrottle } from '../client-quotas/client-throttle';
@@ -16,9 +17,11 @@ import type { ApiPorts } from './api-ports';
 import { API_HANDLERS } from './api-handlers';
 import { unknownVersionResponse } from './cluster/api-versions';
 import { CloseConnection } from './close-connection';
+import { guarded } from './permissions/guarded';
 import { createRequestMetrics } from './request-metrics';
 import { requestSpan } from './request-span';
 import { FetchSessions } from './records/fetch-sessions';
+import { createSaslSessions } from './security/sasl-session';
 import { createTopicAutoCreation } from './topics/topic-auto-creation';
 
 const ADVERTISED_APIS = API_HANDLERS.map(({ api: { key, versions } }) => ({
@@ -33,8 +36,8 @@ const ADVERTISED_APIS = API_HANDLERS.map(({ api: { key, versions } }) => ({
  * when a handler says so. An unknown version of ApiVersions is answered in the form of version 0 (KIP-511).
  */
 export function createApiHandler(broker: BrokerContext, ports: ApiPorts): RequestHandler {
-  const handlers = new Map(API_HANDLERS.map((handler) => [handler.api.key, handler]));
-  const { tracer, meter, clock } = broker.platform;
+  const handlers = new Map(API_HANDLERS.map((handler) => [handler.api.key, guarded(handler)]));
+  const { meter, clock } = broker.platform;
   const throttle = new ClientThrottle(broker);
   const shared = {
     broker,
@@ -53,42 +56,13 @@ export function createApiHandler(broker: BrokerContext, ports: ApiPorts): Reques
     clientTelemetry: new ClientTelemetry(broker),
   };
   const measure = createRequestMetrics(meter);
+  const authorizer = new Authorizer(broker.config.server, (event) => ports.audit?.(event));
+  const sessionOf = createSaslSessions(broker, ports);
 
-  async function carryOut(
-    handler: ApiHandler,
-    header: RequestHeader,
-    reader: ByteReader,
-    { connection, turn }: Pick<RequestContext, 'connection' | 'turn'>,
-  ): Promise<Frame | undefined> {
-    const { api } = handler;
-    const { apiVersion, clientId, correlationId } = header;
-    const beganMs = clock.monotonicMs();
-    const request = api.decodeRequest(reader, apiVersion);
-    const span = requestSpan(tracer, api, header, connection);
-    const context: RequestContext = { ...shared, connection, clientId, apiVersion, turn, trace: span?.context };
-    let problem: string | undefined;
-    try {
-      const isServed = apiVersion >= api.servedSince;
-      const answering = isServed ? handler.handle(request, context) : handler.refuseVersion?.(request);
-      const workMs = clock.monotonicMs() - beganMs;
-      const response = await answering;
-      const requestBytes = reader.buffer.length;
-      const throttleTimeMs = throttle.after(api, { connection, clientId, requestBytes, response, workMs });
-      if (response === undefined) return undefined;
-      return api.encodeResponse(
-        apiVersion,
-        correlationId,
-        throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response,
-      );
-    } catch (error) {
-      problem = error instanceof Error ? error.message : String(error);
-      throw error;
-    } finally {
-      span?.end(problem);
-    }
-  }
-
-  return async (frame, connection, turn) => {
+  return async (frame, accepted, turn) => {
+    const sasl = sessionOf(accepted);
+    if (sasl?.expectsBareMessage === true)
+      return sasl.step(frame).then((step) => (step.ok ? [step.value.authBytes] : undefined));
     const reader = new ByteReader(frame);
     const header = readRequestHeader(reader);
     const handler = handlers.get(header.apiKey);
@@ -97,13 +71,62 @@ export function createApiHandler(broker: BrokerContext, ports: ApiPorts): Reques
       throw new CloseConnection(`api ${header.apiKey} version ${header.apiVersion} is not served`);
     }
     if (handler.overlaps !== true) await turn.comes();
+    const connection = sasl?.connectionFor(header.apiKey) ?? accepted;
     const pause = throttle.pauseOf(connection);
     if (pause !== undefined) await pause;
     const startedMs = clock.monotonicMs();
+    const access = authorizer.access(broker.image(), connection, handler.api.name);
     try {
-      return await carryOut(handler, header, reader, { connection, turn });
+      return await carryOut(handler, { header, reader }, shared, { connection, turn, access, sasl });
     } finally {
       measure(handler.api, header.apiVersion, clock.monotonicMs() - startedMs);
     }
   };
+}
+
+type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
+
+async function carryOut(
+  handler: ApiHandler,
+  { header, reader }: { readonly header: RequestHeader; readonly reader: ByteReader },
+  shared: Omit<RequestContext, OfConnection | 'clientId' | 'apiVersion' | 'trace'>,
+  { connection, turn, access, sasl }: Pick<RequestContext, OfConnection>,
+): Promise<Frame | undefined> {
+  const { api } = handler;
+  const { broker, throttle } = shared;
+  const { clock, tracer } = broker.platform;
+  const { apiVersion, clientId, correlationId } = header;
+  const beganMs = clock.monotonicMs();
+  const request = api.decodeRequest(reader, apiVersion);
+  const span = requestSpan(tracer, api, header, connection);
+  const context: RequestContext = {
+    ...shared,
+    connection,
+    access,
+    sasl,
+    clientId,
+    apiVersion,
+    turn,
+    trace: span?.context,
+  };
+  let problem: string | undefined;
+  try {
+    const isServed = apiVersion >= api.servedSince;
+    const answering = isServed ? handler.handle(request, context) : handler.refuseVersion?.(request);
+    const workMs = clock.monotonicMs() - beganMs;
+    const response = await answering;
+    const requestBytes = reader.buffer.length;
+    const throttleTimeMs = throttle.after(api, { connection, clientId, requestBytes, response, workMs });
+    if (response === undefined) return undefined;
+    return api.encodeResponse(
+      apiVersion,
+      correlationId,
+      throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response,
+    );
+  } catch (error) {
+    problem = error instanceof Error ? error.message : String(error);
+    throw error;
+  } finally {
+    span?.end(problem);
+  }
 }

@@ -32,6 +32,7 @@ describe('ClusterService', () => {
     } while (pageToken !== undefined);
     // The broker of the scene does not support the others.
     expect(pages).toEqual([
+      { name: 'features/acl.version' },
       { name: 'features/eligible.leader.replicas.version' },
       { name: 'features/group.version' },
       { name: 'features/kraft.version', supported: { maxLevel: 1 } },

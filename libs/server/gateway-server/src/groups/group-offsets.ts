@@ -36,7 +36,9 @@ export async function listGroupOffsets(
     return { topicPartition, leaderId: state?.leader ?? NO_NODE };
   });
   const { logs, unreachable } = await leaderLogs(context, led, call);
-  const offsets = items.map((item) => offsetMessage(item, logs.get(partitionKey(item.topicPartition))));
+  const offsets = items
+    .filter(({ topicPartition }) => call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic))
+    .map((item) => offsetMessage(item, logs.get(partitionKey(item.topicPartition))));
   return success({ offsets, nextPageToken, unreachable });
 }
 

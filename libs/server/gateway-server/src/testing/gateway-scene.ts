@@ -109,7 +109,11 @@ export class GatewayScene {
     if (found === undefined) throw new Error(`no method ${path}`);
     if (this.isControllerUp && !this.#hasController) this.server('controller', 9093);
     const { method, answer } = found;
-    const call = { principal: 'User:ANONYMOUS', ...(trace === undefined ? {} : { trace }) };
+    const call = {
+      principal: 'User:ANONYMOUS',
+      remoteAddress: '127.0.0.1:1',
+      ...(trace === undefined ? {} : { trace }),
+    };
     const outcome = await this.time.resolve(answer(create(method.input, request as never), call), 60_000);
     if (!outcome.ok) return { failure: outcome.error };
     return toJson(method.output, create(method.output, outcome.value)) as Json;

@@ -19,7 +19,10 @@ export function topicService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(TopicService, {
     createTopic: (request, call) => createTopic(context, request, call),
     getTopic: (request, call) => getTopic(context, request, call),
-    listTopics: async (request, call) => listTopics(await context.read(request, call), request, sortedTopics),
+    listTopics: async (request, call) =>
+      listTopics(await context.read(request, call), request, (image) =>
+        sortedTopics(image).filter(({ name }) => call.access.may('DESCRIBE', 'TOPIC', name)),
+      ),
     deleteTopic: (request, call) => deleteTopic(context, request, call),
     addPartitions: (request, call) => addPartitions(context, request, call),
     listPartitions: (request, call) => listPartitions(context, request, call),

@@ -1,7 +1,6 @@
 import { describeCluster, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { CLUSTER_OPERATION_BITS } from '../authorized-operations';
 import { clientEndpoint, controllerForClients, liveEndpoints } from './client-endpoints';
 
 const BROKERS = 1;
@@ -10,7 +9,7 @@ const CONTROLLERS = 2;
 /** DescribeCluster: the brokers a client may connect to, the fenced ones too when it asks for them (KIP-700, KIP-1073). */
 export const describeClusterApi: ApiHandler<typeof describeCluster> = {
   api: describeCluster,
-  handle({ endpointType, includeFencedBrokers, includeClusterAuthorizedOperations }, { broker, connection }) {
+  handle({ endpointType, includeFencedBrokers, includeClusterAuthorizedOperations }, { broker, connection, access }) {
     if (endpointType === CONTROLLERS) {
       return refused('MISMATCHED_ENDPOINT_TYPE', 'this is a broker, not a controller');
     }
@@ -33,7 +32,7 @@ export const describeClusterApi: ApiHandler<typeof describeCluster> = {
       controllerId: controllerForClients(liveEndpoints(image, connection.listenerName), broker.nodeId),
       brokers: shown,
       clusterAuthorizedOperations: includeClusterAuthorizedOperations
-        ? CLUSTER_OPERATION_BITS
+        ? access.operationBits('CLUSTER')
         : NO_AUTHORIZED_OPERATIONS,
     };
   },

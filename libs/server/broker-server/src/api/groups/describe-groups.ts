@@ -2,7 +2,6 @@ import type { GroupDescription } from '@milena/coordinator';
 import { describeGroups, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { GROUP_OPERATION_BITS } from '../authorized-operations';
 
 type GroupResponse = ResponseInputOf<typeof describeGroups>['groups'][number];
 
@@ -12,10 +11,16 @@ const MISSING_GROUPS_SINCE = 6;
 /** DescribeGroups: state and members of the groups this broker coordinates. A group is described once, however often named. */
 export const describeGroupsApi: ApiHandler<typeof describeGroups> = {
   api: describeGroups,
-  async handle({ groups, includeAuthorizedOperations }, { broker, apiVersion }) {
+  async handle({ groups, includeAuthorizedOperations }, { broker, access, apiVersion }) {
     const described = await Promise.all([...new Set(groups)].map((groupId) => broker.groups.describeGroup(groupId)));
-    const authorizedOperations = includeAuthorizedOperations ? GROUP_OPERATION_BITS : NO_AUTHORIZED_OPERATIONS;
-    return { groups: described.map((group) => ({ ...groupResponse(group, apiVersion), authorizedOperations })) };
+    const operations = (groupId: string): number =>
+      includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
+    return {
+      groups: described.map((group) => ({
+        ...groupResponse(group, apiVersion),
+        authorizedOperations: operations(group.groupId),
+      })),
+    };
   },
 };
 

@@ -7,7 +7,6 @@ import {
 import { NO_AUTHORIZED_OPERATIONS, streamsGroupDescribe, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, errorInfo, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { GROUP_OPERATION_BITS } from '../authorized-operations';
 import { isProtocolOn } from './group-protocol';
 import { listedOffsets } from './task-offsets';
 
@@ -16,15 +15,16 @@ type GroupResponse = ResponseInputOf<typeof streamsGroupDescribe>['groups'][numb
 /** StreamsGroupDescribe: state, topology and members of groups of Kafka Streams. A group is described once, however often named. */
 export const streamsGroupDescribeApi: ApiHandler<typeof streamsGroupDescribe> = {
   api: streamsGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, { broker }) {
-    const operations = includeAuthorizedOperations ? GROUP_OPERATION_BITS : NO_AUTHORIZED_OPERATIONS;
+  async handle({ groupIds, includeAuthorizedOperations }, { broker, access }) {
+    const operations = (groupId: string): number =>
+      includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     const isOn = isProtocolOn('streams', broker);
     const groups = [...new Set(groupIds)].map(async (groupId): Promise<GroupResponse> => {
       if (!isOn) return failed(groupId, 'UNSUPPORTED_VERSION');
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
       const described = await broker.groups.describeStreamsGroup(groupId);
       if (described.error !== 'NONE') return failed(groupId, described.error);
-      return { ...groupResponse(described), authorizedOperations: operations };
+      return { ...groupResponse(described), authorizedOperations: operations(groupId) };
     });
     return { groups: await Promise.all(groups) };
   },

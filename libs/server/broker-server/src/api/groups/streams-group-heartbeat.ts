@@ -39,7 +39,7 @@ const STATUS_CODES: Readonly<Record<StreamsStatusCode, number>> = {
  */
 export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> = {
   api: streamsGroupHeartbeat,
-  async handle(request, { broker, apiVersion, clientId, connection, topicAutoCreation }) {
+  async handle(request, { broker, apiVersion, clientId, connection, topicAutoCreation, access }) {
     if (!isProtocolOn('streams', broker)) return refused('UNSUPPORTED_VERSION');
     const { activeTasks, standbyTasks, warmupTasks } = request;
     const roles = [activeTasks, standbyTasks, warmupTasks].filter((tasks) => tasks !== null);
@@ -58,8 +58,13 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
       clientHost: clientHost(connection.remoteAddress),
     });
     if (answer.error !== 'NONE') return refused(answer.error, answer.message);
-    const failures = topicAutoCreation.begin(answer.missingTopics.map(creatable), connection.principal);
-    return accepted(answer, failures);
+    const missing = answer.missingTopics.map(creatable);
+    const forbidden = missing.filter(({ name }) => access.topicDenial('CREATE', name));
+    const failures = topicAutoCreation.begin(
+      missing.filter((topic) => !forbidden.includes(topic)),
+      connection.principal,
+    );
+    return accepted(answer, [...failures, ...forbidden.map(({ name }) => `${name} (not allowed)`)]);
   },
 };
 

@@ -57,12 +57,16 @@ export const fetchApi: ApiHandler<typeof fetch> = {
 async function answerInFull(
   request: FetchRequest,
   isolation: Isolation,
-  { broker, apiVersion, connection }: RequestContext,
+  { broker, apiVersion, connection, access }: RequestContext,
 ): Promise<FetchResponse> {
   const image = broker.image();
-  const entries = request.topics.flatMap((topic) =>
-    topic.partitions.map((partition) => fetchEntry(topic, partition, image, apiVersion)),
-  );
+  const entries = request.topics.flatMap((topic) => {
+    const name = apiVersion >= TOPIC_IDS_SINCE ? image.topicById(topic.topicId)?.name : topic.topic;
+    const denial = name === undefined ? undefined : access.denial('READ', 'TOPIC', name);
+    return topic.partitions.map((partition) =>
+      denial ? failure(denial, 'not allowed') : fetchEntry(topic, partition, image, apiVersion),
+    );
+  });
   const readable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
   const maxBytes = Math.min(
     Math.max(0, request.maxBytes),

@@ -1,28 +1,84 @@
+import { alterAclsRpc } from '@milena/cluster-protocol';
+import type { AlterAclsRequest } from '@milena/controller';
 import { createAcls, deleteAcls, describeAcls } from '@milena/kafka-protocol';
-import { failure } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import {
+  isAclFilter,
+  matchesAcl,
+  numberedAcl,
+  parseAcl,
+  type Acl,
+  type AclFilter,
+  type NumberedAcl,
+} from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { ApiHandler, RequestContext } from '../api-handler';
+import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
 /** What Kafka's brokers answer without `authorizer.class.name`: there are no ACLs, and none can be made. */
-const refused = errorFields(failure('SECURITY_DISABLED', 'no authorizer is configured'));
+const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
+/** The requests have no timeout of their own; this is Kafka's default. */
+const TIMEOUT_MS = 30_000;
 
-/** DescribeAcls. */
+const valuesOf = <Value>(results: readonly Result<Value>[]): Value[] =>
+  results.flatMap((each) => (each.ok ? [each.value] : []));
+
+function checked(filter: AclFilter, { access }: RequestContext): Result<AclFilter> {
+  if (!access.isChecked) return DISABLED;
+  return isAclFilter(filter)
+    ? success(filter)
+    : failure('INVALID_REQUEST', 'the filter has a number that means nothing');
+}
+
+async function alter(
+  context: RequestContext,
+  change: Pick<AlterAclsRequest, 'creations' | 'deletions'>,
+): Promise<Result<readonly Acl[]>> {
+  if (change.creations.length + change.deletions.length === 0) return success([]);
+  const answer = await changeMetadata(context, alterAclsRpc, {
+    ...change,
+    principal: context.connection.principal,
+    timeoutMs: TIMEOUT_MS,
+  });
+  return answer.ok ? answer.value.deleted : answer;
+}
+
+/** DescribeAcls: from the asked broker's own image. */
 export const describeAclsApi: ApiHandler<typeof describeAcls> = {
   api: describeAcls,
-  handle: () => ({ throttleTimeMs: 0, ...refused, resources: [] }),
+  handle(request, context) {
+    const filter = checked(request, context);
+    const resources = new Map<string, NumberedAcl & { acls: NumberedAcl[] }>();
+    for (const acl of filter.ok ? context.broker.image().acls.values() : []) {
+      if (!matchesAcl(request, acl)) continue;
+      const [key, numbered] = [`${acl.resourceType} ${acl.patternType} ${acl.resourceName}`, numberedAcl(acl)];
+      if (resources.get(key)?.acls.push(numbered) === undefined) resources.set(key, { ...numbered, acls: [numbered] });
+    }
+    return { throttleTimeMs: 0, ...errorFields(filter), resources: [...resources.values()] };
+  },
 };
 
-/** CreateAcls. */
+/** CreateAcls: those that are well formed are made together by the active controller. */
 export const createAclsApi: ApiHandler<typeof createAcls> = {
   api: createAcls,
-  handle: ({ creations }) => ({ throttleTimeMs: 0, results: creations.map(() => refused) }),
+  async handle({ creations }, context) {
+    const parsed = creations.map((creation) => (context.access.isChecked ? parseAcl(creation) : DISABLED));
+    const outcome = await alter(context, { creations: valuesOf(parsed), deletions: [] });
+    return { throttleTimeMs: 0, results: parsed.map((acl) => errorFields(acl.ok ? outcome : acl)) };
+  },
 };
 
-/** DeleteAcls. */
+/** DeleteAcls: likewise. An ACL is told with every filter that means it. */
 export const deleteAclsApi: ApiHandler<typeof deleteAcls> = {
   api: deleteAcls,
-  handle: ({ filters }) => ({
-    throttleTimeMs: 0,
-    filterResults: filters.map(() => ({ ...refused, matchingAcls: [] })),
-  }),
+  async handle(request, context) {
+    const filters = request.filters.map((filter) => checked(filter, context));
+    const deleted = await alter(context, { creations: [], deletions: valuesOf(filters) });
+    const filterResults = filters.map((filter) => {
+      const meant = filter.ok && deleted.ok ? deleted.value.filter((acl) => matchesAcl(filter.value, acl)) : [];
+      const outcome = errorFields(filter.ok ? deleted : filter);
+      return { ...outcome, matchingAcls: meant.map((acl) => ({ ...outcome, ...numberedAcl(acl) })) };
+    });
+    return { throttleTimeMs: 0, filterResults };
+  },
 };

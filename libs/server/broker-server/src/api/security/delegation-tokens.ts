@@ -5,10 +5,12 @@ import {
   renewDelegationToken,
 } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
+import { ANONYMOUS } from '@milena/security';
 import type { ApiHandler } from '../api-handler';
 
-/** A token stands for whoever asked for it, and on a listener without authentication nobody knows who that is. */
-const refused = errorCode('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED');
+/** As a Kafka without `delegation.token.secret.key` answers; a token stands for whoever asked for it, so never for a stranger. */
+const refused = ({ principal }: { readonly principal: string }): number =>
+  errorCode(principal === ANONYMOUS ? 'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED' : 'DELEGATION_TOKEN_AUTH_DISABLED');
 /** Kafka's word for a time that there is not. */
 const NO_TIME = -1;
 
@@ -18,7 +20,7 @@ export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> 
   handle(_request, { connection }) {
     const [principalType = '', principalName = ''] = connection.principal.split(':', 2);
     return {
-      errorCode: refused,
+      errorCode: refused(connection),
       principalType,
       principalName,
       tokenRequesterPrincipalType: principalType,
@@ -36,17 +38,25 @@ export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> 
 /** RenewDelegationToken. */
 export const renewDelegationTokenApi: ApiHandler<typeof renewDelegationToken> = {
   api: renewDelegationToken,
-  handle: () => ({ errorCode: refused, expiryTimestampMs: NO_TIME, throttleTimeMs: 0 }),
+  handle: (_request, { connection }) => ({
+    errorCode: refused(connection),
+    expiryTimestampMs: NO_TIME,
+    throttleTimeMs: 0,
+  }),
 };
 
 /** ExpireDelegationToken. */
 export const expireDelegationTokenApi: ApiHandler<typeof expireDelegationToken> = {
   api: expireDelegationToken,
-  handle: () => ({ errorCode: refused, expiryTimestampMs: NO_TIME, throttleTimeMs: 0 }),
+  handle: (_request, { connection }) => ({
+    errorCode: refused(connection),
+    expiryTimestampMs: NO_TIME,
+    throttleTimeMs: 0,
+  }),
 };
 
 /** DescribeDelegationToken. */
 export const describeDelegationTokenApi: ApiHandler<typeof describeDelegationToken> = {
   api: describeDelegationToken,
-  handle: () => ({ errorCode: refused, tokens: [], throttleTimeMs: 0 }),
+  handle: (_request, { connection }) => ({ errorCode: refused(connection), tokens: [], throttleTimeMs: 0 }),
 };

@@ -1,19 +1,24 @@
 import { saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
-import { errorCode } from '@milena/model';
+import { failure } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
+import { errorFields } from '../error-fields';
 
-/** SaslHandshake: on a listener without SASL nobody authenticates, and Kafka names no mechanisms either. */
+const NO_SASL = failure('ILLEGAL_SASL_STATE', 'this listener has no SASL');
+
+/** SaslHandshake: a login begins. On a listener without SASL Kafka names no mechanisms either. */
 export const saslHandshakeApi: ApiHandler<typeof saslHandshake> = {
   api: saslHandshake,
-  handle: () => ({ errorCode: errorCode('ILLEGAL_SASL_STATE'), mechanisms: [] }),
+  handle: ({ mechanism }, { sasl, apiVersion }) => ({
+    errorCode: errorFields(sasl?.handshake(mechanism, apiVersion) ?? NO_SASL).errorCode,
+    mechanisms: sasl?.logins.mechanisms ?? [],
+  }),
 };
 
-/** SaslAuthenticate: likewise. */
+/** SaslAuthenticate: one message of it. */
 export const saslAuthenticateApi: ApiHandler<typeof saslAuthenticate> = {
   api: saslAuthenticate,
-  handle: () => ({
-    errorCode: errorCode('ILLEGAL_SASL_STATE'),
-    errorMessage: 'this listener has no SASL',
-    authBytes: Buffer.alloc(0),
-  }),
+  async handle({ authBytes }, { sasl }) {
+    const step = (await sasl?.step(authBytes)) ?? NO_SASL;
+    return { ...errorFields(step), ...(step.ok ? step.value : { authBytes: Buffer.alloc(0) }) };
+  },
 };

@@ -33,9 +33,9 @@ it('expects nobody to authenticate', async () => {
   expect(await broker.answer(saslAuthenticate, 2, { authBytes: Buffer.from('x') })).toMatchObject(illegal);
 });
 
-it('gives no tokens to somebody it does not know', async () => {
+it('gives no delegation tokens', async () => {
   const broker = new FakeBroker();
-  const refused = { errorCode: errorCode('DELEGATION_TOKEN_REQUEST_NOT_ALLOWED') };
+  const refused = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
   const hmac = Buffer.from('x');
   const created = await broker.answer(createDelegationToken, 3, {
     ...{ ownerPrincipalType: null, ownerPrincipalName: null, renewers: [], maxLifetimeMs: 1 },

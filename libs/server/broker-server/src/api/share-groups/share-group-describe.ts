@@ -2,7 +2,6 @@ import { missingShareGroup, type ShareGroupDescription } from '@milena/coordinat
 import { NO_AUTHORIZED_OPERATIONS, shareGroupDescribe, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { GROUP_OPERATION_BITS } from '../authorized-operations';
 import { listedPartitions } from '../listed-partitions';
 import { isSharingOn } from './is-sharing-on';
 
@@ -14,17 +13,18 @@ const ASSIGNOR = 'simple';
 /** ShareGroupDescribe: state and members of share groups. A group is described once, however often named. */
 export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
   api: shareGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, { broker }) {
+  async handle({ groupIds, includeAuthorizedOperations }, { broker, access }) {
     const image = broker.image();
     const topicName = (topicId: string): string | undefined => image.topicById(topicId)?.name;
-    const operations = includeAuthorizedOperations ? GROUP_OPERATION_BITS : NO_AUTHORIZED_OPERATIONS;
+    const operations = (groupId: string): number =>
+      includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     const groups = [...new Set(groupIds)].map(async (groupId) => {
       const described = !isSharingOn(broker)
         ? missingShareGroup(groupId, 'UNSUPPORTED_VERSION')
         : groupId === ''
           ? missingShareGroup(groupId, 'INVALID_GROUP_ID')
           : await broker.groups.describeShareGroup(groupId);
-      return { ...groupResponse(described, topicName), authorizedOperations: operations };
+      return { ...groupResponse(described, topicName), authorizedOperations: operations(groupId) };
     });
     return { groups: await Promise.all(groups) };
   },

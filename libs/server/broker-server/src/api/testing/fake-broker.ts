@@ -28,6 +28,7 @@ import type { DirectoryState } from '../../directories/log-directories';
 import type { FetchOutcome, FetchRequest } from '../../fetch/fetch-request';
 import type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery } from '../../partition/offset-query';
 import type { RecordDeletion } from '../../partition/record-deletion';
+import type { ApiPorts } from '../api-ports';
 import { createApiHandler } from '../create-api-handler';
 import { fakeGroups } from './fake-groups';
 import { fakeShares } from './fake-shares';
@@ -176,9 +177,10 @@ export class FakeBroker {
   readonly #handle: ReturnType<typeof createApiHandler>;
   #correlationId = 0;
 
-  constructor(config: Readonly<Record<string, string>> = {}) {
+  constructor(config: Readonly<Record<string, string>> = {}, ports: Partial<ApiPorts> = {}) {
     this.context = this.#context(config);
     this.#handle = createApiHandler(this.context, {
+      ...ports,
       deriveScramKeys: (mechanism, saltedPassword) => ({
         storedKey: Buffer.from(`${mechanism} stored ${saltedPassword.toString()}`),
         serverKey: Buffer.from(`${mechanism} server ${saltedPassword.toString()}`),

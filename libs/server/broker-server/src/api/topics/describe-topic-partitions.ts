@@ -3,7 +3,6 @@ import { topicNameRefusal } from '@milena/controller';
 import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
-import { TOPIC_OPERATION_BITS } from '../authorized-operations';
 import { PartitionViews } from './partition-view';
 
 type DescribeRequest = RequestOf<typeof describeTopicPartitions>;
@@ -20,14 +19,25 @@ const PAGE_PARTITIONS_MAX = 2_000;
  */
 export const describeTopicPartitionsApi: ApiHandler<typeof describeTopicPartitions> = {
   api: describeTopicPartitions,
-  handle(request, { broker, connection }) {
+  handle(request, { broker, connection, access }) {
     const { cursor, topics } = request;
     if (cursor !== null && !continues(cursor, topics)) {
       return { throttleTimeMs: 0, topics: topics.map(({ name }) => absentTopic('INVALID_REQUEST', name)) };
     }
     const image = broker.image();
     const limit = Math.max(1, Math.min(PAGE_PARTITIONS_MAX, request.responsePartitionLimit));
-    return page(namesFrom(request, image), new PartitionViews(image, connection.listenerName), cursor, limit);
+    const names = namesFrom(request, image);
+    const visible = names.filter((name) => access.may('DESCRIBE', 'TOPIC', name));
+    const denied = topics.length === 0 ? [] : names.filter((name) => access.denial('DESCRIBE', 'TOPIC', name));
+    const found = page(visible, new PartitionViews(image, connection.listenerName), cursor, limit);
+    const described = found.topics.map((topic) => ({
+      ...topic,
+      topicAuthorizedOperations: access.operationBits('TOPIC', topic.name ?? ''),
+    }));
+    return {
+      ...found,
+      topics: [...described, ...denied.map((name) => absentTopic('TOPIC_AUTHORIZATION_FAILED', name))],
+    };
   },
 };
 
@@ -52,8 +62,7 @@ function page(names: readonly string[], views: PartitionViews, cursor: Cursor | 
     const topic = views.image.topicByName(name);
     if (topic === undefined) {
       const isAllowed = topicNameRefusal(name) === undefined;
-      const absent = absentTopic(isAllowed ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION', name);
-      topics.push({ ...absent, topicAuthorizedOperations: TOPIC_OPERATION_BITS });
+      topics.push(absentTopic(isAllowed ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'INVALID_TOPIC_EXCEPTION', name));
       continue;
     }
     const end = Math.min(topic.partitionCount, first + left);
@@ -73,7 +82,6 @@ function page(names: readonly string[], views: PartitionViews, cursor: Cursor | 
       topicId: topic.id,
       isInternal: isInternalTopic(name),
       partitions,
-      topicAuthorizedOperations: TOPIC_OPERATION_BITS,
     });
     left -= partitions.length;
     if (end < topic.partitionCount)

@@ -3,7 +3,6 @@ import { topicNameRefusal } from '@milena/controller';
 import { isInternalTopic, type MetadataImage, type TopicImage } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { ApiHandler, RequestContext } from '../api-handler';
-import { CLUSTER_OPERATION_BITS, TOPIC_OPERATION_BITS } from '../authorized-operations';
 import { controllerForClients, liveEndpoints } from '../cluster/client-endpoints';
 import { PartitionViews } from './partition-view';
 
@@ -22,23 +21,42 @@ const TOPIC_IDS_SINCE = 12;
 export const metadataApi: ApiHandler<typeof metadata> = {
   api: metadata,
   async handle(request, context) {
-    const { broker, connection, apiVersion } = context;
+    const { broker, connection, apiVersion, access } = context;
     const asked = requestedTopics(request, apiVersion);
-    if (asked !== null) await createMissing(request, asked, context);
+    const forbidden = asked === null ? new Set() : await createMissing(request, asked, context);
     const image = broker.image();
     const views = new PartitionViews(image, connection.listenerName);
-    const operations = request.includeTopicAuthorizedOperations ? TOPIC_OPERATION_BITS : NO_AUTHORIZED_OPERATIONS;
+    const withOperations = (topic: TopicResponse): TopicResponse =>
+      request.includeTopicAuthorizedOperations
+        ? { ...topic, topicAuthorizedOperations: access.operationBits('TOPIC', topic.name ?? '') }
+        : topic;
+    const describe = (wanted: RequestedTopic): TopicResponse => {
+      const topic = topicResponse(wanted, views, apiVersion);
+      if (
+        topic.name === null ||
+        (!forbidden.has(topic.name) && access.denial('DESCRIBE', 'TOPIC', topic.name) === undefined)
+      )
+        return withOperations(topic);
+      return absentTopic(
+        'TOPIC_AUTHORIZATION_FAILED',
+        apiVersion < TOPIC_IDS_SINCE ? topic.name : wanted.name,
+        wanted.topicId,
+      );
+    };
     const topics =
       asked === null
-        ? allTopics(image.topics(), views)
-        : eachOnce(asked, image).map((topic) => topicResponse(topic, views, apiVersion));
+        ? allTopics(
+            [...image.topics()].filter(({ name }) => access.may('DESCRIBE', 'TOPIC', name)),
+            views,
+          ).map(withOperations)
+        : eachOnce(asked, image).map(describe);
     return {
       brokers: liveEndpoints(image, connection.listenerName, broker.lostBrokers),
       clusterId: broker.clusterId,
       controllerId: controllerForClients(liveEndpoints(image, connection.listenerName), broker.nodeId),
-      topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations: operations })),
+      topics,
       clusterAuthorizedOperations: request.includeClusterAuthorizedOperations
-        ? CLUSTER_OPERATION_BITS
+        ? access.operationBits('CLUSTER')
         : NO_AUTHORIZED_OPERATIONS,
     };
   },
@@ -48,15 +66,21 @@ function requestedTopics({ topics }: MetadataRequest, version: number): readonly
   return version === 0 && topics?.length === 0 ? null : topics;
 }
 
+/** Resolves to the names of those that the caller may not create. */
 async function createMissing(
   request: MetadataRequest,
   asked: readonly RequestedTopic[],
-  { broker, connection, topicAutoCreation }: RequestContext,
-): Promise<void> {
-  if (!request.allowAutoTopicCreation || !broker.config.server.boolean('auto.create.topics.enable')) return;
+  { broker, connection, topicAutoCreation, access }: RequestContext,
+): Promise<ReadonlySet<string>> {
+  if (!request.allowAutoTopicCreation || !broker.config.server.boolean('auto.create.topics.enable')) return new Set();
   const image = broker.image();
   const missing = asked.flatMap(({ name }) => (name === null || image.topicByName(name) !== undefined ? [] : [name]));
-  if (missing.length > 0) await topicAutoCreation.create(missing, connection.principal);
+  const forbidden = new Set(
+    missing.filter((name) => access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)),
+  );
+  const allowed = missing.filter((name) => !forbidden.has(name));
+  if (allowed.length > 0) await topicAutoCreation.create(allowed, connection.principal);
+  return forbidden;
 }
 
 function allTopics(topics: Iterable<TopicImage>, views: PartitionViews): readonly TopicResponse[] {

@@ -7,7 +7,7 @@
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
-import type { QuotaEntity, UserScramCredentialRecord } from "../../metadata/v1/records_pb";
+import type { AccessControlEntry, QuotaEntity, UserScramCredentialRecord } from "../../metadata/v1/records_pb";
 import { file_milena_metadata_v1_records } from "../../metadata/v1/records_pb";
 import type { Message } from "@bufbuild/protobuf";
 
@@ -15,7 +15,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/controller/v1/client_admin.proto.
  */
 export const file_milena_controller_v1_client_admin: GenFile = /*@__PURE__*/
-  fileDesc("CidtaWxlbmEvY29udHJvbGxlci92MS9jbGllbnRfYWRtaW4ucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIjwKD1F1b3RhQWx0ZXJhdGlvbhILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAFIAIgBAUIICgZfdmFsdWUihAEKFUNsaWVudFF1b3RhQWx0ZXJhdGlvbhIvCgZlbnRpdHkYASADKAsyHy5taWxlbmEubWV0YWRhdGEudjEuUXVvdGFFbnRpdHkSOgoLYWx0ZXJhdGlvbnMYAiADKAsyJS5taWxlbmEuY29udHJvbGxlci52MS5RdW90YUFsdGVyYXRpb24ilgEKGEFsdGVyQ2xpZW50UXVvdGFzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSPAoHZW50cmllcxgCIAMoCzIrLm1pbGVuYS5jb250cm9sbGVyLnYxLkNsaWVudFF1b3RhQWx0ZXJhdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAMgASgIEhIKCnRpbWVvdXRfbXMYBCABKAUiPgoRQWx0ZXJhdGlvbk91dGNvbWUSEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIm8KGUFsdGVyQ2xpZW50UXVvdGFzUmVzcG9uc2USOQoIb3V0Y29tZXMYASADKAsyJy5taWxlbmEuY29udHJvbGxlci52MS5BbHRlcmF0aW9uT3V0Y29tZRIXCg9tZXRhZGF0YV9vZmZzZXQYAiABKBIiOgoXU2NyYW1DcmVkZW50aWFsRGVsZXRpb24SDAoEdXNlchgBIAEoCRIRCgltZWNoYW5pc20YAiABKAUizgEKIEFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRJACglkZWxldGlvbnMYAiADKAsyLS5taWxlbmEuY29udHJvbGxlci52MS5TY3JhbUNyZWRlbnRpYWxEZWxldGlvbhJBCgp1cHNlcnRpb25zGAMgAygLMi0ubWlsZW5hLm1ldGFkYXRhLnYxLlVzZXJTY3JhbUNyZWRlbnRpYWxSZWNvcmQSEgoKdGltZW91dF9tcxgEIAEoBSJaChBBbHRlcmVkU2NyYW1Vc2VyEgwKBHVzZXIYASABKAkSOAoHb3V0Y29tZRgCIAEoCzInLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyYXRpb25PdXRjb21lInMKIUFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHNSZXNwb25zZRI1CgV1c2VycxgBIAMoCzImLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyZWRTY3JhbVVzZXISFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSYgZwcm90bzM", [file_milena_metadata_v1_records]);
+  fileDesc("CidtaWxlbmEvY29udHJvbGxlci92MS9jbGllbnRfYWRtaW4ucHJvdG8SFG1pbGVuYS5jb250cm9sbGVyLnYxIjwKD1F1b3RhQWx0ZXJhdGlvbhILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAFIAIgBAUIICgZfdmFsdWUihAEKFUNsaWVudFF1b3RhQWx0ZXJhdGlvbhIvCgZlbnRpdHkYASADKAsyHy5taWxlbmEubWV0YWRhdGEudjEuUXVvdGFFbnRpdHkSOgoLYWx0ZXJhdGlvbnMYAiADKAsyJS5taWxlbmEuY29udHJvbGxlci52MS5RdW90YUFsdGVyYXRpb24ilgEKGEFsdGVyQ2xpZW50UXVvdGFzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSPAoHZW50cmllcxgCIAMoCzIrLm1pbGVuYS5jb250cm9sbGVyLnYxLkNsaWVudFF1b3RhQWx0ZXJhdGlvbhIVCg12YWxpZGF0ZV9vbmx5GAMgASgIEhIKCnRpbWVvdXRfbXMYBCABKAUiPgoRQWx0ZXJhdGlvbk91dGNvbWUSEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIm8KGUFsdGVyQ2xpZW50UXVvdGFzUmVzcG9uc2USOQoIb3V0Y29tZXMYASADKAsyJy5taWxlbmEuY29udHJvbGxlci52MS5BbHRlcmF0aW9uT3V0Y29tZRIXCg9tZXRhZGF0YV9vZmZzZXQYAiABKBIiOgoXU2NyYW1DcmVkZW50aWFsRGVsZXRpb24SDAoEdXNlchgBIAEoCRIRCgltZWNoYW5pc20YAiABKAUizgEKIEFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRJACglkZWxldGlvbnMYAiADKAsyLS5taWxlbmEuY29udHJvbGxlci52MS5TY3JhbUNyZWRlbnRpYWxEZWxldGlvbhJBCgp1cHNlcnRpb25zGAMgAygLMi0ubWlsZW5hLm1ldGFkYXRhLnYxLlVzZXJTY3JhbUNyZWRlbnRpYWxSZWNvcmQSEgoKdGltZW91dF9tcxgEIAEoBSJaChBBbHRlcmVkU2NyYW1Vc2VyEgwKBHVzZXIYASABKAkSOAoHb3V0Y29tZRgCIAEoCzInLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyYXRpb25PdXRjb21lInMKIUFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHNSZXNwb25zZRI1CgV1c2VycxgBIAMoCzImLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyZWRTY3JhbVVzZXISFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSItQBCglBY2xGaWx0ZXISFQoNcmVzb3VyY2VfdHlwZRgBIAEoBRIaCg1yZXNvdXJjZV9uYW1lGAIgASgJSACIAQESFAoMcGF0dGVybl90eXBlGAMgASgFEhYKCXByaW5jaXBhbBgEIAEoCUgBiAEBEhEKBGhvc3QYBSABKAlIAogBARIRCglvcGVyYXRpb24YBiABKAUSFwoPcGVybWlzc2lvbl90eXBlGAcgASgFQhAKDl9yZXNvdXJjZV9uYW1lQgwKCl9wcmluY2lwYWxCBwoFX2hvc3QiqAEKEEFsdGVyQWNsc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEjIKCWRlbGV0aW9ucxgCIAMoCzIfLm1pbGVuYS5jb250cm9sbGVyLnYxLkFjbEZpbHRlchI5CgljcmVhdGlvbnMYAyADKAsyJi5taWxlbmEubWV0YWRhdGEudjEuQWNjZXNzQ29udHJvbEVudHJ5EhIKCnRpbWVvdXRfbXMYBCABKAUinwEKEUFsdGVyQWNsc1Jlc3BvbnNlEjgKB291dGNvbWUYASABKAsyJy5taWxlbmEuY29udHJvbGxlci52MS5BbHRlcmF0aW9uT3V0Y29tZRI3CgdkZWxldGVkGAIgAygLMiYubWlsZW5hLm1ldGFkYXRhLnYxLkFjY2Vzc0NvbnRyb2xFbnRyeRIXCg9tZXRhZGF0YV9vZmZzZXQYAyABKANiBnByb3RvMw", [file_milena_metadata_v1_records]);
 
 /**
  * A quota to set or remove.
@@ -296,4 +296,144 @@ export type AlterUserScramCredentialsResponse = Message<"milena.controller.v1.Al
  */
 export const AlterUserScramCredentialsResponseSchema: GenMessage<AlterUserScramCredentialsResponse> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_client_admin, 8);
+
+/**
+ * Which ACLs are meant. Numbers as in AccessControlEntry, and 1 for any; what is not set matches all.
+ *
+ * @generated from message milena.controller.v1.AclFilter
+ */
+export type AclFilter = Message<"milena.controller.v1.AclFilter"> & {
+  /**
+   * Kind of resource.
+   *
+   * @generated from field: int32 resource_type = 1;
+   */
+  resourceType: number;
+
+  /**
+   * Its name.
+   *
+   * @generated from field: optional string resource_name = 2;
+   */
+  resourceName?: string | undefined;
+
+  /**
+   * Also 2: every pattern that covers the name.
+   *
+   * @generated from field: int32 pattern_type = 3;
+   */
+  patternType: number;
+
+  /**
+   * Whom they are for, to the letter.
+   *
+   * @generated from field: optional string principal = 4;
+   */
+  principal?: string | undefined;
+
+  /**
+   * From where, to the letter.
+   *
+   * @generated from field: optional string host = 5;
+   */
+  host?: string | undefined;
+
+  /**
+   * What they are about.
+   *
+   * @generated from field: int32 operation = 6;
+   */
+  operation: number;
+
+  /**
+   * Whether they allow or deny.
+   *
+   * @generated from field: int32 permission_type = 7;
+   */
+  permissionType: number;
+};
+
+/**
+ * Describes the message milena.controller.v1.AclFilter.
+ * Use `create(AclFilterSchema)` to create a new message.
+ */
+export const AclFilterSchema: GenMessage<AclFilter> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_client_admin, 9);
+
+/**
+ * Removes ACLs, then adds others; all of it or nothing.
+ *
+ * @generated from message milena.controller.v1.AlterAclsRequest
+ */
+export type AlterAclsRequest = Message<"milena.controller.v1.AlterAclsRequest"> & {
+  /**
+   * On whose behalf.
+   *
+   * @generated from field: string principal = 1;
+   */
+  principal: string;
+
+  /**
+   * Which to remove.
+   *
+   * @generated from field: repeated milena.controller.v1.AclFilter deletions = 2;
+   */
+  deletions: AclFilter[];
+
+  /**
+   * Which to add; one that is there stays.
+   *
+   * @generated from field: repeated milena.metadata.v1.AccessControlEntry creations = 3;
+   */
+  creations: AccessControlEntry[];
+
+  /**
+   * How long the caller waits.
+   *
+   * @generated from field: int32 timeout_ms = 4;
+   */
+  timeoutMs: number;
+};
+
+/**
+ * Describes the message milena.controller.v1.AlterAclsRequest.
+ * Use `create(AlterAclsRequestSchema)` to create a new message.
+ */
+export const AlterAclsRequestSchema: GenMessage<AlterAclsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_client_admin, 10);
+
+/**
+ * What became of them.
+ *
+ * @generated from message milena.controller.v1.AlterAclsResponse
+ */
+export type AlterAclsResponse = Message<"milena.controller.v1.AlterAclsResponse"> & {
+  /**
+   * Of the whole request.
+   *
+   * @generated from field: milena.controller.v1.AlterationOutcome outcome = 1;
+   */
+  outcome?: AlterationOutcome | undefined;
+
+  /**
+   * Those that were removed.
+   *
+   * @generated from field: repeated milena.metadata.v1.AccessControlEntry deleted = 2;
+   */
+  deleted: AccessControlEntry[];
+
+  /**
+   * Offset of the last record written; -1 when there was none.
+   *
+   * @generated from field: int64 metadata_offset = 3;
+   */
+  metadataOffset: bigint;
+};
+
+/**
+ * Describes the message milena.controller.v1.AlterAclsResponse.
+ * Use `create(AlterAclsResponseSchema)` to create a new message.
+ */
+export const AlterAclsResponseSchema: GenMessage<AlterAclsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_controller_v1_client_admin, 11);
 

@@ -1,0 +1,104 @@
+import { createAcls, deleteAcls, describeAcls, describeConfigs } from '@milena/kafka-protocol';
+import { aclKey, ALL_ACLS, CLUSTER_RESOURCE, numberedAcl, parseAcl, readAcl, type Acl } from '@milena/metadata';
+import { AclIndex, decideAccess, superUsersIn } from '@milena/security';
+import { CommandFailure } from '../../command-failure';
+import { withCluster, type ClusterClient } from '../../kafka/cluster-client';
+import { throwOnError } from '../../kafka/kafka-failure';
+import { printRows } from '../../output/printer';
+import type { ClusterOptions } from '../cluster-options';
+
+const BROKER_RESOURCE = 4;
+
+/** The arguments, as in `alice READ,WRITE topic orders`. */
+interface Sentence extends Readonly<Record<'user' | 'operations' | 'type', string>> {
+  readonly name: string | undefined;
+}
+
+type Options = ClusterOptions & { readonly host: string };
+
+function aclsOf({ user, operations, type, name }: Sentence, { host }: Options, permissionType = 'ALLOW'): Acl[] {
+  const prefix = /^(.+)\*$/.exec(name ?? '')?.[1];
+  const resourceName = prefix ?? name ?? (type.toUpperCase() === 'CLUSTER' ? CLUSTER_RESOURCE : '');
+  const principal = user.startsWith('User:') ? user : `User:${user}`;
+  const patternType = prefix === undefined ? 'LITERAL' : 'PREFIXED';
+  return operations.split(',').map((operation) => {
+    const acl = parseAcl({ resourceType: type, resourceName, patternType, principal, host, operation, permissionType });
+    if (!acl.ok) throw new CommandFailure(2, acl.error.message);
+    return acl.value;
+  });
+}
+
+function textOf({ permissionType, principal, operation, resourceType, resourceName, patternType, host }: Acl): string {
+  const resource = `${resourceType.toLowerCase()} ${resourceName}${patternType === 'PREFIXED' ? '*' : ''}`;
+  return `${permissionType.toLowerCase()} ${principal} ${operation} ${resource}${host === '*' ? '' : ` --host ${host}`}`;
+}
+
+const print = ({ output }: ClusterOptions, heading: string, acls: readonly Acl[]) =>
+  printRows(output, acls, [{ heading, cell: textOf }]);
+
+async function allAcls({ any }: ClusterClient): Promise<Acl[]> {
+  const { errorCode, errorMessage, resources } = await any.request(describeAcls, ALL_ACLS);
+  throwOnError('ACLs', errorCode, errorMessage);
+  const acls = resources.flatMap(({ acls: entries, ...resource }) =>
+    entries.map((entry) => readAcl({ ...resource, ...entry })),
+  );
+  return acls.sort((left, right) => (aclKey(left) < aclKey(right) ? -1 : 1));
+}
+
+async function create(acls: readonly Acl[], options: Options): Promise<void> {
+  const { results } = await withCluster(options, ({ any }) =>
+    any.request(createAcls, { creations: acls.map(numberedAcl) }),
+  );
+  for (const { errorCode, errorMessage } of results) throwOnError('ACLs', errorCode, errorMessage);
+  await print(options, 'ADDED', acls);
+}
+
+/** `milena acl allow`. */
+export const allow = (sentence: Sentence, options: Options) => create(aclsOf(sentence, options), options);
+
+/** `milena acl deny`. */
+export const deny = (sentence: Sentence, options: Options) => create(aclsOf(sentence, options, 'DENY'), options);
+
+/** `milena acl list`. */
+export const list = async (options: ClusterOptions) => print(options, 'ACL', await withCluster(options, allAcls));
+
+/** `milena acl remove`. */
+export async function remove(sentence: Sentence, options: Options): Promise<void> {
+  const filters = aclsOf(sentence, options).map((acl) => ({
+    ...numberedAcl(acl),
+    permissionType: ALL_ACLS.permissionType,
+  }));
+  const { filterResults } = await withCluster(options, ({ any }) => any.request(deleteAcls, { filters }));
+  for (const { errorCode, errorMessage } of filterResults) throwOnError('ACLs', errorCode, errorMessage);
+  const removed = filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(readAcl));
+  if (removed.length === 0) throw new CommandFailure(3, 'there is no such ACL; milena acl list shows them');
+  await print(options, 'REMOVED', removed);
+}
+
+async function rulesOf(cluster: ClusterClient) {
+  const brokerId = (await cluster.brokers()).find(({ isFenced }) => !isFenced)?.brokerId ?? -1;
+  const configurationKeys = ['super.users', 'allow.everyone.if.no.acl.found'];
+  const resources = [{ resourceType: BROKER_RESOURCE, resourceName: `${brokerId}`, configurationKeys }];
+  const [described] = (await (await cluster.broker(brokerId)).request(describeConfigs, { resources })).results;
+  throwOnError(`broker ${brokerId}`, described?.errorCode ?? -1, described?.errorMessage ?? null);
+  const [users, withoutAcl] = configurationKeys.map(
+    (key) => described?.configs.find(({ name }) => name === key)?.value,
+  );
+  return {
+    acls: new AclIndex(await allAcls(cluster)),
+    superUsers: superUsersIn(users ?? ''),
+    allowsWithoutAcl: withoutAcl === 'true',
+  };
+}
+
+/** `milena acl why`: decides as brokers do, by their ACLs and the keys of the first of them. */
+export async function why(sentence: Sentence, options: Options): Promise<void> {
+  const questions = aclsOf(sentence, options);
+  const rules = await withCluster(options, rulesOf);
+  const rows = questions.map((asked) => ({ operation: asked.operation, ...decideAccess(rules, asked, asked) }));
+  await printRows(options.output, rows, [
+    { heading: 'OPERATION', cell: ({ operation }) => operation },
+    { heading: 'IS', cell: ({ isAllowed }) => (isAllowed ? 'allowed' : 'denied') },
+    { heading: 'BY', cell: ({ by }) => (typeof by === 'string' ? by : textOf(by)) },
+  ]);
+}

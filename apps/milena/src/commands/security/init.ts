@@ -1,0 +1,72 @@
+import { randomBytes } from 'node:crypto';
+import { existsSync, readdirSync } from 'node:fs';
+import { endpointText, randomUuid } from '@milena/model';
+import { formatStorage } from '@milena/raft-driver';
+import { SERVICE_ROLES } from '@milena/security';
+import { CommandFailure } from '../../command-failure';
+import { storagePlatform } from '../storage/storage-platform';
+import { OWN_MACHINE, SecurityFolder } from './security-folder';
+
+const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
+
+/** `milena init`: with a host the node listens to the network, else on loopback. */
+export async function initCommand(path: string, { host: hosts }: { readonly host: readonly string[] }): Promise<void> {
+  if (existsSync(path) && readdirSync(path).length > 0)
+    throw new CommandFailure(1, `${path} is not empty; name a new folder`);
+  const folder = new SecurityFolder(path);
+  const password = await folder.make();
+  await folder.issue('node-1', { roles: ROLES, hosts: [...hosts, ...OWN_MACHINE] });
+  const [host = '127.0.0.1'] = hosts;
+  const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
+    Object.entries(ports)
+      .map(([name, port]) => `${name}://${endpointText({ host: at, port })}`)
+      .join();
+  const ports = { CLIENTS: 9092, CONTROLLER: 9093, INTERNAL: 9094 };
+  const [data, endpoint] = [folder.path('data'), { name: 'CONTROLLER', host, port: ports.CONTROLLER }];
+  folder.write('server.properties', {
+    ...{ 'process.roles': ROLES.join(), 'node.id': '1', 'log.dirs': data },
+    ...{ listeners: listeners(ports), 'advertised.listeners': listeners(ports, host) },
+    ...{ 'controller.listener.names': 'CONTROLLER', 'controller.quorum.bootstrap.servers': endpointText(endpoint) },
+    'admin.listeners': listeners({ GRPC: 9644, HTTP: 8080 }),
+    'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
+    ...folder.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
+  });
+  const clusterId = randomUuid(randomBytes);
+  await formatStorage({
+    ...{
+      platform: storagePlatform(),
+      logFolders: [data],
+      metadataLogFolder: data,
+      clusterId,
+      nodeId: 1,
+      ignoreFormatted: false,
+    },
+    voters: { kind: 'standalone', endpoint },
+    bootstrapRecords: folder.adminRecords(),
+  });
+  process.stdout
+    .write(`Cluster ${clusterId}. The password of admin, which is in the two files below and nowhere else: ${password}
+
+  milena server --config ${folder.path('server.properties')}
+  milena topic list --command-config ${folder.path('admin.properties')}
+  kcat -F ${folder.path('admin.kcat.conf')} -b ${host} -L
+
+Clients need ca.crt. Whoever has ca.key can be anybody: no server needs it.
+`);
+}
+
+/** `milena certificate`. */
+export async function certificateCommand(
+  path: string,
+  name: string,
+  { host, role, days }: { readonly host: readonly string[]; readonly role: readonly string[]; readonly days: number },
+): Promise<void> {
+  const folder = new SecurityFolder(path);
+  if (!existsSync(folder.path('ca.key'))) throw new CommandFailure(3, `${path} has no ca.key; milena init makes one`);
+  if (!/^\w[\w.@-]{0,63}$/.test(name)) throw new CommandFailure(2, 'a name has up to 64 letters, digits and . @ _ -');
+  const roles = SERVICE_ROLES.filter((each) => role.includes(each));
+  if (roles.length < new Set(role).size) throw new CommandFailure(2, `a role is one of ${SERVICE_ROLES.join(', ')}`);
+  const isNode = ROLES.some((each) => role.includes(each));
+  await folder.issue(name, { roles, days, hosts: [...host, ...(isNode ? OWN_MACHINE : [])] });
+  process.stdout.write(`${folder.path(`${name}.pem`)}\n`);
+}

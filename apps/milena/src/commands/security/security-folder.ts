@@ -1,0 +1,113 @@
+import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
+import { roleUri, type ServiceRole } from '@milena/security';
+import { issueCertificate, makeAuthority } from '@milena/tls';
+import { clientSecurity } from '../../kafka/client-security';
+import { firstUserRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+
+const AUTHORITY_DAYS = 3_650;
+/** A user who was deleted is gone from the connections that are open by then. */
+const LOGIN_MS = 3_600_000;
+
+/** Every node can be reached from its own machine. */
+export const OWN_MACHINE = ['localhost', '127.0.0.1'];
+
+/** A cluster's authority with what it has issued, and the files of its administrator. Only their owner can read them. */
+export class SecurityFolder {
+  constructor(private readonly folder: string) {}
+
+  get isMade(): boolean {
+    return existsSync(this.path('admin.properties'));
+  }
+
+  path(name: string): string {
+    return resolve(this.folder, name);
+  }
+
+  /** Whole or not at all, as a server that reads it again wants it. */
+  write(name: string, content: string | Readonly<Record<string, string>>): void {
+    writeFileSync(this.path(`${name}.new`), typeof content === 'string' ? content : propertiesText(content), {
+      mode: 0o600,
+    });
+    renameSync(this.path(`${name}.new`), this.path(name));
+  }
+
+  /** Resolves to the password of `admin`. */
+  async make(): Promise<string> {
+    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    const { key, certificate } = await makeAuthority({
+      name: `Milena ${newPassword().slice(0, 8)}`,
+      days: AUTHORITY_DAYS,
+    });
+    this.write('ca.key', key);
+    this.write('ca.crt', certificate);
+    await this.issue('operator', { roles: ['operator'] });
+    this.write('operator.properties', { 'security.protocol': 'SSL', ...this.#trust(), ...this.#own('operator') });
+    const password = newPassword();
+    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'SCRAM-SHA-512' };
+    const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
+    const librdkafka = {
+      ...login,
+      'ssl.ca.location': this.path('ca.crt'),
+      'sasl.username': 'admin',
+      'sasl.password': password,
+    };
+    this.write(
+      'admin.kcat.conf',
+      Object.entries(librdkafka)
+        .map((entry) => `${entry.join('=')}\n`)
+        .join(''),
+    );
+    this.write('admin.properties', { ...login, ...this.#trust(), 'sasl.jaas.config': jaas });
+    return password;
+  }
+
+  /** Writes `<name>.pem`: a key and its certificate. */
+  async issue(
+    name: string,
+    { roles, hosts = [], days = 365 }: { roles: readonly ServiceRole[]; hosts?: readonly string[]; days?: number },
+  ): Promise<void> {
+    const authority = {
+      key: readFileSync(this.path('ca.key'), 'utf8'),
+      certificate: readFileSync(this.path('ca.crt'), 'utf8'),
+    };
+    const { key, certificate } = await issueCertificate(authority, { name, days, hosts, uris: roles.map(roleUri) });
+    this.write(`${name}.pem`, `${key}${certificate}`);
+  }
+
+  /** What a new cluster has its administrator by. */
+  adminRecords(): readonly Buffer[] {
+    const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
+    return sasl
+      ? SCRAM_MECHANISMS.map((each) => firstUserRecord(sasl.username, each, salted(each, sasl.password)))
+      : [];
+  }
+
+  /** The keys that secure every port of the node that has `<name>.pem`; `clients` is the name of its listener for those. */
+  serverKeys({ name, clients }: { readonly name: string; readonly clients: string }): Record<string, string> {
+    const listeners = `${clients}:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL,GRPC:SASL_SSL,HTTP:SASL_SSL,ZOOKEEPER:SSL,MONITOR:SSL`;
+    return {
+      'listener.security.protocol.map': listeners,
+      ...this.#own(name),
+      ...this.#trust(),
+      'ssl.principal.mapping.rules': 'RULE:^CN=([^,]*)$/$1/,DEFAULT',
+      'listener.name.grpc.ssl.client.auth': 'requested',
+      'listener.name.http.ssl.client.auth': 'requested',
+      'listener.name.zookeeper.ssl.client.auth': 'required',
+      'sasl.enabled.mechanisms': [...SCRAM_MECHANISMS, 'PLAIN'].join(),
+      'connections.max.reauth.ms': `${LOGIN_MS}`,
+      'authorizer.class.name': STANDARD_AUTHORIZER,
+      'super.users': 'User:admin',
+      'audit.log.file': this.path(`${name}.audit`),
+    };
+  }
+
+  #own(name: string): Record<string, string> {
+    return { 'ssl.keystore.type': 'PEM', 'ssl.keystore.location': this.path(`${name}.pem`) };
+  }
+
+  #trust(): Record<string, string> {
+    return { 'ssl.truststore.type': 'PEM', 'ssl.truststore.location': this.path('ca.crt') };
+  }
+}

@@ -1,0 +1,27 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { CommandFailure } from '../command-failure';
+import { OWN_MACHINE, SecurityFolder } from '../commands/security/security-folder';
+import { nodeFolder } from './dev-folders';
+import { DEV_KINDS } from './dev-kinds';
+import type { DevOptions } from './dev-options';
+import type { DevState } from './dev-state';
+
+/** With `--secure`: the authority of a dev cluster, made at its first start, and a new certificate for each service at every start. */
+export async function secureCluster(
+  state: DevState,
+  { secure, data }: DevOptions,
+): Promise<SecurityFolder | undefined> {
+  if (secure !== true) return undefined;
+  const folder = new SecurityFolder(join(data, 'security'));
+  if (!folder.isMade) {
+    if (state.controllers.some(({ id }) => existsSync(nodeFolder(data, 'controller', id))))
+      throw new CommandFailure(2, `${data} holds a cluster without an administrator: give --secure another --data`);
+    await folder.make();
+  }
+  const issued = DEV_KINDS.flatMap(({ role, group }) =>
+    state[group].map(({ id }) => folder.issue(`${role}-${id}`, { roles: [role], hosts: OWN_MACHINE })),
+  );
+  await Promise.all(issued);
+  return folder;
+}

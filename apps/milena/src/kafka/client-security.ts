@@ -1,0 +1,56 @@
+import { readFileSync } from 'node:fs';
+import type { ConnectionOptions } from 'node:tls';
+import { readProperties } from '@milena/config';
+import { silentLogger } from '@milena/platform';
+import { jaasOptions } from '@milena/security';
+import { clientOptions, KeyStores } from '@milena/tls';
+import { CommandFailure } from '../command-failure';
+
+const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+
+/** How a command connects and who it is; plain and nobody where both are missing. */
+export interface ClientSecurity {
+  readonly tls?: { readonly options: (host?: string) => ConnectionOptions };
+  readonly sasl?: {
+    readonly mechanism: (typeof MECHANISMS)[number];
+    readonly username: string;
+    readonly password: string;
+  };
+}
+
+/** The option of every command that connects. */
+export interface CommandConfig {
+  /** Path of a properties file as Java's clients have it. */
+  readonly commandConfig?: string | undefined;
+}
+
+function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
+  const protocol = keys.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
+  if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol)) throw new Error(`there is no security.protocol ${protocol}`);
+  const stores = protocol.endsWith('SSL') && new KeyStores((key) => keys.get(key), silentLogger);
+  const tls = stores && { tls: { options: (host?: string) => clientOptions(stores, host) } };
+  if (!protocol.startsWith('SASL')) return { ...tls };
+  const mechanism = MECHANISMS.find((each) => each === keys.get('sasl.mechanism'));
+  if (mechanism === undefined) throw new Error(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}`);
+  const { username, password } = Object.fromEntries(jaasOptions(keys.get('sasl.jaas.config')));
+  if (!username || !password) throw new Error('sasl.jaas.config must have username and password');
+  return { ...tls, sasl: { mechanism, username, password } };
+}
+
+/** Reads `--command-config`; throws CommandFailure with what is wrong in it. */
+export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSecurity {
+  if (!file) return {};
+  try {
+    return securityOf(
+      new Map(readProperties(file, readFileSync(file, 'utf8')).map(({ key, text }) => [key, text.trim()])),
+    );
+  } catch (error) {
+    throw new CommandFailure(2, `--command-config ${file}: ${(error as Error).message}`);
+  }
+}
+
+/** The same for the library that writes and reads records. */
+export function recordClientSecurity(options: CommandConfig) {
+  const { tls, sasl } = clientSecurity(options);
+  return { ...(tls && { tls: tls.options() }), ...(sasl && { sasl }) };
+}

@@ -1,0 +1,34 @@
+import { loadConfig } from './load-config';
+
+const NODE =
+  'process.roles=broker,gateway node.id=1 controller.listener.names=CONTROLLER controller.quorum.bootstrap.servers=localhost:9093';
+const PUBLISHED = 'listeners=OUT://:9092,INTERNAL://localhost:9094';
+const MAP = 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL';
+
+function problems(keys: string): string {
+  const loaded = loadConfig({ environment: {}, hostname: 'kafka-1', overrides: `${NODE} ${keys}`.split(' ') });
+  return loaded.ok ? '' : loaded.problems.join('\n');
+}
+
+describe('a configuration', () => {
+  it.each([
+    `${PUBLISHED} ${MAP},OUT:SSL listener.name.out.ssl.client.auth=required`,
+    `${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=PLAIN`,
+    `${PUBLISHED} ${MAP},OUT:PLAINTEXT allow.unauthenticated.network.access=true`,
+    `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP}`,
+  ])('may have %s', (keys) => expect(problems(keys)).toBe(''));
+
+  it.each([
+    [`${PUBLISHED} ${MAP},OUT:PLAINTEXT`, /OUT.*anybody/],
+    [`${PUBLISHED} ${MAP},OUT:SSL ssl.client.auth=requested`, /OUT.*anybody/],
+    [
+      `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP} inter.service.plaintext=accepted`,
+      /INTERNAL.*anybody/,
+    ],
+    ['admin.listeners=GRPC://localhost:1,HTTP://0.0.0.0:2', /HTTP.*anybody/],
+    [`${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`, /sends its secret/],
+    [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],
+    [`${PUBLISHED} ${MAP},OUT:TLS`, /a security protocol is one of/],
+    ['authorizer.class.name=com.example.Mine', /StandardAuthorizer/],
+  ])('may not have %s', (keys, told) => expect(problems(keys)).toMatch(told));
+});

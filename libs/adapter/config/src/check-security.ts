@@ -1,0 +1,84 @@
+import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
+import { endpointText, type Endpoint } from '@milena/model';
+import { protocolMap, SECURITY_PROTOCOLS, type ListenerSecurity } from './listener-security';
+import type { NodeConfig } from './node-config';
+
+type Key = Parameters<ServerConfig['origin']>[0];
+type Finding = readonly [key: Key, message: string];
+
+/** The one value of `authorizer.class.name`. */
+export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
+const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
+const LOOPBACK = /^(localhost|127(\.\d+){3}|\[?::1\]?)$/;
+const MAP = 'listener.security.protocol.map';
+
+/** Whatever would leave a node less secure than its configuration reads. Files are looked at when it starts. */
+export function securityProblems(config: NodeConfig): readonly ConfigProblem[] {
+  const { server } = config;
+  return [...ofNode(config), ...ofServices(config), ...ofClients(config)].map(([key, message]) => ({
+    key,
+    message,
+    origin: server.isGiven(key) ? server.origin(key) : undefined,
+  }));
+}
+
+function* ofNode({ server, zookeeper }: NodeConfig): Iterable<Finding> {
+  for (const [name, protocol] of protocolMap(server))
+    if (!SECURITY_PROTOCOLS.some((each) => each === protocol))
+      yield [MAP, `${name}:${protocol}: a security protocol is one of ${SECURITY_PROTOCOLS.join(', ')}`];
+  const authorizer = server.string('authorizer.class.name');
+  if (authorizer !== '' && zookeeper !== undefined)
+    yield ['authorizer.class.name', 'there are no ACLs in ZooKeeper mode'];
+  else if (![STANDARD_AUTHORIZER, ''].includes(authorizer))
+    yield ['authorizer.class.name', `must be ${STANDARD_AUTHORIZER}`];
+}
+
+function* ofServices({ server, listeners, security, serviceListeners }: NodeConfig): Iterable<Finding> {
+  const named = serviceListeners.filter((name) => protocolMap(server).has(name)).map(security);
+  for (const { name, hasSasl } of [...named, security('ZOOKEEPER'), security('MONITOR')])
+    if (hasSasl) yield [MAP, `${name} has no SASL; use ${name}:SSL`];
+  if (new Set(named.map(({ hasTls }) => hasTls)).size > 1)
+    yield [MAP, `${serviceListeners.join(' and ')} must be secured alike`];
+  for (const own of [listeners.controller, listeners.peer]) {
+    if (own === undefined || (security(own.name).hasTls && server.string('inter.service.plaintext') === 'refused'))
+      continue;
+    yield* unlessPrivate(server, own.name, own.bind);
+  }
+}
+
+function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, security }: NodeConfig): Iterable<Finding> {
+  const others = Object.entries({ GRPC: admin?.grpc, HTTP: admin?.http, ZOOKEEPER: zookeeper?.client });
+  for (const [name, bind] of [...listeners.clients.map(({ name, bind }) => [name, bind] as const), ...others]) {
+    if (bind === undefined) continue;
+    const listener = security(name);
+    if (listener.hasSasl) yield* ofSasl(listener);
+    else if (listener.clientAuth !== 'required') yield* unlessPrivate(server, name, bind);
+    if (listener.hasSasl && !listener.hasTls && (bind === admin?.grpc || bind === admin?.http))
+      yield [MAP, `callers of a gateway send their passwords; use ${name}:SASL_SSL`];
+  }
+}
+
+function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Iterable<Finding> {
+  const key = 'allow.unauthenticated.network.access';
+  if (LOOPBACK.test(bind.host) || server.boolean(key)) return;
+  yield [
+    key,
+    `${name}://${endpointText(bind)} would let anybody on the network in; secure it (milena init), bind it to localhost, or set this to true`,
+  ];
+}
+
+function* ofSasl({ name, hasTls, keys }: ListenerSecurity): Iterable<Finding> {
+  const key = 'sasl.enabled.mechanisms';
+  const mechanisms = keys().list(key);
+  if (mechanisms.length === 0 || mechanisms.some((each) => !MECHANISMS.includes(each)))
+    yield [key, `of ${name} must be some of ${MECHANISMS.join(', ')}`];
+  for (const open of hasTls ? [] : mechanisms.filter((each) => each === 'PLAIN' || each === 'OAUTHBEARER'))
+    yield [key, `${open} sends its secret as it is; use ${name}:SASL_SSL`];
+  if (!mechanisms.includes('OAUTHBEARER')) return;
+  const tokens = keys('OAUTHBEARER');
+  for (const needed of ['sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const)
+    if (!tokens.text(needed)) yield [needed, `is required for OAUTHBEARER of ${name}`];
+  const { protocol, hostname = '' } = URL.parse(tokens.string('sasl.oauthbearer.jwks.endpoint.url') ?? '') ?? {};
+  if (protocol !== 'https:' && protocol !== 'file:' && !(protocol === 'http:' && LOOPBACK.test(hostname)))
+    yield ['sasl.oauthbearer.jwks.endpoint.url', `of ${name} must be https:, file:, or http: on loopback`];
+}

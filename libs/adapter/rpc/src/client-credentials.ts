@@ -1,0 +1,49 @@
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { connect, type ConnectionOptions } from 'node:tls';
+import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
+import { endpointText, type Endpoint } from '@milena/model';
+
+/** How a caller speaks TLS. */
+export interface ClientTls {
+  /** Asked for each connection, so that it has the certificates of that time. */
+  readonly options: (host: string) => ConnectionOptions;
+  /** A server's certificate was not accepted. */
+  readonly onFailed?: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
+}
+
+async function secured(plain: Socket, endpoint: Endpoint, { options, onFailed }: ClientTls): Promise<Socket> {
+  const socket = connect({ ...options(endpoint.host), socket: plain, ALPNProtocols: ['h2'] });
+  socket.on('error', ({ message }) => {
+    if (socket.authorizationError) onFailed?.({ remoteAddress: endpointText(endpoint), reason: message });
+  });
+  await once(socket, 'secureConnect');
+  return socket;
+}
+
+/**
+ * Credentials for one peer; plain text without `tls`. They make no connection for a client that was closed: grpc-js 1.14 tries
+ * once more after a refusal, a second later, closed or not, and keeps that connection for ever, so that a peer that came back
+ * would get one for each call that it missed.
+ */
+export function clientCredentials(endpoint: Endpoint, tls: ClientTls | undefined): ChannelCredentials {
+  const _createSecureConnector: ChannelCredentials['_createSecureConnector'] = () => {
+    let isClosed = false;
+    let shaking: Socket | undefined;
+    return {
+      async connect(plain) {
+        shaking = plain;
+        const socket = tls === undefined ? plain : await secured(plain, endpoint, tls);
+        shaking = undefined;
+        return { socket, secure: tls !== undefined };
+      },
+      getCallCredentials: () => CallCredentials.createEmpty(),
+      waitForReady: () => (isClosed ? Promise.reject(new Error('the client is closed')) : Promise.resolve()),
+      destroy() {
+        isClosed = true;
+        shaking?.destroy();
+      },
+    };
+  };
+  return Object.assign(ChannelCredentials.createInsecure(), { _createSecureConnector });
+}

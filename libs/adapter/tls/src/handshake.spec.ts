@@ -1,0 +1,112 @@
+import { silentLogger } from '@milena/platform';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { connect } from 'node:tls';
+import { issueCertificate, makeAuthority, type KeyPair } from './certificates';
+import { clientOptions } from './client-options';
+import { createHandshake } from './handshake';
+import { KeyStores } from './key-stores';
+
+const host = '127.0.0.1';
+const folder = mkdtempSync(join(tmpdir(), 'milena-tls-'));
+let authority: KeyPair;
+let node: KeyPair;
+let nowMs = 0;
+
+beforeAll(async () => {
+  authority = await makeAuthority({ name: 'authority', days: 1 });
+  node = await issueCertificate(authority, { name: 'node', days: 1, hosts: [host], uris: ['spiffe://milena/broker'] });
+}, 30_000);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const storesBy = (keys: Readonly<Record<string, string | undefined>>) =>
+  new KeyStores(
+    (key) => keys[key],
+    silentLogger,
+    () => nowMs,
+  );
+const storesOf = (own?: KeyPair) =>
+  storesBy({
+    'ssl.keystore.key': own?.key,
+    'ssl.keystore.certificate.chain': own?.certificate,
+    'ssl.truststore.certificates': authority.certificate,
+  });
+
+/** Who the server takes a client for, or why it does not. */
+async function meet(clientAuth: string, shown?: KeyPair) {
+  const reasons: string[] = [];
+  const handshake = createHandshake({
+    stores: storesOf(node),
+    clientAuth,
+    principalOf: String,
+    onRefused: ({ reason }) => reasons.push(reason),
+  });
+  const server = createServer().listen(0, host);
+  await once(server, 'listening');
+  const client = connect({ ...clientOptions(storesOf(shown), host), port: (server.address() as AddressInfo).port });
+  client.on('error', () => undefined);
+  const peer = await handshake(((await once(server, 'connection')) as [Socket])[0]);
+  for (const socket of [client, peer?.socket]) socket?.destroy();
+  server.close();
+  return peer === undefined ? reasons.join() : { principal: peer.principal, uris: peer.uris };
+}
+
+describe('a handshake', () => {
+  it('tells the subject and the roles of a certificate', async () => {
+    expect(await meet('required', node)).toEqual({ principal: 'CN=node', uris: ['spiffe://milena/broker'] });
+  });
+
+  it('does without a certificate only where none is required', async () => {
+    expect(await meet('requested')).toEqual({ principal: undefined, uris: [] });
+    expect(await meet('required')).toMatch(/certificate/);
+  });
+
+  it.each(['required', 'requested'])(
+    'believes no certificate that a user has signed, where one is %s',
+    async (clientAuth) => {
+      const { key, certificate } = await issueCertificate(node, { name: 'admin', days: 1 });
+      expect(await meet(clientAuth, { key, certificate: certificate + node.certificate })).toMatch(/not trusted/);
+    },
+  );
+
+  it('finds no role inside of another name', async () => {
+    const sly = await issueCertificate(authority, {
+      name: 'sly',
+      days: 1,
+      hosts: ['a, URI:spiffe://milena/broker, DNS:b'],
+    });
+    expect(await meet('required', sly)).toMatchObject({ uris: [] });
+  });
+});
+
+describe('KeyStores', () => {
+  const path = join(folder, 'store');
+  const open = (type: string) => storesBy({ 'ssl.keystore.location': path, 'ssl.keystore.type': type });
+
+  it('takes up a file that was replaced, and keeps what it has while that is noise', () => {
+    writeFileSync(path, node.key + node.certificate);
+    const stores = open('PEM');
+    const shown = [
+      'noise',
+      node.key + authority.certificate,
+      authority.key + authority.certificate + '\n'.repeat(99),
+    ].map((text) => {
+      writeFileSync(path, text);
+      nowMs += 2_000;
+      return stores.current().options.cert;
+    });
+    expect(shown).toEqual([node.certificate, node.certificate, authority.certificate]);
+  });
+
+  it.each([
+    ['JKS', 'feedfeed', /keytool/],
+    ['PKCS12', '3082ffff', /cannot be used/],
+    ['PEM', '00', /no certificate/],
+  ])('says what is wrong with a file of %s', (type, hex, told) => {
+    writeFileSync(path, Buffer.from(hex, 'hex'));
+    expect(() => open(type)).toThrow(told);
+  });
+});

@@ -1,0 +1,36 @@
+import { ALL_ACLS, type Acl } from '@milena/metadata';
+import { Scenario } from '../testing/scenario';
+import { alterAcls, type AlterAclsRequest } from './alter-acls';
+
+const reads = (resourceName: string): Acl => ({
+  ...{ resourceType: 'TOPIC', resourceName, patternType: 'LITERAL' },
+  ...{ principal: 'User:alice', host: '*', operation: 'READ', permissionType: 'ALLOW' },
+});
+
+function alter(scenario: Scenario, change: Partial<AlterAclsRequest>) {
+  const request = { principal: 'User:admin', deletions: [], creations: [], timeoutMs: 1000, ...change };
+  const { deleted } = scenario.commit(alterAcls(scenario.image, request));
+  return deleted.ok ? deleted.value : deleted.error.code;
+}
+
+describe('alterAcls', () => {
+  it('has an ACL once however often it is made, so that to remove it is enough', () => {
+    const scenario = new Scenario();
+    alter(scenario, { creations: ['a', 'a', 'b'].map(reads) });
+    alter(scenario, { creations: [reads('a')] });
+    expect(alter(scenario, { deletions: [{ ...ALL_ACLS, resourceName: 'a' }] })).toEqual([reads('a')]);
+    expect([...scenario.image.acls.values()]).toEqual([reads('b')]);
+  });
+
+  it('refuses as a whole what is too much', () => {
+    const scenario = new Scenario();
+    expect(alter(scenario, { creations: Array.from({ length: 10_001 }, (_, at) => reads(`${at}`)) })).toBe(
+      'POLICY_VIOLATION',
+    );
+    expect(scenario.image.acls.size).toBe(0);
+  });
+
+  it('writes no record that older programs cannot read', () => {
+    expect(alter(new Scenario({}, { elr: false }), { creations: [reads('a')] })).toBe('UNSUPPORTED_VERSION');
+  });
+});

@@ -1,0 +1,45 @@
+import { ACL_WORDS, type Acl } from './acl';
+import type { NumberedAcl } from './acl-forms';
+
+type Named = 'resourceName' | 'principal' | 'host';
+
+/** Which ACLs are meant, as Kafka's protocol says it: 1 and null match all. */
+export type AclFilter = Omit<NumberedAcl, Named> & Readonly<Record<Named, string | null>>;
+
+const ANY = 1;
+/** As a pattern type: whatever covers the name. */
+const MATCH = 2;
+const WORDED = Object.keys(ACL_WORDS) as readonly (keyof typeof ACL_WORDS)[];
+
+/** Matches every ACL. */
+export const ALL_ACLS: AclFilter = {
+  ...{ resourceType: ANY, patternType: ANY, operation: ANY, permissionType: ANY },
+  ...{ resourceName: null, principal: null, host: null },
+};
+
+/** Whether all its numbers mean something. */
+export function isAclFilter(filter: AclFilter): boolean {
+  return WORDED.every(
+    (field) => filter[field] >= ANY && filter[field] <= Math.max(...Object.values<number>(ACL_WORDS[field])),
+  );
+}
+
+/** Whether an ACL is about a resource of that name, if the type is its own. */
+export function coversName({ patternType, resourceName }: Acl, name: string): boolean {
+  return patternType === 'PREFIXED' ? name.startsWith(resourceName) : resourceName === name || resourceName === '*';
+}
+
+/** Whether a filter means an ACL. */
+export function matchesAcl(filter: AclFilter, acl: Acl): boolean {
+  const { resourceName, principal, host, patternType } = filter;
+  if ((principal ?? acl.principal) !== acl.principal || (host ?? acl.host) !== acl.host) return false;
+  if (
+    resourceName !== null &&
+    !(patternType === MATCH ? coversName(acl, resourceName) : resourceName === acl.resourceName)
+  )
+    return false;
+  return WORDED.every((field) => {
+    const isOpen = filter[field] === ANY || (field === 'patternType' && patternType === MATCH);
+    return isOpen || filter[field] === Reflect.get(ACL_WORDS[field], acl[field]);
+  });
+}

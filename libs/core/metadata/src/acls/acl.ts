@@ -1,0 +1,37 @@
+/** The words of ACLs with Kafka's numbers for them (KIP-140, KIP-290). */
+export const ACL_WORDS = {
+  resourceType: { TOPIC: 2, GROUP: 3, CLUSTER: 4, TRANSACTIONAL_ID: 5, DELEGATION_TOKEN: 6, USER: 7 },
+  patternType: { LITERAL: 3, PREFIXED: 4 },
+  operation: {
+    ...{ ALL: 2, READ: 3, WRITE: 4, CREATE: 5, DELETE: 6, ALTER: 7, DESCRIBE: 8, CLUSTER_ACTION: 9 },
+    ...{ DESCRIBE_CONFIGS: 10, ALTER_CONFIGS: 11, IDEMPOTENT_WRITE: 12 },
+    ...{ CREATE_TOKENS: 13, DESCRIBE_TOKENS: 14, TWO_PHASE_COMMIT: 15 },
+  },
+  permissionType: { DENY: 2, ALLOW: 3 },
+} as const;
+
+/** The name of the one resource of the type CLUSTER. */
+export const CLUSTER_RESOURCE = 'kafka-cluster';
+
+/** Who may do what with which resources, or may not. */
+export type Acl = { readonly [Field in keyof typeof ACL_WORDS]: keyof (typeof ACL_WORDS)[Field] } & {
+  /** `*` as a literal stands for all. */
+  readonly resourceName: string;
+  /** `User:*` stands for everybody. */
+  readonly principal: string;
+  /** An address, or `*`. */
+  readonly host: string;
+};
+
+/** A key for maps, unique per ACL; keys sort by resource. */
+export function aclKey({
+  resourceType,
+  resourceName,
+  patternType,
+  principal,
+  host,
+  operation,
+  permissionType,
+}: Acl): string {
+  return JSON.stringify([resourceType, resourceName, patternType, principal, host, operation, permissionType]);
+}

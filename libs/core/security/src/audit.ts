@@ -1,0 +1,19 @@
+/** Something that is to be seen afterwards. Its facts hold no secret. */
+export interface AuditEvent {
+  readonly event: 'login failed' | 'denied' | 'change';
+  readonly [fact: string]: unknown;
+}
+
+/** Takes note of it; never throws and never waits. */
+export type Audit = (event: AuditEvent) => void;
+
+/** Fields of requests that may hold a secret, or say nothing. */
+const UNTOLD = /^(value|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
+
+/** A request for a change as it may be written down: without credentials, and without what keys are set to. */
+export function withoutSecrets(request: unknown): unknown {
+  if (Array.isArray(request)) return request.map(withoutSecrets);
+  if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;
+  const told = Object.entries(request).filter(([name]) => !UNTOLD.test(name));
+  return Object.fromEntries(told.map(([name, value]) => [name, withoutSecrets(value)]));
+}

@@ -1,0 +1,46 @@
+import type { ServerConfig } from '@milena/config-schema';
+import type { MetadataImage } from '@milena/metadata';
+import { Access } from './access';
+import { AclIndex } from './acl-index';
+import type { Audit } from './audit';
+import { superUsersIn, type AccessRules } from './decide-access';
+
+/** Gives each request of a server its Access, by the ACLs of that moment. */
+export class Authorizer {
+  readonly #unchecked: Access | undefined;
+  #last: { readonly of: MetadataImage['acls']; readonly rules: AccessRules } | undefined;
+
+  constructor(
+    private readonly server: ServerConfig,
+    private readonly audit: Audit,
+  ) {
+    this.#unchecked = server.string('authorizer.class.name') === '' ? new Access() : undefined;
+  }
+
+  /** `remoteAddress` is `host:port`. */
+  access(
+    image: MetadataImage,
+    from: { readonly principal: string; readonly remoteAddress: string },
+    api: string,
+  ): Access {
+    if (this.#unchecked !== undefined) return this.#unchecked;
+    const host = from.remoteAddress.replace(/^\[?(::ffff:(?=.*\.))?|\]?:\d+$/g, '');
+    return new Access({
+      rules: this.#rules(image),
+      caller: { principal: from.principal, host },
+      api,
+      audit: this.audit,
+    });
+  }
+
+  #rules({ acls }: MetadataImage): AccessRules {
+    if (this.#last?.of === acls) return this.#last.rules;
+    const rules = {
+      acls: new AclIndex(acls.values()),
+      superUsers: superUsersIn(this.server.string('super.users')),
+      allowsWithoutAcl: this.server.boolean('allow.everyone.if.no.acl.found'),
+    };
+    this.#last = { of: acls, rules };
+    return rules;
+  }
+}

@@ -1,0 +1,92 @@
+import type { Acl } from '@milena/metadata';
+import fc from 'fast-check';
+import { AclIndex } from './acl-index';
+import { decideAccess, writesSomeTopic, type Action, type Caller } from './decide-access';
+
+const OPERATIONS = [
+  'READ',
+  'WRITE',
+  'CREATE',
+  'DELETE',
+  'ALTER',
+  'DESCRIBE',
+  'DESCRIBE_CONFIGS',
+  'ALTER_CONFIGS',
+] as const;
+const NAMES = ['a', 'ab', 'abc', 'b', '*'];
+
+/** Every combination of the fields' values. */
+function product<Made>(fields: { readonly [Field in keyof Made]: readonly Made[Field][] }): Made[] {
+  const spread = (made: object[], [name, values]: [string, readonly unknown[]]) =>
+    made.flatMap((each) => values.map((value) => ({ ...each, [name]: value })));
+  return Object.entries<readonly unknown[]>(fields).reduce(spread, [{}]) as Made[];
+}
+
+const ACLS = product<Acl>({
+  ...{ resourceType: ['TOPIC', 'GROUP'], resourceName: NAMES, patternType: ['LITERAL', 'PREFIXED'] },
+  ...{ principal: ['User:alice', 'User:bob', 'User:*'], host: ['*', '10.0.0.1'] },
+  ...{ operation: [...OPERATIONS, 'ALL'], permissionType: ['ALLOW', 'DENY'] },
+});
+const QUESTIONS = product<Action & Caller>({
+  ...{ resourceType: ['TOPIC', 'GROUP'], resourceName: NAMES, operation: OPERATIONS },
+  ...{ principal: ['User:alice', 'User:bob', 'User:root'], host: ['10.0.0.1', '10.0.0.2'] },
+});
+const oneOf = <Item>(items: readonly Item[]) => fc.nat(items.length - 1).map((at) => items[at]!);
+const someAcls = fc.array(oneOf(ACLS), { maxLength: 40, size: 'max' });
+const rulesOf = (acls: readonly Acl[], allowsWithoutAcl = false) => ({
+  acls: new AclIndex(acls),
+  superUsers: ['User:root'],
+  allowsWithoutAcl,
+});
+
+/** The rules as Kafka's documentation says them. */
+function model(acls: readonly Acl[], allowsWithoutAcl: boolean, asked: Action & Caller): boolean {
+  if (asked.principal === 'User:root') return true;
+  const about = acls.filter(({ resourceType, resourceName, patternType }) => {
+    if (resourceType !== asked.resourceType) return false;
+    return patternType === 'LITERAL'
+      ? ['*', asked.resourceName].includes(resourceName)
+      : asked.resourceName.startsWith(resourceName);
+  });
+  if (about.length === 0) return allowsWithoutAcl;
+  const own = about.filter(
+    (acl) => ['User:*', asked.principal].includes(acl.principal) && ['*', asked.host].includes(acl.host),
+  );
+  const has = (permission: string, ...operations: string[]) =>
+    own.some((acl) => acl.permissionType === permission && operations.includes(acl.operation));
+  if (has('DENY', 'ALL', asked.operation)) return false;
+  if (asked.operation === 'DESCRIBE' && has('ALLOW', 'READ', 'WRITE', 'DELETE', 'ALTER')) return true;
+  if (asked.operation === 'DESCRIBE_CONFIGS' && has('ALLOW', 'ALTER_CONFIGS')) return true;
+  return has('ALLOW', 'ALL', asked.operation);
+}
+
+describe('decideAccess', () => {
+  it('decides as a naive model does, with 100,000 sets of ACLs', () => {
+    const agrees = fc.property(
+      someAcls,
+      fc.boolean(),
+      oneOf(QUESTIONS),
+      (acls, isOpen, asked) =>
+        decideAccess(rulesOf(acls, isOpen), asked, asked).isAllowed === model(acls, isOpen, asked),
+    );
+    fc.assert(agrees, { numRuns: 100_000, unbiased: true });
+  });
+
+  it('knows an address of IPv6 however it is written, and names the ACL that decides', () => {
+    const acl = { ...ACLS[0]!, host: '0:0:0:0:0:0:0:1' };
+    expect(decideAccess(rulesOf([acl]), { ...acl, host: '::1' }, acl)).toEqual({ isAllowed: true, by: acl });
+    expect(decideAccess(rulesOf([acl]), { ...acl, host: '::2' }, acl).isAllowed).toBe(false);
+  });
+});
+
+describe('writesSomeTopic', () => {
+  it('holds exactly when a name can be found', () => {
+    const names = [...NAMES, ''].flatMap((name) => [name, `${name}z`]);
+    const agrees = fc.property(someAcls, oneOf(QUESTIONS), (acls, caller) => {
+      const writes = (resourceName: string) =>
+        model(acls, false, { ...caller, operation: 'WRITE', resourceType: 'TOPIC', resourceName });
+      return writesSomeTopic(rulesOf(acls), caller) === names.some(writes);
+    });
+    fc.assert(agrees, { numRuns: 3_000 });
+  });
+});

@@ -1,0 +1,10 @@
+export { Access, type Denial, type Guarded, type Operation } from './access';
+export { AclIndex } from './acl-index';
+export { withoutSecrets, type Audit, type AuditEvent } from './audit';
+export { Authorizer } from './authorizer';
+export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
+export { principalMapper } from './principal-mapper';
+export { jaasOptions, parseBearer, parsePlain } from './sasl/first-messages';
+export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';
+export { scramClient, scramServer } from './sasl/scram';
+export { mayCall, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';

@@ -1,0 +1,78 @@
+import type { ScramCredential } from '@milena/metadata';
+import { unescapedName } from './first-messages';
+import { NO_PROXY, WRONG_PASSWORD, type SaslStep } from './sasl-step';
+
+/** The functions of one SCRAM mechanism. */
+export interface ScramHashes {
+  hash(bytes: Buffer): Buffer;
+  hmac(key: Buffer, text: string): Buffer;
+  /** In a time that does not depend on where they differ. */
+  isSame(left: Buffer, right: Buffer): boolean;
+}
+
+const CLIENT_FIRST = /^([ny],(?:a=([^,]+))?,)(n=([^,\0]+),r=([\x21-\x2b\x2d-\x7e]+)(,.*)?)$/;
+const CLIENT_FINAL = /^(c=([^,]*),r=([^,]*)(?:,.*)?),p=([\w+/=]+)$/;
+const SERVER_FIRST = /^r=([^,]+),s=([\w+/=]*),i=(\d{4,6})(,|$)/;
+const MESSAGE_CHARACTERS_MAX = 4_096;
+const ITERATIONS_MIN = 4_096;
+const MALFORMED = { refusal: 'no message of SCRAM that can come now' };
+
+const base64 = (bytes: Buffer | string): string => Buffer.from(bytes).toString('base64');
+const xor = (left: Buffer, right: Buffer): Buffer => Buffer.from(left.map((byte, at) => byte ^ (right[at] ?? 0)));
+
+/**
+ * The server's side of one login (RFC 5802): call it with each message. `credentialOf` makes one up for a user who has none, so
+ * that he fails where a wrong password does.
+ */
+export function scramServer(
+  { hash, hmac, isSame }: ScramHashes,
+  serverNonce: string,
+  credentialOf: (user: string) => ScramCredential,
+): (message: string) => SaslStep {
+  let next = (first: string): SaslStep => {
+    const [, header = '', actsAs, bare, name, clientNonce, extensions = ''] = CLIENT_FIRST.exec(first) ?? [];
+    const user = name === undefined ? undefined : unescapedName(name);
+    if (user === undefined) return MALFORMED;
+    if ((actsAs ?? name) !== name) return { refusal: NO_PROXY, claimed: user };
+    if (extensions.includes(',tokenauth=true'))
+      return { refusal: 'there are no delegation tokens here', claimed: user };
+    const { salt, iterations } = credentialOf(user);
+    const nonce = `${clientNonce}${serverNonce}`;
+    const reply = `r=${nonce},s=${base64(salt)},i=${iterations}`;
+    next = (final) => {
+      const [, unproven, binding, repeated, proof = ''] = CLIENT_FINAL.exec(final) ?? [];
+      // librdkafka before 2.6.1 puts its own nonce before the whole once more.
+      const isFresh = repeated === nonce || repeated === `${clientNonce}${nonce}`;
+      if (!isFresh || binding !== base64(header)) return { ...MALFORMED, claimed: user };
+      const { storedKey, serverKey } = credentialOf(user);
+      const said = `${bare},${reply},${unproven}`;
+      const clientKey = xor(Buffer.from(proof, 'base64'), hmac(storedKey, said));
+      if (!isSame(hash(clientKey), storedKey)) return { refusal: WRONG_PASSWORD, claimed: user };
+      return { reply: `v=${base64(hmac(serverKey, said))}`, proven: { user } };
+    };
+    return { reply };
+  };
+  return (message) => {
+    const step = next;
+    next = () => MALFORMED;
+    return message.length > MESSAGE_CHARACTERS_MAX ? MALFORMED : step(message);
+  };
+}
+
+/** The client's side: yields its messages and is given the answers; returns whether the server has proven itself too. */
+export function* scramClient(
+  { hash, hmac }: ScramHashes,
+  { user, nonce }: { readonly user: string; readonly nonce: string },
+  salted: (salt: Buffer, iterations: number) => Buffer,
+): Generator<string, boolean, string> {
+  const bare = `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}`;
+  const challenge = yield `n,,${bare}`;
+  const [, whole, salt = '', iterations] = SERVER_FIRST.exec(challenge) ?? [];
+  if (whole?.startsWith(nonce) !== true || Number(iterations) < ITERATIONS_MIN) return false;
+  const password = salted(Buffer.from(salt, 'base64'), Number(iterations));
+  const unproven = `c=${base64('n,,')},r=${whole}`;
+  const said = `${bare},${challenge},${unproven}`;
+  const clientKey = hmac(password, 'Client Key');
+  const verifier = yield `${unproven},p=${base64(xor(clientKey, hmac(hash(clientKey), said)))}`;
+  return verifier === `v=${base64(hmac(hmac(password, 'Server Key'), said))}`;
+}

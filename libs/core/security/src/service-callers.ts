@@ -1,0 +1,52 @@
+/** What a certificate of a service can be for: the roles of processes, and a person who looks after the quorum. */
+export const SERVICE_ROLES = ['controller', 'broker', 'gateway', 'zookeeper', 'operator'] as const;
+
+/** One of them. */
+export type ServiceRole = (typeof SERVICE_ROLES)[number];
+
+/** The URI among a certificate's alternative names that gives it a role. */
+export function roleUri(role: ServiceRole): string {
+  return `spiffe://milena/${role}`;
+}
+
+const NODES = ['controller', 'broker', 'gateway', 'zookeeper'] as const;
+
+function rows(service: string, methods: string, roles: readonly ServiceRole[]) {
+  return methods.split(' ').map((method) => [`/milena.${service}/${method}`, roles] as const);
+}
+
+const [RAFT, CONTROLLER, BROKER] = [
+  'raft.v1.RaftService',
+  'controller.v1.ControllerService',
+  'broker.v1.BrokerAdminService',
+];
+
+/** Who may call each RPC between services, by its path. */
+export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
+  ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
+  ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', NODES),
+  ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),
+  ...rows(RAFT, 'AddVoter RemoveVoter', ['controller', 'broker', 'gateway', 'operator']),
+  ...rows('controller.v1.ControllerLifecycleService', 'RegisterController', ['controller']),
+  ...rows('controller.v1.BrokerLifecycleService', 'RegisterBroker BrokerHeartbeat', ['broker']),
+  ...rows(CONTROLLER, 'CreateTopics DeleteTopics CreatePartitions IncrementalAlterConfigs', ['broker', 'gateway']),
+  ...rows(CONTROLLER, 'AlterPartitionReassignments ElectLeaders', ['broker', 'gateway']),
+  ...rows(CONTROLLER, 'UpdateFeatures UnregisterBroker AlterAcls', ['broker', 'gateway']),
+  ...rows(CONTROLLER, 'UnregisterController AlterClientQuotas AlterUserScramCredentials AlterConfigs', ['broker']),
+  ...rows(CONTROLLER, 'AlterPartition AssignDirectories AllocateProducerIds', ['broker']),
+  ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes', ['zookeeper']),
+  ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),
+  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs', ['gateway']),
+  // In ZooKeeper mode the controller is a broker.
+  ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
+  ...rows('replica.v1.ReplicaControlService', 'LeaderAndIsr UpdateMetadata StopReplica', ['broker']),
+  ...rows('replica.v1.ReplicaService', 'Fetch OffsetForLeaderEpoch', ['broker']),
+  ...rows('transaction.v1.TransactionService', 'AddPartitions WriteMarkers', ['broker']),
+  ...rows('share.v1.ShareStateService', 'InitializeState ReadState WriteState DeleteState', ['broker']),
+  ...rows('share.v1.DeadLetterService', 'WriteLetters', ['broker']),
+]);
+
+/** Whether a certificate with these URIs may call a method; what is not listed nobody may. */
+export function mayCall(uris: readonly string[], method: string): boolean {
+  return SERVICE_CALLERS.get(method)?.some((role) => uris.includes(roleUri(role))) === true;
+}

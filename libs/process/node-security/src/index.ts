@@ -1,0 +1,3 @@
+export { verifyAuditLog } from './audit-log';
+export { NodeSecurity } from './node-security';
+export { SCRAM_SHAPE } from './passwords';

@@ -1,0 +1,120 @@
+import { randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { ListenerSecurity } from '@milena/config';
+import type { MetadataImage, ScramMechanism } from '@milena/metadata';
+import type { Logger } from '@milena/platform';
+import { scramHashes } from '@milena/platform-node';
+import {
+  jaasOptions,
+  NO_PROXY,
+  parseBearer,
+  parsePlain,
+  scramServer,
+  type Audit,
+  type Proven,
+  type SaslStep,
+  type Unproven,
+} from '@milena/security';
+import type { Passwords } from './passwords';
+import { createTokenCheck, type CheckToken } from './tokens';
+
+/** Who is about to log in, and where the users are. */
+export interface Applicant {
+  readonly remoteAddress: string;
+  readonly image: () => MetadataImage;
+}
+
+/** The logins of one listener with SASL. One that fails is audited, and answered late. */
+export class Logins {
+  readonly mechanisms: readonly string[];
+  readonly #configured: ReadonlyMap<string, string>;
+  #checkToken: Promise<CheckToken> | undefined;
+
+  constructor(
+    private readonly listener: ListenerSecurity,
+    private readonly shared: { readonly passwords: Passwords; readonly audit: Audit; readonly logger: Logger },
+  ) {
+    this.mechanisms = listener.keys().list('sasl.enabled.mechanisms');
+    this.#configured = jaasOptions(listener.keys('PLAIN').text('sasl.jaas.config'));
+  }
+
+  /** Longest time that a login counts; 0 for no end. */
+  sessionMs(mechanism: string): number {
+    return this.listener.keys(mechanism).number('connections.max.reauth.ms');
+  }
+
+  /** Begins the exchange of one of `mechanisms`; what it gives is called with each message of the client. */
+  begin(mechanism: string, from: Applicant): (message: string) => Promise<SaslStep> {
+    const step = mechanism.startsWith('SCRAM')
+      ? this.#scram(mechanism as ScramMechanism, from)
+      : this.#atOnce(mechanism, from);
+    return async (message) => this.#judged(await step(message), mechanism, from);
+  }
+
+  /** By the `authorization` of HTTP and gRPC: Bearer where there is OAUTHBEARER, Basic where there is any other mechanism. */
+  async byHeader(header: string | undefined, from: Applicant): Promise<Proven | Unproven> {
+    const [, scheme = 'none', secret = ''] = /^(Basic|Bearer) +(\S+)$/i.exec(header ?? '') ?? [];
+    const offered = [...new Set(this.mechanisms.map((each) => (each === 'OAUTHBEARER' ? 'Bearer' : 'Basic')))];
+    const chosen = offered.find((each) => each.toLowerCase() === scheme.toLowerCase());
+    if (chosen === undefined)
+      return this.#judged(
+        { refusal: `say who you are by the header authorization: ${offered.join(' or ')}` },
+        scheme,
+        from,
+      );
+    const plain = (): string => `\0${Buffer.from(secret, 'base64').toString().replace(':', '\0')}`;
+    return this.#judged(await (chosen === 'Bearer' ? this.#token(secret) : this.#plain(plain(), from)), chosen, from);
+  }
+
+  #scram(mechanism: ScramMechanism, { image }: Applicant) {
+    const nonce = randomBytes(24).toString('hex');
+    return scramServer(scramHashes(mechanism), nonce, (user) =>
+      this.shared.passwords.credential(image(), user, mechanism),
+    );
+  }
+
+  #atOnce(mechanism: string, from: Applicant) {
+    return async (message: string): Promise<SaslStep> => {
+      const outcome = await (mechanism === 'PLAIN' ? this.#plain(message, from) : this.#bearer(message));
+      return 'refusal' in outcome ? outcome : { reply: '', proven: outcome };
+    };
+  }
+
+  async #plain(message: string, { image, remoteAddress }: Applicant): Promise<Proven | Unproven> {
+    const sent = parsePlain(message);
+    if ('refusal' in sent) return sent;
+    return this.shared.passwords.check(image(), { ...sent, remoteAddress }, this.#configured.get(`user_${sent.user}`));
+  }
+
+  async #bearer(message: string): Promise<Proven | Unproven> {
+    const sent = parseBearer(message);
+    if ('refusal' in sent) return sent;
+    const outcome = await this.#token(sent.token);
+    return 'user' in outcome && !['', outcome.user].includes(sent.actsAs)
+      ? { refusal: NO_PROXY, claimed: outcome.user }
+      : outcome;
+  }
+
+  async #token(token: string): Promise<Proven | Unproven> {
+    this.#checkToken ??= createTokenCheck(this.listener.keys('OAUTHBEARER'), this.shared.logger);
+    return (await this.#checkToken)(token);
+  }
+
+  async #judged<Outcome extends SaslStep | Proven>(
+    outcome: Outcome,
+    mechanism: string,
+    { remoteAddress }: Applicant,
+  ): Promise<Outcome> {
+    if (!('refusal' in outcome)) return outcome;
+    const { name: listener, keys } = this.listener;
+    this.shared.audit({
+      event: 'login failed',
+      listener,
+      remoteAddress,
+      mechanism,
+      user: outcome.claimed,
+      reason: outcome.refusal,
+    });
+    return delay(keys().number('connection.failed.authentication.delay.ms'), outcome);
+  }
+}

@@ -1,0 +1,53 @@
+import { errorName, invariant } from '@milena/model';
+import { withoutSecrets } from '@milena/security';
+import type { ApiHandler } from '../api-handler';
+import { CLUSTER_PERMISSIONS } from './of-cluster';
+import { GROUP_PERMISSIONS } from './of-groups';
+import { TOPIC_PERMISSIONS } from './of-topics';
+import { TRANSACTION_PERMISSIONS } from './of-transactions';
+
+const PERMISSIONS = [...TOPIC_PERMISSIONS, ...GROUP_PERMISSIONS, ...TRANSACTION_PERMISSIONS, ...CLUSTER_PERMISSIONS];
+
+type Handle = ApiHandler['handle'];
+
+function errorsIn(answer: unknown): readonly string[] {
+  if (typeof answer !== 'object' || answer === null) return [];
+  return Object.entries(answer).flatMap(([name, value]) =>
+    name === 'errorCode' && value !== 0 ? [errorName(value as number)] : errorsIn(value),
+  );
+}
+
+/** A handler that sees only what its caller may do, where there is an authorizer. No broker starts with one that has no line. */
+export function guarded(handler: ApiHandler): ApiHandler {
+  const { api } = handler;
+  const permission = PERMISSIONS.find((each) => each.api.key === api.key);
+  invariant(permission !== undefined, 'every API says what it needs', { api: api.name });
+  const unchecked: Handle = (request, context) => handler.handle(request, context);
+  const audited: Handle = async (request, context) => {
+    const answer = await handler.handle(request, context);
+    const { principal, remoteAddress } = context.connection;
+    const errors = [...new Set(errorsIn(answer))];
+    // Of a stranger's request the guards leave empty lists, and he is not to fill the audit log with those.
+    const lists = Object.values(request).filter(Array.isArray);
+    if (lists.length === 0 || lists.some((list) => list.length > 0))
+      context.ports.audit?.({
+        event: 'change',
+        principal,
+        remoteAddress,
+        api: api.name,
+        request: withoutSecrets(request),
+        errors,
+      });
+    return answer;
+  };
+  const carryOut: Handle = (request, context) =>
+    (permission.isChange && context.ports.audit ? audited : unchecked)(request, context);
+  const checked = permission.guards.reduceRight<Handle>(
+    (next, guard) => (request, context) => guard(request, context, async (allowed) => next(allowed, context)),
+    carryOut,
+  );
+  return {
+    ...handler,
+    handle: (request, context) => (context.access.isChecked ? checked : carryOut)(request, context),
+  };
+}

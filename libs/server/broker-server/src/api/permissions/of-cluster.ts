@@ -1,0 +1,37 @@
+import * as api from '@milena/kafka-protocol';
+import type { Operation } from '@milena/security';
+import { CONFIG_RESOURCE_NUMBERS } from '../configs/config-resource-number';
+import { cluster, to, type AnyPermission, type Check } from './permission';
+
+const configured =
+  (operation: Operation): Check<{ readonly resourceType: number; readonly resourceName: string }> =>
+  ({ resourceType, resourceName }, { access }) => {
+    const type = (['TOPIC', 'GROUP'] as const).find((each) => CONFIG_RESOURCE_NUMBERS[each] === resourceType);
+    return type === undefined ? access.denial(operation, 'CLUSTER') : access.denial(operation, type, resourceName);
+  };
+
+const anybody = (...apis: api.Api[]) => apis.map(to);
+const looking = (operation: Operation, ...apis: api.Api[]) => apis.map((each) => to(each).needs(cluster(operation)));
+const changing = (operation: Operation, ...apis: api.Api[]) =>
+  looking(operation, ...apis).map((each) => each.changes());
+
+/** The cluster, configurations, and security itself. */
+export const CLUSTER_PERMISSIONS: readonly AnyPermission[] = [
+  ...anybody(api.apiVersions, api.saslHandshake, api.saslAuthenticate, api.describeCluster),
+  ...anybody(api.getTelemetrySubscriptions, api.pushTelemetry),
+  // Refused to everybody.
+  ...anybody(api.createDelegationToken, api.renewDelegationToken, api.expireDelegationToken),
+  ...anybody(api.describeDelegationToken),
+  ...looking('DESCRIBE', api.describeLogDirs, api.describeQuorum, api.listPartitionReassignments),
+  ...looking('DESCRIBE', api.describeAcls, api.describeUserScramCredentials),
+  ...looking('DESCRIBE_CONFIGS', api.describeClientQuotas, api.listConfigResources),
+  ...looking('CLUSTER_ACTION', api.readShareGroupState, api.readShareGroupStateSummary),
+  ...changing('CLUSTER_ACTION', api.initializeShareGroupState, api.writeShareGroupState, api.deleteShareGroupState),
+  ...changing('ALTER', api.alterPartitionReassignments, api.electLeaders, api.alterReplicaLogDirs, api.updateFeatures),
+  ...changing('ALTER', api.unregisterBroker, api.unregisterController, api.addRaftVoter, api.removeRaftVoter),
+  ...changing('ALTER', api.createAcls, api.deleteAcls, api.alterUserScramCredentials),
+  ...changing('ALTER_CONFIGS', api.alterClientQuotas),
+  to(api.describeConfigs).each('resources', configured('DESCRIBE_CONFIGS')),
+  to(api.alterConfigs).changes().each('resources', configured('ALTER_CONFIGS')),
+  to(api.incrementalAlterConfigs).changes().each('resources', configured('ALTER_CONFIGS')),
+];

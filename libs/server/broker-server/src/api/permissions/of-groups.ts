@@ -1,0 +1,145 @@
+import * as api from '@milena/kafka-protocol';
+import { errorCode, ZERO_UUID } from '@milena/model';
+import type { RequestContext } from '../api-handler';
+import { group, isSeen, to, topic, topicOf, type AnyPermission, type Check, type TopicItem } from './permission';
+
+const DENIED = { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
+const SEVERAL_KEYS_SINCE = 4;
+const SEVERAL_GROUPS_SINCE = 8;
+
+const seesAll: Check<readonly TopicItem[] | null | undefined> = (topics, context) =>
+  topics?.map((each) => topic('DESCRIBE')(each, context)).find(Boolean);
+
+const coordinated =
+  (keyType: number): Check<string> =>
+  (key, { access }) => {
+    const type = (['GROUP', 'TRANSACTIONAL_ID'] as const)[keyType];
+    return type === undefined ? access.denial('CLUSTER_ACTION', 'CLUSTER') : access.denial('DESCRIBE', type, key);
+  };
+
+/** Of a topic that may not be seen nothing is told, and its name only where the caller has `named` it himself. */
+function offsetsSeen<
+  Topic extends Exclude<TopicItem, string> & { readonly partitions: readonly { readonly partitionIndex: number }[] },
+>(
+  topics: readonly Topic[] = [],
+  named: readonly TopicItem[] | null | undefined,
+  context: RequestContext,
+): readonly Topic[] {
+  const names = new Set(named?.map((each) => topicOf(each, context)));
+  const nothing = {
+    ...DENIED,
+    committedOffset: -1,
+    startOffset: -1,
+    leaderEpoch: -1,
+    metadata: '',
+    errorMessage: null,
+  };
+  return topics.flatMap((each) => {
+    if (topicOf(each, context) === undefined || isSeen(each, context)) return [each];
+    const partitions = each.partitions.map(({ partitionIndex }) => ({ partitionIndex, ...nothing }));
+    return names.has(topicOf(each, context))
+      ? [{ ...each, partitions, ...('topicName' in each && { topicId: ZERO_UUID }) }]
+      : [];
+  });
+}
+
+const namedBy = (groups: readonly { readonly groupId: string; readonly topics: readonly TopicItem[] | null }[]) =>
+  new Map(groups.map(({ groupId, topics }) => [groupId, topics]));
+
+type Subtopology = Readonly<
+  Record<
+    'sourceTopics' | 'repartitionSinkTopics' | 'stateChangelogTopics' | 'repartitionSourceTopics',
+    readonly TopicItem[]
+  >
+>;
+
+const topicsOfTopology = (topology: { readonly subtopologies?: readonly Subtopology[] | null } | null | undefined) =>
+  topology?.subtopologies?.flatMap((each) =>
+    [each.sourceTopics, each.repartitionSinkTopics, each.stateChangelogTopics, each.repartitionSourceTopics].flat(),
+  );
+
+type Assignment = { readonly topicPartitions: readonly TopicItem[] } | null | undefined;
+
+/** A group is described whole or not at all. */
+function groupsSeen<
+  Group extends { readonly members: readonly object[]; readonly topology?: Parameters<typeof topicsOfTopology>[0] },
+>({ groups }: { readonly groups: readonly Group[] }, context: RequestContext) {
+  const assigned = ({ assignment, targetAssignment }: { assignment?: Assignment; targetAssignment?: Assignment }) =>
+    [assignment, targetAssignment].flatMap((each) => each?.topicPartitions ?? []);
+  const isHidden = ({ members, topology }: Group) =>
+    seesAll([...members.flatMap(assigned), ...(topicsOfTopology(topology) ?? [])], context);
+  return {
+    groups: groups.map((each) => (isHidden(each) ? { ...each, ...DENIED, members: [], topology: null } : each)),
+  };
+}
+
+/** Groups of all kinds, and their offsets. */
+export const GROUP_PERMISSIONS: readonly AnyPermission[] = [
+  to(api.findCoordinator)
+    .needs(({ key, keyType }, context) =>
+      context.apiVersion < SEVERAL_KEYS_SINCE ? coordinated(keyType)(key, context) : undefined,
+    )
+    .each('coordinatorKeys', (key, context, { keyType }) => coordinated(keyType)(key, context)),
+  to(api.joinGroup).needs(group('READ')),
+  to(api.syncGroup).needs(group('READ')),
+  to(api.heartbeat).needs(group('READ')),
+  to(api.leaveGroup).needs(group('READ')),
+  to(api.consumerGroupHeartbeat)
+    .needs(group('READ'))
+    .needs(({ subscribedTopicNames }, context) => seesAll(subscribedTopicNames, context)),
+  to(api.shareGroupHeartbeat)
+    .needs(group('READ'))
+    .needs(({ subscribedTopicNames }, context) => seesAll(subscribedTopicNames, context)),
+  to(api.streamsGroupHeartbeat)
+    .needs(group('READ'))
+    .needs(({ topology }, context) => seesAll(topicsOfTopology(topology), context)),
+  to(api.streamsGroupTopologyDescriptionUpdate).needs(group('READ')),
+  to(api.describeGroups).each('groups', group('DESCRIBE')),
+  to(api.consumerGroupDescribe).each('groupIds', group('DESCRIBE')).shows(groupsSeen),
+  to(api.shareGroupDescribe).each('groupIds', group('DESCRIBE')).shows(groupsSeen),
+  to(api.streamsGroupDescribe).each('groupIds', group('DESCRIBE')).shows(groupsSeen),
+  to(api.listGroups).shows(({ groups }, { access }) => ({
+    groups: groups.filter(
+      ({ groupId }) => access.may('DESCRIBE', 'CLUSTER') || access.may('DESCRIBE', 'GROUP', groupId),
+    ),
+  })),
+  to(api.deleteGroups).changes().each('groupsNames', group('DELETE')),
+  to(api.offsetCommit).needs(group('READ')).each('topics', topic('READ')),
+  to(api.offsetDelete).changes().needs(group('DELETE')).each('topics', topic('READ')),
+  to(api.offsetFetch)
+    .needs((request, context) =>
+      context.apiVersion < SEVERAL_GROUPS_SINCE ? group('DESCRIBE')(request, context) : undefined,
+    )
+    .each('groups', group('DESCRIBE'))
+    .shows(({ topics, groups = [] }, context, request) => {
+      const named = namedBy(request.groups);
+      return {
+        topics: offsetsSeen(topics, request.topics, context),
+        groups: groups.map((each) => ({ ...each, topics: offsetsSeen(each.topics, named.get(each.groupId), context) })),
+      };
+    }),
+  to(api.describeShareGroupOffsets)
+    .each('groups', group('DESCRIBE'))
+    .shows(({ groups }, context, request) => {
+      const named = namedBy(request.groups);
+      return {
+        groups: groups.map((each) => ({ ...each, topics: offsetsSeen(each.topics, named.get(each.groupId), context) })),
+      };
+    }),
+  to(api.alterShareGroupOffsets).changes().needs(group('READ')).each('topics', topic('READ')),
+  to(api.deleteShareGroupOffsets).changes().needs(group('DELETE')).each('topics', topic('READ')),
+  to(api.shareAcknowledge).needs(group('READ')).each('topics', topic('READ')),
+  // A session has topics that the request has not, and that may have been forbidden since.
+  to(api.shareFetch)
+    .needs(group('READ'))
+    .each('topics', topic('READ'))
+    .shows(({ responses }, context) => {
+      const nothing = { ...DENIED, records: Buffer.alloc(0), acquiredRecords: [] };
+      const isForbidden = (each: TopicItem): boolean => topic('READ')(each, context) === 'TOPIC_AUTHORIZATION_FAILED';
+      return {
+        responses: responses.map((each) =>
+          isForbidden(each) ? { ...each, partitions: each.partitions.map((one) => ({ ...one, ...nothing })) } : each,
+        ),
+      };
+    }),
+];

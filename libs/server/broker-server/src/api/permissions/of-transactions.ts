@@ -1,0 +1,54 @@
+import * as api from '@milena/kafka-protocol';
+import { cluster, clusterOr, group, isSeen, to, topic, type AnyPermission, type Check, type Guard } from './permission';
+
+/** From here on AddPartitionsToTxn is one of brokers (KIP-890). */
+const OF_BROKERS_SINCE = 4;
+
+const writes: Check<{ readonly transactionalId: string | null }> = ({ transactionalId }, { access }) =>
+  access.denial('WRITE', 'TRANSACTIONAL_ID', transactionalId ?? '');
+
+/** Partitions are added all or none. */
+const addsAll: Guard<typeof api.addPartitionsToTxn> = async (request, context, next) => {
+  const errors = request.v3AndBelowTopics.map((each) => topic('WRITE')(each, context));
+  if (errors.every((error) => error === undefined)) return next(request);
+  const resultsByTopicV3AndBelow = request.v3AndBelowTopics.flatMap((each, index) => {
+    const [part, error] = [
+      { ...request, v3AndBelowTopics: [each] },
+      errors[index] ?? 'OPERATION_NOT_ATTEMPTED',
+    ] as const;
+    return api.refusalOf(api.addPartitionsToTxn, context.apiVersion, part, error).resultsByTopicV3AndBelow ?? [];
+  });
+  return { throttleTimeMs: 0, resultsByTopicV3AndBelow };
+};
+
+/** Producer ids and transactions. */
+export const TRANSACTION_PERMISSIONS: readonly AnyPermission[] = [
+  to(api.initProducerId).needs((request, context) => {
+    if (request.transactionalId !== null) return writes(request, context);
+    return context.access.writesSomeTopic() ? undefined : context.access.denial('IDEMPOTENT_WRITE', 'CLUSTER');
+  }),
+  to(api.addPartitionsToTxn)
+    .needs(({ v3AndBelowTransactionalId: transactionalId }, context) =>
+      (context.apiVersion >= OF_BROKERS_SINCE ? cluster('CLUSTER_ACTION') : writes)({ transactionalId }, context),
+    )
+    .by(addsAll),
+  to(api.addOffsetsToTxn).needs(writes).needs(group('READ')),
+  to(api.txnOffsetCommit).needs(writes).needs(group('READ')).each('topics', topic('READ')),
+  to(api.endTxn).needs(writes),
+  to(api.writeTxnMarkers)
+    .changes()
+    .needs(clusterOr('ALTER', cluster('CLUSTER_ACTION'))),
+  to(api.describeTransactions)
+    .each('transactionalIds', (id, { access }) => access.denial('DESCRIBE', 'TRANSACTIONAL_ID', id))
+    .shows(({ transactionStates }, context) => ({
+      transactionStates: transactionStates.map((each) => ({
+        ...each,
+        topics: each.topics.filter((one) => isSeen(one, context)),
+      })),
+    })),
+  to(api.listTransactions).shows(({ transactionStates }, { access }) => ({
+    transactionStates: transactionStates.filter((each) =>
+      access.may('DESCRIBE', 'TRANSACTIONAL_ID', each.transactionalId),
+    ),
+  })),
+];

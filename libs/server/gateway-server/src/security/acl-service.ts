@@ -1,0 +1,57 @@
+import { alterAclsRpc } from '@milena/cluster-protocol';
+import { aclKey, numberedAcl, parseAcl, type Acl } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import { AclService } from '@milena/proto';
+import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { pageOf, requestedPage } from '../paging';
+
+const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
+
+function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access }: AdminCall): Result<Acl> {
+  if (!access.isChecked) return DISABLED;
+  if (given === undefined) return invalidField('acl', 'must be set');
+  const { host, patternType, permissionType } = given;
+  const acl = parseAcl({
+    ...given,
+    host: host || '*',
+    patternType: patternType || 'LITERAL',
+    permissionType: permissionType || 'ALLOW',
+  });
+  return acl.ok ? acl : invalidField('acl', acl.error.message);
+}
+
+/** AclService. */
+export function aclService(context: GatewayContext): readonly AdminMethod[] {
+  async function alter(
+    call: AdminCall,
+    { creations = [], deletions = [] }: Partial<Record<'creations' | 'deletions', Acl[]>>,
+  ) {
+    const answer = await context.change(alterAclsRpc, { creations, deletions: deletions.map(numberedAcl) }, call);
+    return answer.ok ? answer.value.deleted : answer;
+  }
+  return adminMethods(AclService, {
+    async listAcls(request, { access }) {
+      const metadata = access.isChecked ? context.metadata() : DISABLED;
+      if (!metadata.ok) return metadata;
+      const page = requestedPage(request, 'acls');
+      if (!page.ok) return page;
+      const behind = metadata.value.image.acls.toSeq().filter((_, key) => key > (page.value.after ?? ''));
+      const { items, nextPageToken } = pageOf(behind.sortBy((_, key) => key).values(), page.value, aclKey);
+      return success({ acls: [...items], nextPageToken });
+    },
+    async createAcl(request, call) {
+      const acl = wanted(request.acl, call);
+      if (!acl.ok) return acl;
+      const altered = await alter(call, { creations: [acl.value] });
+      return altered.ok ? success({ acl: acl.value }) : altered;
+    },
+    async deleteAcl(request, call) {
+      const acl = wanted(request.acl, call);
+      const deleted = acl.ok ? await alter(call, { deletions: [acl.value] }) : acl;
+      if (!deleted.ok) return deleted;
+      return deleted.value.length > 0 ? success({}) : failure('RESOURCE_NOT_FOUND', 'there is no such ACL');
+    },
+  });
+}

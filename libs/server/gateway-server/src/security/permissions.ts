@@ -1,0 +1,111 @@
+import { emptyImage } from '@milena/metadata';
+import { failure, invariant, success, type Result } from '@milena/model';
+import {
+  withoutSecrets,
+  type Access,
+  type Audit,
+  type Authorizer,
+  type Denial,
+  type Operation,
+} from '@milena/security';
+import type { AdminCaller, AdminMethod } from '../admin-method';
+import type { AppliedMetadata } from '../applied-metadata';
+
+/** Asked with the name of the resource that a request is about. One that is malformed is refused by the handler in any case. */
+type Permission = (access: Access, name: string) => Denial | undefined;
+
+const topicOf = (name: string): string => name.split('/')[1] ?? '';
+const cluster =
+  (operation: Operation): Permission =>
+  (access) =>
+    access.denial(operation, 'CLUSTER');
+const topic =
+  (operation: Operation): Permission =>
+  (access, name) =>
+    access.denial(operation, 'TOPIC', topicOf(name));
+const group =
+  (operation: Operation): Permission =>
+  (access, name) =>
+    access.denial(operation, 'GROUP', name.slice('groups/'.length));
+/** What Kafka tells every client, and lists whose handlers show what the caller may see. */
+const anybody: Permission = () => undefined;
+
+const all = (methods: string, permission: Permission) => methods.split(' ').map((name) => [name, permission] as const);
+
+/** What each method needs: the same as the request of Kafka's that does the same. */
+const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
+  ...all('ListFeatures GetFeature ListTopics', anybody),
+  ...all('GetCluster GetClusterHealth GetQuorum ListBrokers GetBroker', cluster('DESCRIBE')),
+  // The token of a page tells the name that it ends with, so groups cannot be listed for who may see only some.
+  ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
+  ...all('UpdateFeature AddVoter RemoveVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
+  ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
+  ...all('CreateTopic', (access, name) => access.topicDenial('CREATE', topicOf(name))),
+  ...all('DeleteTopic', (access, name) => access.topicDenial('DELETE', topicOf(name))),
+  ...all('GetTopic ListPartitions', topic('DESCRIBE')),
+  ...all('AddPartitions', topic('ALTER')),
+  ...all('GetTopicConfig ListTopicConfigs', topic('DESCRIBE_CONFIGS')),
+  ...all('UpdateTopicConfigs', topic('ALTER_CONFIGS')),
+  ...all('GetGroup ListGroupOffsets', group('DESCRIBE')),
+  ...all('DeleteGroup', group('DELETE')),
+]);
+
+interface Named {
+  readonly name?: string;
+  readonly parent?: string;
+  readonly topic?: Named;
+  readonly topics?: readonly Named[];
+}
+
+/** A topic is told with its configuration, which needs more than to see it. */
+function withoutForbiddenConfigs(answer: Named, access: Access): Named {
+  const shown = (one: Named) =>
+    access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(one.name ?? '')) ? one : { ...one, configs: {} };
+  return {
+    ...answer,
+    ...(answer.topic && { topic: shown(answer.topic) }),
+    ...(answer.topics && { topics: answer.topics.map(shown) }),
+  };
+}
+
+/** What a guard decides by. */
+export interface Guarding {
+  readonly authorizer: Authorizer;
+  readonly audit: Audit;
+  readonly metadata: () => Result<AppliedMetadata>;
+}
+
+/** A method that is carried out only for those who may, and audited if it changes something. No gateway starts with one that has no line. */
+export function guarded(
+  { method, answer }: AdminMethod,
+  { authorizer, audit, metadata }: Guarding,
+): AdminMethod<AdminCaller> {
+  const permission = PERMISSIONS.get(method.name);
+  invariant(permission !== undefined, 'every method says what it needs', { method: method.name });
+  return {
+    method,
+    async answer(request, caller) {
+      const applied = metadata();
+      const access = authorizer.access(applied.ok ? applied.value.image : emptyImage, caller, method.name);
+      // ACLs that have not all been read may lack the one that denies.
+      if (access.isChecked && !applied.ok) return applied;
+      const { name, parent, topic: made } = request as Named;
+      const denial = permission(access, name ?? parent ?? made?.name ?? '');
+      if (denial !== undefined) return failure(denial, `${caller.principal} is not allowed this ${method.name}`);
+      const outcome = await answer(request, { ...caller, access });
+      if (!/^(Get|List)/.test(method.name)) {
+        const { principal, remoteAddress } = caller;
+        const errors = outcome.ok ? [] : [outcome.error.code];
+        audit({
+          event: 'change',
+          principal,
+          remoteAddress,
+          api: method.name,
+          request: withoutSecrets(request),
+          errors,
+        });
+      }
+      return outcome.ok ? success({ ...withoutForbiddenConfigs(outcome.value as Named, access) }) : outcome;
+    },
+  };
+}

@@ -1,0 +1,36 @@
+// What TLS costs: one broker of each kind with two listeners, the same load through both in turns.
+import { unmet } from '../conformance/prerequisites.mjs';
+import { reservePort, withListener } from '../conformance/properties.mjs';
+import { makeSecurityFolder } from '../conformance/secured/security-folder.mjs';
+import { single } from './compare/loads.mjs';
+import { Peer, settings, startKafka, startMilena } from './compare/peers.mjs';
+import { inTurns, printFigures } from './compare/turns.mjs';
+
+export const title = 'produce and consume with and without TLS, Apache Kafka beside Milena';
+
+async function bothWays(start, folder) {
+  const address = `127.0.0.1:${await reservePort()}`;
+  const listener = { name: 'SSL', protocol: 'SSL', address };
+  const plain = await start(1, (keys) => ({ ...settings(1), ...folder.stores, ...withListener(keys, listener) }));
+  const clientKeys = [
+    `bootstrap.servers=${address}`,
+    'security.protocol=SSL',
+    `ssl.ca.location=${folder.file('ca.crt')}`,
+  ];
+  return [plain, new Peer(`${plain.name} with TLS`, { ...plain, clientKeys, stop() {} })];
+}
+
+export async function run(print) {
+  const missing = await unmet(['recordClient', 'kafkaTools']);
+  if (missing !== undefined) return print(`skipped: ${missing}`);
+  const [folder, peers, figures] = [await makeSecurityFolder(), [], {}];
+  try {
+    for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, folder)));
+    await inTurns(peers, single, 2, {});
+    await inTurns(peers, single, 3, figures);
+    printFigures(figures, print);
+  } finally {
+    for (const peer of peers) await peer.stop();
+    folder.remove();
+  }
+}

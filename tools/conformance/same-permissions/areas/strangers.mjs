@@ -1,0 +1,28 @@
+// What is answered before a login.
+const handshake = (Mechanism) => ['SASLHandshake', 1, { Mechanism }];
+const say = (text) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
+const [scram, metadata] = [handshake('SCRAM-SHA-256'), ['Metadata', 12, { Topics: [] }]];
+
+const conversations = {
+  'versions, then metadata': [['ApiVersions', 0], metadata],
+  'a mechanism that is not offered': [handshake('PLAIN'), metadata],
+  'no handshake': [say('n,,n=x,r=y')],
+  'two handshakes': [scram, scram],
+  'metadata in the middle': [scram, metadata],
+  noise: [scram, say('noise'), metadata],
+  silence: [scram, say('')],
+  'an unknown user': [scram, say('n,,n=x,r=y')],
+};
+
+export async function ask(broker) {
+  for (const [name, questions] of Object.entries(conversations)) {
+    const client = broker.stranger();
+    const outcomes = [];
+    for (const question of questions) {
+      const { failure, ErrorCode } = await client.ask(...question);
+      outcomes.push(failure === undefined ? (ErrorCode ?? 'answered') : 'closed');
+    }
+    client.close();
+    broker.keep(name, outcomes.join(' '));
+  }
+}

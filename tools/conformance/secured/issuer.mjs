@@ -1,0 +1,39 @@
+// An issuer of tokens on loopback: its keys at /keys, and at /token one for whoever gives a client id.
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+
+const alg = 'RS256';
+const audience = 'milena';
+
+export async function startIssuer() {
+  const issued = [];
+  let pair;
+  const rotate = async () => void (pair = { ...(await generateKeyPair(alg)), kid: randomUUID() });
+  await rotate();
+
+  async function token(sub, claims = {}) {
+    const iat = Math.floor(Date.now() / 1000);
+    const payload = { sub, iat, exp: iat + 3_600, iss: url, aud: audience, ...claims };
+    issued.push(await new SignJWT(payload).setProtectedHeader({ alg, kid: pair.kid }).sign(pair.privateKey));
+    return issued.at(-1);
+  }
+
+  async function answer({ url: path, headers }) {
+    if (path === '/keys') return { keys: [{ ...(await exportJWK(pair.publicKey)), kid: pair.kid, alg }] };
+    return { access_token: await token(atob(headers.authorization.split(' ')[1]).split(':')[0]) };
+  }
+
+  const server = createServer(async (request, response) => {
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(await answer(request)));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const url = `http://127.0.0.1:${server.address().port}`;
+  const keys = {
+    'sasl.oauthbearer.jwks.endpoint.url': `${url}/keys`,
+    'sasl.oauthbearer.expected.issuer': url,
+    'sasl.oauthbearer.expected.audience': audience,
+  };
+  return { url, keys, token, issued, rotate, stop: () => server.close().closeAllConnections() };
+}

@@ -1,0 +1,11 @@
+import { expect, until } from '../process.mjs';
+
+/** `attempt` has to fail with words that match `told`, and the audit log has to get a line that matches `noted`. */
+export async function expectRefusal({ audit }, attempt, told, noted = told) {
+  const before = audit().length;
+  const said = await attempt().then(() => undefined, String);
+  expect(said !== undefined && told.test(said), `${attempt} was to be told ${told}, and was ${said ?? 'let in'}`);
+  await until(`${noted} in the audit log`, 5_000, () => noted.test(audit().slice(before))).catch((error) => {
+    throw new Error(`${error.message}\n${audit().slice(before)}`);
+  });
+}

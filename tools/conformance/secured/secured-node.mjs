@@ -1,0 +1,52 @@
+// The node of `milena init` on free ports, with one more listener, MTLS, for clients with certificates.
+import { rmSync } from 'node:fs';
+import { Cluster, milena, root } from '../cluster.mjs';
+import { run, until } from '../process.mjs';
+import { reservePort, writeProperties } from '../properties.mjs';
+
+const names = ['CLIENTS', 'MTLS', 'CONTROLLER', 'INTERNAL', 'GRPC', 'HTTP', 'ZOOKEEPER', 'HEALTH', 'MONITOR'];
+
+function configuration({ keys }, at) {
+  const text = (...some) => some.map((name) => `${name}://${at[name]}`).join();
+  const listeners = text('CLIENTS', 'MTLS', 'CONTROLLER', 'INTERNAL');
+  return {
+    ...keys,
+    listeners,
+    'advertised.listeners': listeners,
+    'admin.listeners': text('GRPC', 'HTTP'),
+    'zookeeper.listeners': `${text('ZOOKEEPER')},GRPC://${at.HEALTH}`,
+    'monitor.listeners': `HTTP://${at.MONITOR}`,
+    'controller.quorum.bootstrap.servers': at.CONTROLLER,
+    'listener.security.protocol.map': `${keys['listener.security.protocol.map']},MTLS:SSL`,
+    'listener.name.mtls.ssl.client.auth': 'required',
+    'group.initial.rebalance.delay.ms': '0',
+  };
+}
+
+/** `at` has the address of each listener, `log` all that it has said; `admin` runs the command line as the administrator. */
+export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
+  const at = {};
+  for (const name of names) at[name] = `127.0.0.1:${await reservePort()}`;
+  const [config, data] = [folder.file('server.properties'), folder.file('data')];
+  writeProperties(config, { ...configuration(folder, at), ...set });
+  // Its first voter has another port now.
+  rmSync(data, { recursive: true });
+  const first = `SCRAM-SHA-512=[name=admin,password=${folder.admin['sasl.password']}]`;
+  const format = ['--cluster-id', 'MkU3OEVBNTcwNTJENDM2Qg', '--config', config, '--standalone', '--add-scram', first];
+  await run(process.execPath, [milena, 'storage', 'format', ...format]);
+
+  const processes = [
+    { role: 'broker', id: 1, argv: [process.execPath, milena, 'server', '--config', config], cwd: root },
+  ];
+  const log = (chunk) => (node.log += chunk);
+  const cluster = new Cluster({ ready: { processes }, data, errors: [], environment: { ...process.env, ...env }, log });
+  const asAdmin = ['-b', at.CLIENTS, '--command-config', folder.file('admin.properties')];
+  const admin = async (words, options) =>
+    (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();
+  const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid, stop: () => cluster.stop() };
+  await until('the node to serve', 30_000, () => node.log.includes('broker serves')).catch(async (error) => {
+    await node.stop();
+    throw new Error(`${error.message}\n${node.log.slice(-4_000)}`);
+  });
+  return node;
+}

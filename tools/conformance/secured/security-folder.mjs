@@ -1,0 +1,26 @@
+// What `milena init` makes, in a folder that goes afterwards.
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { milena } from '../cluster.mjs';
+import { run } from '../process.mjs';
+import { readProperties } from '../properties.mjs';
+
+export async function makeSecurityFolder() {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-secured-'));
+  const file = (name) => join(folder, name);
+  await run(process.execPath, [milena, 'init', folder]);
+  const keys = readProperties(file('server.properties'));
+  return {
+    file,
+    keys,
+    /** The keys that name the node's certificate and whom it trusts. */
+    stores: Object.fromEntries(Object.entries(keys).filter(([key]) => key.startsWith('ssl.'))),
+    /** What librdkafka needs to be the administrator. */
+    admin: readProperties(file('admin.kcat.conf')),
+    /** Gives the path of its file. */
+    certificate: async (...args) =>
+      (await run(process.execPath, [milena, 'certificate', folder, ...args])).stdout.trim(),
+    remove: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
