@@ -40,7 +40,7 @@ class InstallFailed extends Error {
 }
 
 function npmCi(node, folder) {
-  const flags = ['ci', '--no-audit', '--no-fund'];
+  const flags = ['ci', '--ignore-scripts', '--no-audit', '--no-fund'];
   const npm = process.env.npm_execpath;
   const env = { ...process.env, PATH: `${dirname(node)}${delimiter}${process.env.PATH ?? ''}` };
   // npm hands its own settings to the scripts it runs; a nested npm must not take the outer one's prefix for its own.

@@ -17,7 +17,7 @@ interface ServerSocketInternals {
 /**
  * Takes over a socket accepted with `pauseOnConnect` so that it reads into `buffer`, which all sockets of a listener
  * may share because bytes are handed on within the read. `net.createServer` has no such option, while a client socket
- * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work, as under TLS, the
+ * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work, the
  * accepted socket is used as it is and reads through its stream. The returned socket is paused.
  */
 export function attachReader(
@@ -27,9 +27,10 @@ export function attachReader(
 ): { readonly socket: Socket; readonly path: ReadPath } {
   const internals = accepted as unknown as ServerSocketInternals;
   const handle = internals._handle;
-  if ('encrypted' in accepted || typeof handle !== 'object' || handle === null || !('useUserBuffer' in handle)) {
+  if (typeof handle !== 'object' || handle === null || !('useUserBuffer' in handle)) {
     return { socket: attachStream(accepted, onBytes), path: 'stream' };
   }
+  if ('encrypted' in accepted) return attachDecrypted(accepted, handle as LendingHandle, buffer, onBytes);
   const socket = new Socket({
     handle,
     allowHalfOpen: true,
@@ -54,4 +55,30 @@ export function attachStream(accepted: Socket, onBytes: OnBytes): Socket {
   accepted.on('data', onBytes);
   accepted.pause();
   return accepted;
+}
+
+interface LendingHandle {
+  useUserBuffer(buffer: Buffer): void;
+}
+
+/** The handle of TLS cannot move, so its socket is given what `onread` would have set. */
+function attachDecrypted(
+  socket: Socket,
+  handle: LendingHandle,
+  buffer: Buffer,
+  onBytes: OnBytes,
+): ReturnType<typeof attachReader> {
+  const symbols = Object.getOwnPropertySymbols(attachStream(socket, onBytes));
+  const [into, callback] = ['kBuffer', 'kBufferCb'].map((name) => symbols.find((each) => each.description === name));
+  if (into === undefined || callback === undefined) return { socket, path: 'stream' };
+  const onRead = (count: number): boolean => {
+    const chunk = buffer.subarray(0, count);
+    // What has been read is still decrypted after a pause; it waits in the stream.
+    if (socket.isPaused() || socket.readableLength > 0) return socket.push(Buffer.from(chunk));
+    onBytes(chunk);
+    return true;
+  };
+  Object.assign(socket, { [into]: buffer, [callback]: onRead });
+  handle.useUserBuffer(buffer);
+  return { socket, path: 'reused buffer' };
 }

@@ -1,3 +1,4 @@
+import { mayBeSecret } from '@milena/config-schema';
 import { emptyImage, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
 import { brokerBody } from '../bodies/broker-body';
 import { clusterIdBody, controllerBody, controllerEpochBody } from '../bodies/controller-bodies';
@@ -141,7 +142,8 @@ export class ProjectedTree implements ZnodeTree {
     const name = resourceName === '' ? DEFAULT_ENTITY : resourceName;
     const resource = { type: 'BROKER', name: resourceName } as const;
     const path = `/config/brokers/${name}`;
-    const body: ZnodeData = () => configBody(this.#image.config(resource));
+    const body: ZnodeData = () =>
+      configBody(new Map([...this.#image.config(resource)].filter(([key]) => !mayBeSecret(key))));
     const known = this.#brokerConfigs.child(name);
     if (this.#image.config(resource).size === 0) {
       this.#hide(this.#brokerConfigs, '/config/brokers', name, change, onEvent);

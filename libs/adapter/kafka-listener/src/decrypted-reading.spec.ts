@@ -1,0 +1,30 @@
+import { makeAuthority } from '@milena/tls';
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import type { AddressInfo, Socket } from 'node:net';
+import { connect, createServer } from 'node:tls';
+import { attachReader, READ_BYTES } from './socket-reader';
+
+it('reads TLS into a reused buffer, in order, and hands on nothing during a pause', async () => {
+  const { key, certificate: cert } = await makeAuthority({ name: 'server', days: 1 });
+  const server = createServer({ key, cert }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const sent = randomBytes(8 * 2 ** 20);
+  const client = connect({
+    host: '127.0.0.1',
+    port: (server.address() as AddressInfo).port,
+    rejectUnauthorized: false,
+  });
+  client.end(sent).resume();
+  const [socket] = (await once(server, 'secureConnection')) as [Socket];
+  const chunks: Buffer[] = [];
+  const { path } = attachReader(socket, Buffer.alloc(READ_BYTES), (chunk) => {
+    if (socket.isPaused() || chunks.push(Buffer.from(chunk)) % 7 !== 0) return;
+    socket.pause();
+    setTimeout(() => socket.resume(), 1);
+  });
+  await once(socket.resume(), 'end');
+  server.close();
+  expect(path).toBe('reused buffer');
+  expect(Buffer.concat(chunks).equals(sent)).toBe(true);
+}, 30_000);
