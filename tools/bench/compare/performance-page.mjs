@@ -32,7 +32,7 @@ ${rows.join('\n')}
 
 ![how many times better Milena is](images/performance.svg)
 
-${machine}; commit ${commit}. To repeat it: \`npm run bench -- compare --write\`, which needs Java, Maven, a C compiler and librdkafka's headers. The clients take a large part of two processors; what brokers could do without them is more.
+${machine}; commit ${commit}. To repeat it: \`npm run bench -- compare --write\`, which needs Java, Maven, a C compiler and librdkafka's headers. The clients take a large part of two processors; what brokers could do without them is more. [The goals, and what bounds those that are missed](performance-bounds.md).
 `;
   return { page, plot: plot(Object.entries(figures).map(([name, each]) => ({ name, times: advantage(name, each) }))) };
 }
