@@ -106,19 +106,24 @@ _, hosts, ca, pem, digest = sys.argv
 client = KazooClient(hosts, use_ssl=True, ca=ca, certfile=pem, keyfile=pem, auth_data=[("digest", digest)])
 client.start()
 client.create("/mine", b"of-alice", acl=CREATOR_ALL_ACL)
+assert ("x509", "alice") in [tuple(each.id) for each in client.get_acls("/mine")[0]]
 def show(path):
     print(path, client.get(path)[0])
     for child in client.get_children(path): show(f"{path}/{child}")
 show("/config")
 client.stop()`;
 
-export async function zookeeper({ ways, node, canary, seen }) {
+export async function zookeeper({ ways, node, folder, canary, seen }) {
   const { ca, pem } = ways.mTLS;
   const digest = `alice:${canary()}`;
   seen.znodes = (await run(python(), ['-c', kazoo, node.at.ZOOKEEPER, ca, pem, digest])).stdout;
   const keys = {
     ...{ 'client.secure': true, clientCnxnSocket: 'org.apache.zookeeper.ClientCnxnSocketNetty' },
-    ...{ 'ssl.keyStore.location': pem, 'ssl.trustStore.location': ca, 'ssl.trustStore.type': 'PEM' },
+    ...{
+      'ssl.keyStore.location': await folder.certificate('bob'),
+      'ssl.trustStore.location': ca,
+      'ssl.trustStore.type': 'PEM',
+    },
   };
   const options = Object.entries(keys).map((each) => `-Dzookeeper.${each.join('=')}`);
   const input = `addauth digest alice:${canary()}\nget /mine\naddauth digest ${digest}\nget /mine\nquit\n`;

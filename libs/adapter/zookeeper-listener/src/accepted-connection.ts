@@ -14,6 +14,7 @@ const FIRST_BYTES = 4;
 /** What one connection is made of. */
 export interface AcceptedConnectionOptions {
   readonly remoteAddress: string;
+  readonly principal?: string | undefined;
   readonly handler: ZookeeperHandler;
   readonly limits: ListenerLimits;
   readonly logger: Logger;
@@ -29,6 +30,7 @@ export interface AcceptedConnectionOptions {
  */
 export class AcceptedConnection implements ClientSocket {
   readonly remoteAddress: string;
+  readonly principal: string | undefined;
   readonly #assembler: PacketAssembler;
   readonly #output: SocketOutput;
   #first: Buffer | undefined = Buffer.alloc(0);
@@ -47,6 +49,7 @@ export class AcceptedConnection implements ClientSocket {
     private readonly options: AcceptedConnectionOptions,
   ) {
     this.remoteAddress = options.remoteAddress;
+    this.principal = options.principal;
     this.#openedAtMs = options.now();
     this.#assembler = new PacketAssembler(options.limits.packetBytesMax);
     this.#output = new SocketOutput(socket, (bytes) => options.onTraffic(0, bytes));

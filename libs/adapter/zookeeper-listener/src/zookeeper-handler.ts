@@ -2,6 +2,8 @@
 export interface ClientSocket {
   /** `host:port` of the client. */
   readonly remoteAddress: string;
+  /** Who its certificate says it is, as `User:name`. */
+  readonly principal?: string | undefined;
   /** Sends one packet, after all that were sent before; nothing once the socket is closed. */
   send(packet: Buffer): void;
   /** Closes the socket after what was sent. */

@@ -100,13 +100,14 @@ class Listener implements ZookeeperListener {
     void handshake(socket).then((secured) => {
       this.#shaking.delete(socket);
       if (secured === undefined) this.#countOut(address);
-      else this.#serve(secured.socket, address);
+      else this.#serve(secured.socket, address, secured.principal);
     });
   }
 
-  #serve(socket: Socket, address: string): void {
+  #serve(socket: Socket, address: string, principal?: string): void {
     const connection = new AcceptedConnection(socket, {
       remoteAddress: endpointText({ host: address, port: socket.remotePort ?? 0 }),
+      principal,
       handler: this.#options.handler,
       limits: this.#limits,
       logger: this.#options.logger,

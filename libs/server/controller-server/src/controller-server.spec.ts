@@ -1,5 +1,6 @@
 import { brokerHeartbeatRpc, createTopicsRpc, registerBrokerRpc } from '@milena/cluster-protocol';
 import { imageDigest } from '@milena/metadata';
+import { decodeMetadataRecord } from '@milena/metadata';
 import { COMMIT_DELAY_MS } from './testing/fake-quorum';
 import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
@@ -32,7 +33,8 @@ describe('the first active controller', () => {
     const written = cluster.quorum.batches.length;
     cluster.quorum.elect(102);
     await cluster.time.advance(10);
-    expect(cluster.quorum.batches).toHaveLength(written);
+    const since = cluster.quorum.batches.slice(written).flatMap(({ records }) => records);
+    expect(since.map((value) => decodeMetadataRecord(value).type)).toEqual(['RegisterControllerRecord']);
   });
 });
 

@@ -2,6 +2,8 @@
 export interface ClientChannel {
   /** `host:port` of the client. */
   readonly remoteAddress: string;
+  /** Who its certificate says it is, as `User:name`. */
+  readonly principal?: string | undefined;
   /** Sends one packet, after all that were sent before; nothing once the channel is closed. */
   send(packet: Buffer): void;
   /** Closes the connection after what was sent; the client's `closed` is called later. */

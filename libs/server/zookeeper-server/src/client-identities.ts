@@ -6,9 +6,10 @@ const IDENTITIES_MAX = 16;
 /** Bytes of a name that is kept. */
 const USER_BYTES_MAX = 256;
 
-/** The identity that the client's address gives it. */
-export function addressIdentity(remoteAddress: string): ClientIdentity {
-  return { scheme: 'ip', user: remoteAddress.replace(/:\d+$/, '') };
+/** The identities that a client has by its address and its certificate. */
+export function firstIdentities(remoteAddress: string, principal: string | undefined): readonly ClientIdentity[] {
+  const address = { scheme: 'ip', user: remoteAddress.replace(/:\d+$/, '') };
+  return principal === undefined ? [address] : [address, { scheme: 'x509', user: principal.slice('User:'.length) }];
 }
 
 /**
@@ -20,7 +21,7 @@ export function withIdentity(
   { scheme, credentials }: RequestOf<'auth'>,
   sha1: Sha1,
 ): readonly ClientIdentity[] | undefined {
-  if (scheme === 'ip') return identities;
+  if (scheme !== 'digest' && identities.some((known) => known.scheme === scheme)) return identities;
   const colon = credentials.indexOf(':');
   const userBytes = colon < 0 ? credentials.length : colon;
   if (scheme !== 'digest' || userBytes === 0 || userBytes > USER_BYTES_MAX) return undefined;

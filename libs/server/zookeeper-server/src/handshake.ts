@@ -9,7 +9,7 @@ import {
   type ConnectRequest,
   type Session,
 } from '@milena/zookeeper';
-import { addressIdentity } from './client-identities';
+import { firstIdentities } from './client-identities';
 import { beginSession } from './begin-session';
 import type { ServerParts } from './server-parts';
 
@@ -20,6 +20,7 @@ const CATCH_UP_WAIT_MAX_MS = 2_000;
 export interface HandshakePartner {
   readonly parts: ServerParts;
   readonly remoteAddress: string;
+  readonly principal?: string | undefined;
   readonly isGone: () => boolean;
   send(response: Buffer): void;
   /** Closes the connection after what was sent. */
@@ -54,7 +55,7 @@ async function answer(request: ConnectRequest, partner: HandshakePartner): Promi
   if (begun === 'expired') partner.send(encodeConnectResponse({ ...EXPIRED, ...flag }));
   if (typeof begun === 'string') return partner.refuse(begun);
   const { password, ...session } = begun;
-  const identities = [addressIdentity(partner.remoteAddress)];
+  const identities = firstIdentities(partner.remoteAddress, partner.principal);
   partner.attach({ ...session, timeoutMs, isReadOnly: service === 'read-only', identities });
   partner.send(encodeConnectResponse({ timeoutMs, sessionId: session.id, password, ...flag }));
   parts.platform.logger.debug('client connected', {

@@ -101,6 +101,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     return handshake(packet, {
       parts: this.parts,
       remoteAddress: this.channel.remoteAddress,
+      principal: this.channel.principal,
       isGone: () => this.#isClosing,
       send: (response) => this.send(response),
       refuse: (reason) => this.close(reason),

@@ -38,7 +38,7 @@ export function keptAcl(
   const kept = new Map<string, AclEntry>();
   for (const entry of acl) {
     const entries = entry.scheme === 'auth' ? authenticated(entry, identities) : [entry];
-    if (entries.length === 0 || !entries.every(isPossible)) return undefined;
+    if (entries.length === 0 || !entries.every((each) => isPossible(each, identities))) return undefined;
     for (const each of entries) kept.set(`${each.permissions} ${each.scheme} ${each.id}`, each);
   }
   return [...kept.values()];
@@ -50,7 +50,7 @@ function authenticated({ permissions }: AclEntry, identities: readonly ClientIde
     .map(({ scheme, user }) => ({ permissions, scheme, id: user }));
 }
 
-function isPossible({ scheme, id }: AclEntry): boolean {
+function isPossible({ scheme, id }: AclEntry, identities: readonly ClientIdentity[]): boolean {
   switch (scheme) {
     case 'world':
       return id === 'anyone';
@@ -58,6 +58,9 @@ function isPossible({ scheme, id }: AclEntry): boolean {
       return /^[^:]*:[^:]+:*$/.test(id);
     case 'ip':
       return isRange(id);
+    case 'x509':
+      // As in ZooKeeper, the scheme is not there without TLS.
+      return id !== '' && identities.some((known) => known.scheme === scheme);
     default:
       return false;
   }

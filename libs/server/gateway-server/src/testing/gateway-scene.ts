@@ -35,10 +35,12 @@ export class GatewayScene {
   isControllerUp = true;
   #hasController = false;
 
-  constructor() {
+  constructor(keys: Readonly<Record<string, string>> = {}) {
     const entries = { 'node.id': '201', 'process.roles': 'gateway', 'controller.listener.names': 'CONTROLLER' };
     const origin = { source: 'file', place: 'spec' } as const;
-    const resolved = resolveServerConfig(Object.entries(entries).map(([key, text]) => ({ key, text, origin })));
+    const resolved = resolveServerConfig(
+      Object.entries({ ...entries, ...keys }).map(([key, text]) => ({ key, text, origin })),
+    );
     if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
     const random = createSeededRandom(1);
     this.gateway = createGatewayServer({

@@ -15,6 +15,19 @@ function request(
 const first = { partition: 0, fetchOffset: 3, partitionMaxBytes: 1000 };
 
 describe('Fetch', () => {
+  it('reads no more of a topic in its session once that is forbidden', async () => {
+    const broker = new FakeBroker({ 'authorizer.class.name': 'any', 'allow.everyone.if.no.acl.found': 'true' });
+    broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
+    const { sessionId } = await broker.answer(fetch, 18, request([first], { sessionEpoch: 0 }));
+    const resource = { resourceType: 'TOPIC', resourceName: EVENTS.name, patternType: 'LITERAL' } as const;
+    const rule = { principal: 'User:*', host: '*', operation: 'READ', permissionType: 'DENY' } as const;
+    broker.commit([{ type: 'AccessControlEntryRecord', ...resource, ...rule }]);
+    const { responses } = await broker.answer(fetch, 18, request([], { sessionId, sessionEpoch: 1, topics: [] }));
+    expect(responses[0]?.partitions).toMatchObject([
+      { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED'), records: { length: 0 } },
+    ]);
+  });
+
   it.each([4, 11, 12, 18])('hands the request on and answers what was read, version %i', async (version) => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
