@@ -1,4 +1,5 @@
 import { consumerAssignment } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { topicPartitionName } from '@milena/model';
 import type { Group, GroupCondition, GroupMember } from '../api/kafka';
 import { checkNames } from '../cluster/check-options';
@@ -8,8 +9,11 @@ import { committedBatches } from './read-messages';
 
 /** Waits until every running broker answers for the groups that are its own. */
 export async function untilCoordinated(cluster: Cluster): Promise<void> {
-  // The question makes the topic of groups; its answer may still be that there is none.
-  void (await cluster.servers[0]?.context.groups.locate(''));
+  await cluster.activity.until(async () => {
+    // The question makes the topic of groups. That a partition of it has no leader may be a fault that was asked for.
+    const located = await cluster.servers[0]?.context.groups.locate('');
+    return located?.ok !== false || cluster.image().topicByName(OFFSETS_TOPIC) !== undefined || located.error.message;
+  });
   await cluster.untilSettled();
   for (const { context } of cluster.servers) {
     const list = () => context.groups.listGroups({ states: [], types: [] });

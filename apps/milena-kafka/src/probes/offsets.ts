@@ -1,5 +1,6 @@
 import type { GroupCoordinators } from '@milena/broker-server';
 import { listOffsets } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { errorInfo, errorName, type TopicPartition } from '@milena/model';
 import type { PartitionOffsets } from '../api/kafka';
 import type { Cluster } from '../cluster/cluster';
@@ -21,7 +22,7 @@ export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof type
 /** The coordinator of a group; throws when there is none. */
 export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinators {
   const partition = cluster.anyServer.context.groups.partitionFor(group);
-  return cluster.leaderOf({ topic: '__consumer_offsets', partition }).context.groups;
+  return cluster.leaderOf({ topic: OFFSETS_TOPIC, partition }).context.groups;
 }
 
 /** All offsets of a group. */

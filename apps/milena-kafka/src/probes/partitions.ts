@@ -1,4 +1,5 @@
 import { createTopics } from '@milena/kafka-protocol';
+import { isInternalTopic } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
 import type { TopicOptions } from '../api/options';
 import { checkNames, checkWhole } from '../cluster/check-options';
@@ -13,8 +14,7 @@ export function partitionsOf(cluster: Cluster, topic: string): readonly TopicPar
 
 /** Those of users. */
 export function topicNames(cluster: Cluster): readonly string[] {
-  const internal = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
-  return Array.from(cluster.image().topics(), ({ name }) => name).filter((name) => !internal.includes(name));
+  return Array.from(cluster.image().topics(), ({ name }) => name).filter((name) => !isInternalTopic(name));
 }
 
 /** What to tell somebody who asks for a topic that is not there. */

@@ -21,7 +21,7 @@ it('reads TLS into a reused buffer, in order, and hands on nothing during a paus
   const { path } = attachReader(socket, Buffer.alloc(READ_BYTES), (chunk) => {
     if (socket.isPaused() || chunks.push(Buffer.from(chunk)) % 7 !== 0) return;
     socket.pause();
-    setTimeout(() => socket.resume(), 1);
+    setImmediate(() => socket.resume());
   });
   await once(socket.resume(), 'end');
   server.close();

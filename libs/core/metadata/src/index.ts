@@ -36,7 +36,7 @@ export {
   type UnregisterControllerRecord,
   type UserScramCredentialRecord,
 } from './metadata-record';
-export { isInternalTopic } from './internal-topics';
+export { isInternalTopic, OFFSETS_TOPIC, SHARE_STATE_TOPIC, TRANSACTION_TOPIC } from './internal-topics';
 export type { TopicImage } from './topic-image';
 export type { HostedPartition, PartitionRole } from './topics-image';
 export {

@@ -1,5 +1,5 @@
 import { groupPartition } from '@milena/coordinator';
-import type { MetadataImage } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { uuidFromBytes, type TopicPartition } from '@milena/model';
 import type { SeededRandom } from '@milena/platform/testing';
 import { playBrokerOutage } from '../broker-outage';
@@ -35,7 +35,6 @@ import { createWorld, type World } from '../world';
 import { playWorld } from '../world-run';
 import type { ProfileOptions } from './profile-options';
 
-const OFFSETS_TOPIC = '__consumer_offsets';
 const OFFSETS_PARTITIONS = 2;
 /** As brokers make it, but compacted again and again while the run lasts. */
 const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };

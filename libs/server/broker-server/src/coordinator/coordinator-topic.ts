@@ -1,17 +1,17 @@
 import { createTopicsRpc } from '@milena/cluster-protocol';
 import { groupPartition } from '@milena/coordinator';
-import { isActiveBroker, type MetadataImage } from '@milena/metadata';
+import {
+  isActiveBroker,
+  OFFSETS_TOPIC,
+  SHARE_STATE_TOPIC,
+  TRANSACTION_TOPIC,
+  type MetadataImage,
+} from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';
 import { changeMetadata, type ControllerCaller } from '../api/controller-call';
 import type { BrokerConfig } from '../broker-config';
 import type { CoordinatorLocation } from './group-coordinators';
 
-/** The topic that holds groups and offsets. */
-export const OFFSETS_TOPIC = '__consumer_offsets';
-/** The topic that holds transactional ids. */
-export const TRANSACTION_TOPIC = '__transaction_state';
-/** The topic that holds what became of the records of share groups. */
-export const SHARE_STATE_TOPIC = '__share_group_state';
 /** How long somebody who looks for a coordinator waits for the topic to come into being; what takes longer clients ask for again. */
 const CREATION_WAIT_MS = 5_000;
 

@@ -44,7 +44,7 @@ import {
   type SyncGroupResponse,
   type TransactionEnd,
 } from '@milena/coordinator';
-import type { MetadataDelta } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
 import type { OfferedMarker } from '@milena/replication';
 import type { BrokerReplicas } from '../create-replica-manager';
@@ -58,7 +58,7 @@ import { registerCoordinatorMetrics } from './coordinator-metrics';
 import type { CoordinatorLocation, GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
 import { groupSettingsOf } from './group-settings-of';
 import { CoordinatorPartitions } from './coordinator-partitions';
-import { CoordinatorTopic, OFFSETS_TOPIC, type CoordinatorTopicOptions } from './coordinator-topic';
+import { CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic';
 import { decodeEntries } from './decode-entries';
 
 /** What the coordinators of a broker are made from. */

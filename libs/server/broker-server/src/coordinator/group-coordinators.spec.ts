@@ -1,6 +1,6 @@
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { noMeter } from '@milena/platform';
 import { committing, GroupScene, joining, pending, STORE_FOLDER } from './testing/group-scene';
-import { OFFSETS_TOPIC } from './coordinator-topic';
 
 const GROUP = { groupId: 'g' };
 

@@ -1,9 +1,9 @@
 import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/coordinator';
-import type { MetadataDelta } from '@milena/metadata';
+import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
 import { CoordinatorPartitions } from '../coordinator/coordinator-partitions';
-import { CoordinatorTopic, SHARE_STATE_TOPIC, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
+import { CoordinatorTopic, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
 import { decodeEntries } from '../coordinator/decode-entries';
 import type { CoordinatorLocation } from '../coordinator/group-coordinators';
 import type { BrokerReplicas } from '../create-replica-manager';

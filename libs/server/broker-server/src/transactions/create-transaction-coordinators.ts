@@ -13,11 +13,12 @@ import {
   type InitProducerResponse,
   type Transaction,
 } from '@milena/coordinator';
+import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
 import type { ProducerIds } from '../cluster/producer-ids';
 import { CoordinatorPartitions } from '../coordinator/coordinator-partitions';
-import { CoordinatorTopic, TRANSACTION_TOPIC, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
+import { CoordinatorTopic, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
 import { decodeEntries } from '../coordinator/decode-entries';
 import type { CoordinatorLocation, GroupCoordinators } from '../coordinator/group-coordinators';
 import type { BrokerReplicas } from '../create-replica-manager';

@@ -1,6 +1,6 @@
 import type { TransactionEnd } from '@milena/cluster-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import type { ErrorName } from '@milena/model';
-import { OFFSETS_TOPIC } from '../coordinator/coordinator-topic';
 import type { GroupCoordinators } from '../coordinator/group-coordinators';
 import type { MarkerEntry } from '../produce/write-markers';
 import type { ReplicaManager } from '../replica-manager';

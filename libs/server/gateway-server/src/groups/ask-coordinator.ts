@@ -1,14 +1,12 @@
 import type { Rpc } from '@milena/cluster-protocol';
 import { groupPartition } from '@milena/coordinator';
-import type { MetadataImage } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { failure, NO_NODE, success, type ErrorName, type Failure, type Result } from '@milena/model';
 import type { Timers } from '@milena/platform';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { groupName } from '../resource-name';
 
-/** Topic that holds what coordinators know. */
-export const OFFSETS_TOPIC = '__consumer_offsets';
 /** How long a coordinator that moves or loads is waited for. */
 const PATIENCE_MS = 3_000;
 const PAUSE_MS = 100;

@@ -1,10 +1,9 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { listGroupsRpc, type BrokerListedGroup } from '@milena/cluster-protocol';
-import type { MetadataImage } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import { NO_NODE, success, type Result } from '@milena/model';
 import type { GroupSchema, GroupState } from '@milena/proto';
 import type { AdminCall } from '../admin-method';
-import { OFFSETS_TOPIC } from './ask-coordinator';
 import type { GatewayContext } from '../gateway-context';
 import { groupStateMessage, groupStateName } from './group-state';
 import { invalidField } from '../invalid-field';

@@ -1,6 +1,6 @@
 import { addOffsetsToTxn } from '@milena/kafka-protocol';
+import { OFFSETS_TOPIC } from '@milena/metadata';
 import { errorCode, producerId } from '@milena/model';
-import { OFFSETS_TOPIC } from '../../coordinator/coordinator-topic';
 import type { ApiHandler } from '../api-handler';
 import { producerErrorCode } from './producer-errors';
 

@@ -1,9 +1,8 @@
 import type { CommitOffsetsRequest, JoinGroupRequest, JoinGroupResponse } from '@milena/coordinator';
-import type { PartitionChangeRecord } from '@milena/metadata';
+import { OFFSETS_TOPIC, type PartitionChangeRecord } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { BrokerScene, type SceneOptions } from '../../testing/broker-scene';
 import type { GroupCoordinators } from '../group-coordinators';
-import { OFFSETS_TOPIC } from '../coordinator-topic';
 
 /** An answer that may still be open. */
 export interface Pending<T> {

@@ -1,12 +1,12 @@
 import { bytesNow } from '@milena/bytes';
 import type { InitProducerResponse, ProducerIdentity } from '@milena/coordinator';
+import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { NO_EPOCH, offset, timestampMs } from '@milena/model';
 import { batchesOf, encodeBatch } from '@milena/record-batch';
 import { committing, GroupScene } from '../../coordinator/testing/group-scene';
 import type { FetchOutcome } from '../../fetch/fetch-request';
 import type { AppendOutcome } from '../../produce/append-request';
 import { TOPIC, valuesOf, type SceneOptions } from '../../testing/broker-scene';
-import { TRANSACTION_TOPIC } from '../../coordinator/coordinator-topic';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 /** The transactional id of a scene. */
