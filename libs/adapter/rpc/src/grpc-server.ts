@@ -31,10 +31,10 @@ import { incomingTrace } from './incoming-trace';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
+import { guardAgainstResets } from './reset-streams';
 import { acceptServerStream } from './server-stream';
 import { answerUnary } from './server-unary';
 import { sortConnection, type Sorting } from './sort-connection';
-import { limitStreamResets } from './stream-reset-limit';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
 export interface GrpcServerOptions extends Sorting {
@@ -133,7 +133,7 @@ class RegisteringServer implements GrpcServer {
   async start(): Promise<Endpoint> {
     invariant(this.#listening === undefined, 'the server listens already');
     const grpc = new Server(grpcOptions(this.options));
-    limitStreamResets(grpc);
+    guardAgainstResets(grpc);
     const connections = new PeerConnections();
     for (const [method, handler] of this.#unary) this.#registerUnary(grpc, connections, method, handler);
     const { maxQueuedBytes = 64 * MIB } = this.options;

@@ -29,14 +29,24 @@ function frameTypes(bytes: Buffer): readonly number[] {
   return types;
 }
 
-/** A call of STREAM without a message, given up in the same breath. */
-function resetCall(stream: number): Buffer {
-  const field = (name: string, value: string): Buffer =>
-    Buffer.from(`\0${String.fromCharCode(name.length)}${name}${String.fromCharCode(value.length)}${value}`, 'latin1');
-  const pseudo = [field(':method', 'POST'), field(':scheme', 'http'), field(':path', STREAM)];
-  const headers = Buffer.concat([...pseudo, field('content-type', 'application/grpc'), field('te', 'trailers')]);
-  return Buffer.concat([frame(1, 4, stream, headers), frame(3, 0, stream, Buffer.from('00000008', 'hex'))]);
+/** The head of a call, its fields spelt out (RFC 7541, section 6.2.2). */
+function head(stream: number, path: string, contentType = 'application/grpc'): Buffer {
+  const fields = {
+    ':method': 'POST',
+    ':scheme': 'http',
+    ':authority': 'x',
+    ':path': path,
+    'content-type': contentType,
+  };
+  const counted = (text: string): string => String.fromCharCode(text.length) + text;
+  const spelt = Object.entries(fields).map(([name, value]) => `\0${counted(name)}${counted(value)}`);
+  return frame(1, 4, stream, Buffer.from(spelt.join(''), 'latin1'));
 }
+
+const reset = (stream: number): Buffer => frame(3, 0, stream, Buffer.from('00000008', 'hex'));
+
+/** A call of STREAM without a message, given up in the same breath. */
+const resetCall = (stream: number): Buffer => Buffer.concat([head(stream, STREAM), reset(stream)]);
 
 describe('a server under hostile input', () => {
   let server: GrpcServer;
@@ -84,6 +94,23 @@ describe('a server under hostile input', () => {
   ])('survives %s', async (_name, bytes) => {
     await attack(bytes);
     await expectAlive();
+  });
+
+  describe.each([
+    ['a reset', reset(1)],
+    ['a goodbye with an error', frame(7, 0, 0, Buffer.from('0000000000000002', 'hex'))],
+    ['a frame that breaks the protocol', frame(0, 0, 0, Buffer.from('x'))],
+    ['a window that grows by nothing', frame(8, 0, 1, Buffer.alloc(4))],
+  ])('when %s comes in one packet with the head', (_ending, ending) => {
+    it.each([
+      ['a unary call', head(1, ECHO)],
+      ['a stream', head(1, STREAM)],
+      ['a call of no method', head(1, '/no/Such')],
+      ['a request that is not gRPC', head(1, ECHO, 'text/plain')],
+    ])('survives %s', async (_call, call) => {
+      await attack(Buffer.concat([PREFACE, SETTINGS, call, ending]));
+      await expectAlive();
+    });
   });
 
   /** Makes a well-formed HTTP/2 request with a body that is none of gRPC; resolves to the status, if any came. */
@@ -151,9 +178,9 @@ describe('a server under hostile input', () => {
     stream.pause();
     const messageRequest = { case: 'fileContainingSymbol' as const, value: 'milena.admin.v1.TopicService' };
     const question = toBinary(ServerReflectionRequestSchema, create(ServerReflectionRequestSchema, { messageRequest }));
-    const head = Buffer.alloc(5);
-    head.writeUInt32BE(question.length, 1);
-    for (let count = 0; count < 100; count++) stream.write(Buffer.concat([head, question]));
+    const prefix = Buffer.alloc(5);
+    prefix.writeUInt32BE(question.length, 1);
+    for (let count = 0; count < 100; count++) stream.write(Buffer.concat([prefix, question]));
     await closed;
     await expectAlive();
   });
