@@ -200,6 +200,13 @@ async function clusterChanges(call, cluster) {
   await refused(call('QuorumService/RemoveVoter', { nodeId, directoryId }), 'NOT_FOUND', 'VOTER_NOT_FOUND');
 }
 
+/** This cluster has no authorizer; case 54 has one. */
+async function acls(call) {
+  const acl = { resourceType: 'TOPIC', resourceName: 'warm', principal: 'User:alice', operation: 'READ' };
+  for (const [method, request] of Object.entries({ ListAcls: {}, CreateAcl: { acl }, DeleteAcl: { acl } }))
+    await refused(call(`AclService/${method}`, request), 'FAILED_PRECONDITION', 'SECURITY_DISABLED');
+}
+
 async function topics(call, name) {
   const listed = await allPages(call, 'TopicService/ListTopics', {}, 'topics');
   expect(
@@ -328,6 +335,7 @@ export async function run(note) {
         await clusterAndQuorum(call, cluster);
         await brokers(call, cluster);
         await clusterChanges(call, cluster);
+        await acls(call);
         const seen = await createdIsSeen(call, cluster, zookeeper, topic);
         await topics(call, `topics/${topic}`);
         await groups(call, cluster, 'warm', `group.${topic}`);
