@@ -4,6 +4,7 @@ import {
   ServerCredentials,
   type ServerDuplexStream,
   type ServerOptions,
+  type ServerReadableStream,
   type ServerUnaryCall,
   type sendUnaryData,
 } from '@grpc/grpc-js';
@@ -25,13 +26,14 @@ import { Health } from '@milena/proto';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
+import { guardStreams } from './guard-streams';
 import type { HealthService } from './health-service';
+import { answerIdentified, type Identify } from './identified-call';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
 import { incomingTrace } from './incoming-trace';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
-import { guardAgainstResets } from './reset-streams';
 import { acceptServerStream } from './server-stream';
 import { answerUnary } from './server-unary';
 import { sortConnection, type Sorting } from './sort-connection';
@@ -44,6 +46,8 @@ export interface GrpcServerOptions extends Sorting {
   readonly port: number;
   /** Asked before every call of a registered method; all are admitted without it. Health and reflection are for everybody. */
   readonly admits?: (method: string, caller: CallContext) => boolean;
+  /** Asked before the message of a registered unary method is read; its handler is told the principal. */
+  readonly identify?: Identify;
   /** Served beside the registered methods. */
   readonly health?: HealthService;
   readonly logger?: Logger;
@@ -96,6 +100,9 @@ interface ServedStream {
   readonly maxQueuedBytes: number;
 }
 
+/** As grpc-js hands it on: with its message, or as a stream of it. */
+type UnaryCall = ServerUnaryCall<Uint8Array, Uint8Array> | ServerReadableStream<Uint8Array, Uint8Array>;
+
 /** One period of listening. */
 interface Listening {
   readonly grpc: Server;
@@ -133,7 +140,7 @@ class RegisteringServer implements GrpcServer {
   async start(): Promise<Endpoint> {
     invariant(this.#listening === undefined, 'the server listens already');
     const grpc = new Server(grpcOptions(this.options));
-    guardAgainstResets(grpc);
+    guardStreams(grpc);
     const connections = new PeerConnections();
     for (const [method, handler] of this.#unary) this.#registerUnary(grpc, connections, method, handler);
     const { maxQueuedBytes = 64 * MIB } = this.options;
@@ -228,7 +235,8 @@ class RegisteringServer implements GrpcServer {
   }
 
   #registerUnary(grpc: Server, connections: PeerConnections, method: string, handler: UnaryHandler): void {
-    const answer = (call: ServerUnaryCall<Uint8Array, Uint8Array>, respond: sendUnaryData<Uint8Array>): void => {
+    const { identify } = this.options;
+    const answer = (call: UnaryCall, respond: sendUnaryData<Uint8Array>): void => {
       const [traceparent] = call.metadata.get('traceparent');
       const parent = incomingTrace(traceparent);
       const connection = connections.find(call.getPeer());
@@ -242,9 +250,15 @@ class RegisteringServer implements GrpcServer {
         ...(trace === undefined ? {} : { trace }),
         ...(callId === undefined ? {} : { callId }),
       };
-      void answerUnary(handler, call.request, context, observed, respond);
+      const carryOut = () => {
+        if ('request' in call) return handler(call.request, context);
+        invariant(identify !== undefined, 'only for that is a unary call served as a stream');
+        return answerIdentified(identify, handler, call, context);
+      };
+      void answerUnary(carryOut, observed, respond);
     };
-    grpc.register(method, answer, serializeBytes, deserializeBytes, 'unary');
+    // The same on the wire; of a stream grpc-js reads no message before it is asked to.
+    grpc.register(method, answer, serializeBytes, deserializeBytes, identify === undefined ? 'unary' : 'clientStream');
   }
 
   #registerStream(grpc: Server, connections: PeerConnections, { method, accept, maxQueuedBytes }: ServedStream): void {

@@ -16,6 +16,8 @@ import { decodeMessage, methodPath } from './typed-service';
 
 /** How often states are asked for on behalf of watchers. */
 const WATCH_INTERVAL_MS = 50;
+/** A watcher's name is kept for as long as it watches, and may have come compressed. */
+const NAME_CHARACTERS_MAX = 256;
 
 type Serving = boolean | (() => boolean);
 
@@ -97,6 +99,11 @@ class ServingStates implements HealthService {
   }
 
   #watch(call: Watcher): void {
+    if (call.request.service.length > NAME_CHARACTERS_MAX)
+      return void call.emit(
+        'error',
+        failureStatus({ code: 'INVALID_REQUEST', message: 'no service has so long a name' }),
+      );
     const forget = (): void => void this.#watchers.delete(call);
     call.on('cancelled', forget);
     call.on('close', forget);

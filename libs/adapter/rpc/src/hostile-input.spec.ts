@@ -2,9 +2,10 @@ import { connect as connectHttp2, constants } from 'node:http2';
 import { connect } from 'node:net';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { success } from '@milena/model';
-import { ServerReflectionRequestSchema } from '@milena/proto';
+import { HealthCheckRequestSchema, ServerReflectionRequestSchema } from '@milena/proto';
 import { createGrpcConnector } from './grpc-connector';
 import { createGrpcServer, type GrpcServer } from './grpc-server';
+import { createHealthService } from './health-service';
 import { REFLECTION_METHODS } from './reflection/reflection-service';
 
 const ECHO = '/milena.test.v1.TestService/Echo';
@@ -20,6 +21,13 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
   header[4] = flags;
   header.writeUInt32BE(stream, 5);
   return Buffer.concat([header, payload]);
+}
+
+/** A message as gRPC sends it. */
+function prefixed(message: Uint8Array): Buffer {
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
 }
 
 /** Types of the HTTP/2 frames in some bytes. */
@@ -53,7 +61,12 @@ describe('a server under hostile input', () => {
   let port: number;
 
   beforeEach(async () => {
-    server = createGrpcServer({ host: '127.0.0.1', port: 0, maxReceiveBytes: 10_000 });
+    server = createGrpcServer({
+      host: '127.0.0.1',
+      port: 0,
+      maxReceiveBytes: 1_000_000,
+      health: createHealthService(),
+    });
     server.unary(ECHO, (request) => Promise.resolve(success(request)));
     server.stream(STREAM, (stream) => ({ onMessage: (message) => stream.send(message), onClosed: () => stream.end() }));
     ({ port } = await server.start());
@@ -152,6 +165,17 @@ describe('a server under hostile input', () => {
     await expectAlive();
   });
 
+  it.each([
+    [1_000, '3'],
+    [500_000, undefined],
+  ])('keeps no name of %i characters for a watcher of health', async (length, status) => {
+    const message = toBinary(
+      HealthCheckRequestSchema,
+      create(HealthCheckRequestSchema, { service: 'x'.repeat(length) }),
+    );
+    expect(await request('/grpc.health.v1.Health/Watch', {}, prefixed(message))).toBe(status);
+  });
+
   it('ends a connection whose calls are reset as soon as they are made', async () => {
     const frameTypesAfter = async (count: number): Promise<readonly number[]> => {
       const calls = Array.from({ length: count }, (_, index) => resetCall(2 * index + 1));
@@ -178,9 +202,7 @@ describe('a server under hostile input', () => {
     stream.pause();
     const messageRequest = { case: 'fileContainingSymbol' as const, value: 'milena.admin.v1.TopicService' };
     const question = toBinary(ServerReflectionRequestSchema, create(ServerReflectionRequestSchema, { messageRequest }));
-    const prefix = Buffer.alloc(5);
-    prefix.writeUInt32BE(question.length, 1);
-    for (let count = 0; count < 100; count++) stream.write(Buffer.concat([prefix, question]));
+    for (let count = 0; count < 100; count++) stream.write(prefixed(question));
     await closed;
     await expectAlive();
   });

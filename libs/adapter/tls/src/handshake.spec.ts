@@ -72,6 +72,11 @@ describe('a handshake', () => {
     },
   );
 
+  it('looks at the end of a certificate itself, as OpenSSL does not when a session is resumed', async () => {
+    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 86_400_000);
+    expect(await meet('required', node).finally(() => now.mockRestore())).toMatch(/CERT_HAS_EXPIRED/);
+  });
+
   it('finds no role inside of another name', async () => {
     const sly = await issueCertificate(authority, {
       name: 'sly',

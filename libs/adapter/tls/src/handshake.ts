@@ -39,6 +39,8 @@ function peerOf(socket: TLSSocket, { clientAuth, principalOf }: HandshakeOptions
   if (shown === undefined)
     return clientAuth === 'required' ? 'it has no certificate' : { principal: undefined, uris: [] };
   if (!socket.authorized) return distrust(socket);
+  // A session that is resumed brings along the verdict of its first handshake.
+  if (shown.validToDate.getTime() < Date.now()) return 'its certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
   const principal = principalOf(subject);
   return principal === undefined ? `no rule of ssl.principal.mapping.rules fits ${subject}` : { principal, uris };

@@ -108,6 +108,8 @@ export interface CallContext extends CallOrigin {
   readonly tls?: { readonly principal: string | undefined; readonly uris: readonly string[] };
   /** The header of that name, of a unary call: a secret. */
   readonly authorization?: string;
+  /** Who the caller has logged in as, in Kafka's text form; set where a server asks for that. */
+  readonly principal?: string;
 }
 
 /**

@@ -9,8 +9,10 @@ import {
 } from '@connectrpc/connect';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
 import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/connect/protocol';
+import { codeToHttpStatus, errorToJsonBytes } from '@connectrpc/connect/protocol-connect';
+import type { GatewayServer } from '@milena/gateway-server';
 import { errorInfo, type Failure } from '@milena/model';
-import type { CallContext, Logger, Platform } from '@milena/platform';
+import type { CallContext, ChannelFailure, Logger, Platform } from '@milena/platform';
 import {
   createCallInstruments,
   failureDetails,
@@ -18,10 +20,13 @@ import {
   incomingTrace,
   methodPath,
   rethrowOutside,
+  type Identify,
   type ObserveCall,
 } from '@milena/rpc';
 import { withErrorDetails } from './connect-error-details';
-import type { ListenerMethod } from './listener-methods';
+import { adminCaller } from './identify-callers';
+
+type Method = GatewayServer['methods'][number];
 
 /** Longest request body that is read. */
 const BODY_BYTES_MAX = 1024 * 1024;
@@ -33,7 +38,7 @@ const MESSAGE_CHARACTERS_MAX = 1024;
 const CALLER = createContextKey<CallContext>({ peer: 'unknown' });
 
 /** Answers an HTTP request of the Connect protocol; others with a line that says what is wrong. */
-export type ConnectHandler = (request: IncomingMessage, response: ServerResponse, caller: CallContext) => void;
+export type ConnectHandler = (request: IncomingMessage, response: ServerResponse, caller: CallContext) => Promise<void>;
 
 /**
  * The admin API over the Connect protocol: a POST of JSON (or protobuf) to `/package.Service/Method`, a GET for methods
@@ -41,7 +46,8 @@ export type ConnectHandler = (request: IncomingMessage, response: ServerResponse
  * out of the server's event for a request without a usable Host.
  */
 export function createAdminConnect(
-  methods: readonly ListenerMethod[],
+  methods: readonly Method[],
+  identify: Identify,
   { tracer, meter, logger }: Pick<Platform, 'tracer' | 'meter' | 'logger'>,
 ): ConnectHandler {
   const observe = createCallInstruments({ side: 'server', system: 'connectrpc', tracer, meter, startsTraces: true });
@@ -60,23 +66,30 @@ export function createAdminConnect(
   }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
   let underWay = 0;
-  return (request, response, caller) => {
+  return async (request, response, caller) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
     if (route === undefined) return explain(response, 404, pathsText(methods));
+    // Before anything is read: strangers take no place from those who may call.
+    const principal = await identify(caller);
+    if (!principal.ok) {
+      observe({ method: path, parent: undefined, traced: true, attributes: {} }).end(statusOf(principal.error));
+      return refuse(response, principal.error);
+    }
+    if (request.socket.destroyed) return;
     if (underWay === CALLS_MAX) {
       response.setHeader('retry-after', '1');
       return explain(response, 503, 'too many calls at one time\n');
     }
     underWay += 1;
     response.once('close', () => (underWay -= 1));
-    void serve(route, request, response, { caller, logger });
+    await serve(route, request, response, { caller: { ...caller, principal: principal.value }, logger });
   };
 }
 
 async function answered(
-  { method, answer }: ListenerMethod,
-  request: Parameters<ListenerMethod['answer']>[0],
+  { method, answer }: Method,
+  request: Parameters<Method['answer']>[0],
   context: HandlerContext,
   observe: ObserveCall,
 ) {
@@ -84,7 +97,7 @@ async function answered(
   const observed = observe({ method: methodPath(method), parent, traced: true, attributes: {} });
   const { trace } = observed;
   const call = { ...context.values.get(CALLER), ...(trace === undefined ? {} : { trace }) };
-  const answering = answer(request, call).catch((error: unknown) => {
+  const answering = answer(request, adminCaller(call)).catch((error: unknown) => {
     rethrowOutside(error);
     throw error;
   });
@@ -97,9 +110,18 @@ async function answered(
     observed.end(undefined);
     return outcome.value;
   }
-  const { code, message } = outcome.error;
-  observed.end({ reason: 'status', status: errorInfo(code).grpcStatus, failure: outcome.error, message });
+  observed.end(statusOf(outcome.error));
   throw connectError(outcome.error);
+}
+
+function statusOf(failure: Failure): ChannelFailure {
+  return { reason: 'status', status: errorInfo(failure.code).grpcStatus, failure, message: failure.message };
+}
+
+function refuse(response: ServerResponse, failed: Failure): void {
+  const error = connectError(failed);
+  response.statusCode = codeToHttpStatus(error.code);
+  response.setHeader('content-type', 'application/json').end(errorToJsonBytes(error, undefined));
 }
 
 /** Resolves when the caller's time is over, or it went away: what it asked for goes on within bounds of its own. */
@@ -166,7 +188,7 @@ function explain(response: ServerResponse, status: number, text: string): void {
   response.writeHead(status, headers).end(text);
 }
 
-function pathsText(methods: readonly ListenerMethod[]): string {
+function pathsText(methods: readonly Method[]): string {
   const paths = methods.map(({ method }) => `POST ${methodPath(method)}`);
   return ['Milena admin API. JSON in, JSON out:', ...paths, ''].join('\n');
 }

@@ -1,14 +1,15 @@
 import { create, toBinary } from '@bufbuild/protobuf';
+import type { GatewayServer } from '@milena/gateway-server';
 import { success } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import { decodeMessage, methodPath } from '@milena/rpc';
-import type { ListenerMethod } from './listener-methods';
+import { adminCaller } from './identify-callers';
 
-/** Offers the admin API over gRPC. */
-export function serveAdminGrpc(host: ServiceHost, methods: readonly ListenerMethod[]): void {
+/** Offers the admin API over gRPC, at a host that identifies its callers. */
+export function serveAdminGrpc(host: ServiceHost, methods: GatewayServer['methods']): void {
   for (const { method, answer } of methods) {
     host.unary(methodPath(method), async (bytes, call) => {
-      const outcome = await answer(decodeMessage(method.input, bytes), call);
+      const outcome = await answer(decodeMessage(method.input, bytes), adminCaller(call));
       return outcome.ok ? success(toBinary(method.output, create(method.output, outcome.value))) : outcome;
     });
   }

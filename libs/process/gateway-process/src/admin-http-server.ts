@@ -20,7 +20,7 @@ export interface AdminHttpServerOptions extends Endpoint {
   /** The monitor's pages: says whether a request was for one of them. */
   readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** Everything else. */
-  readonly handle: (request: IncomingMessage, response: ServerResponse, caller: CallContext) => void;
+  readonly handle: (request: IncomingMessage, response: ServerResponse, caller: CallContext) => Promise<void>;
   /** Plain text when left out. */
   readonly handshake: Handshake | undefined;
   readonly logger: Logger;
@@ -50,8 +50,9 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
   server.on('request', (request, response) => {
     if (options.monitor(request, response)) return;
     const { socket, headers } = request;
-    options.handle(request, response, {
-      peer: endpointText({ host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 }),
+    const { remoteAddress: host, remotePort: port } = socket;
+    void options.handle(request, response, {
+      peer: host === undefined || port === undefined ? 'unknown' : endpointText({ host, port }),
       ...(principalOf && { tls: { principal: principalOf(socket), uris: [] } }),
       ...(headers.authorization !== undefined && { authorization: headers.authorization }),
     });

@@ -17,7 +17,7 @@ import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
-import { listenerMethods } from './listener-methods';
+import { identifyCallers } from './identify-callers';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
@@ -25,6 +25,8 @@ const WHOLE_SERVER = '';
 const HEALTH_INTERVAL_MS = 50;
 /** How long calls under way may take to be answered at the end. */
 const DRAIN_MS = 300;
+/** Of a gRPC request: the worst of that size takes half a second to decode. */
+const MESSAGE_BYTES_MAX = 1024 * 1024;
 
 /** What a gateway process is made from. */
 export interface GatewayProcessOptions {
@@ -101,11 +103,13 @@ class RunningGateway implements GatewayProcess {
       ...admin.grpc,
       ...outputs,
       handshake: security.handshake('GRPC', ['h2']),
+      identify: identifyCallers(this.#gateway, security, 'GRPC'),
+      maxReceiveBytes: MESSAGE_BYTES_MAX,
       startsTraces: true,
       health: this.#health,
     });
-    serveAdminGrpc(this.#grpc, listenerMethods(this.#gateway, security, 'GRPC'));
-    const handle = createAdminConnect(listenerMethods(this.#gateway, security, 'HTTP'), outputs);
+    serveAdminGrpc(this.#grpc, this.#gateway.methods);
+    const handle = createAdminConnect(this.#gateway.methods, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
     this.#http = createAdminHttpServer({
       ...admin.http,
       monitor,

@@ -6,8 +6,9 @@ import { join } from 'node:path';
 import { create, createFileRegistry, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { loadConfig, type NodeConfig } from '@milena/config';
-import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
-import { offset, success, timestampMs, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
+import { emptyImage, encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
+import { failure, offset, success, timestampMs, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
+import { NodeSecurity } from '@milena/node-security';
 import { noMeter, noTracer, silentLogger, type Channel } from '@milena/platform';
 import { createNodePlatform, reservePort } from '@milena/platform-node';
 import {
@@ -25,6 +26,9 @@ import {
 import type { MetadataLogListener, RaftDriver } from '@milena/raft-driver';
 import { createGrpcConnector, createGrpcServer, createServiceClient, methodPath, type GrpcServer } from '@milena/rpc';
 import type { ServiceNode } from '@milena/service-process';
+import { createAdminConnect } from '../src/admin-connect';
+import { createAdminHttpServer } from '../src/admin-http-server';
+import { identifyCallers } from '../src/identify-callers';
 import { createGatewayProcess, type GatewayProcess } from '../src/index';
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABQ' as Uuid;
@@ -372,5 +376,29 @@ describe('a gateway process without a quorum', () => {
     await second.stop();
     await first.stop();
     rmSync(folder, { recursive: true });
+  });
+});
+
+describe('the callers of a gateway', () => {
+  it('are nobody once their address is gone, which an ACL may name', async () => {
+    const security = new NodeSecurity(configOf('/none', { grpc: 1, http: 2 }), silentLogger);
+    const identify = identifyCallers({ image: () => emptyImage }, security, 'HTTP');
+    expect(await identify({ peer: '[::1]:5' })).toEqual(success('User:ANONYMOUS'));
+    expect(await identify({ peer: 'unknown' })).toMatchObject({ error: { code: 'SASL_AUTHENTICATION_FAILED' } });
+  });
+
+  it('are refused over HTTP before their bodies are waited for', async () => {
+    const methods = [{ method: TopicService.method.listTopics, answer: () => Promise.resolve(success({})) }];
+    const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
+    const handle = createAdminConnect(methods, nobody, outputs);
+    const served = { handle, monitor: () => false, handshake: undefined, logger: silentLogger };
+    const server = createAdminHttpServer({ host: '127.0.0.1', port: 0, ...served });
+    const head = 'host: h\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
+    const answer = await rawHttp(
+      await server.start(),
+      `POST ${methodPath(methods[0]!.method)} HTTP/1.1\r\n${head}\r\n{`,
+    );
+    expect(answer).toMatch(/^HTTP\/1.1 401 .*"code":"unauthenticated".*google.rpc.ErrorInfo/s);
+    await server.stop(0);
   });
 });

@@ -40,6 +40,13 @@ describe('AuditLog', () => {
     expect(text().length).toBeLessThan(100_000);
   });
 
+  it('gives strangers a mebibyte an hour, however long they go on', () => {
+    let nowMs = 0;
+    const log = new AuditLog(file, silentLogger, () => nowMs);
+    for (; nowMs < 3_600_000; nowMs += 200) log.note({ event: 'login failed', user: '€'.repeat(600) });
+    expect(Buffer.byteLength(text()) / 2 ** 20).toBeCloseTo(2, 1);
+  });
+
   it('goes on when it can be written again, and says what is missing', () => {
     const log = noted('ann');
     renameSync(file, `${file}.1`);

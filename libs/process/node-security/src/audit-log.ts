@@ -8,7 +8,11 @@ import type { AuditEvent } from '@milena/security';
 const FILE_BYTES_MAX = 64 * 2 ** 20;
 /** Of what anybody can cause, so many a second go to the file and to the log; the rest is counted. */
 const REFUSALS_MAX = { file: 100, log: 5 } as const;
+/** And so many bytes of it an hour: strangers need days to push a change out of the files. */
+const REFUSAL_BYTES = { most: 2 ** 20, perMs: 2 ** 20 / 3_600_000 } as const;
 const FACT_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
+/** About what a line has besides its event. */
+const FRAME_BYTES = 140;
 /** More than two lines. */
 const TAIL_BYTES = 256 * 1024;
 const NO_LINE = '0'.repeat(64);
@@ -28,6 +32,7 @@ export class AuditLog {
   #previous = NO_LINE;
   #dropped = 0;
   #second = { at: 0, refusals: 0 };
+  #refusalBytes = { left: REFUSAL_BYTES.most, atMs: 0 };
   #isInDoubt = true;
 
   /** Without a file, refusals still go to the log. Throws when the file cannot be written. */
@@ -43,6 +48,7 @@ export class AuditLog {
     const count = event.event === 'change' ? 0 : this.#countRefusal();
     if (count > REFUSALS_MAX.file) return void (this.#dropped += 1);
     if (count > 0 && count <= REFUSALS_MAX.log) this.logger.warn('a caller was refused', bounded(event));
+    if (count > 0 && !this.#hasBytesFor(bounded(event))) return void (this.#dropped += 1);
     try {
       if (this.file !== undefined) this.#append(this.file, bounded(event));
     } catch (error) {
@@ -56,6 +62,17 @@ export class AuditLog {
     const at = Math.floor(this.nowMs() / 1_000);
     if (at !== this.#second.at) this.#second = { at, refusals: 0 };
     return (this.#second.refusals += 1);
+  }
+
+  #hasBytesFor(refusal: AuditEvent): boolean {
+    const atMs = this.nowMs();
+    const earned = (atMs - this.#refusalBytes.atMs) * REFUSAL_BYTES.perMs;
+    const left =
+      Math.min(REFUSAL_BYTES.most, this.#refusalBytes.left + earned) -
+      Buffer.byteLength(JSON.stringify(refusal)) -
+      FRAME_BYTES;
+    if (left >= 0) this.#refusalBytes = { left, atMs };
+    return left >= 0;
   }
 
   #append(file: string, event: AuditEvent): void {

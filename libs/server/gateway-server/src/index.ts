@@ -1,2 +1,2 @@
 export { createGatewayServer, type GatewayServer, type GatewayServerOptions } from './gateway-server';
-export type { AdminCall, AdminMethod } from './admin-method';
+export type { AdminCall, AdminCaller, AdminMethod } from './admin-method';

@@ -11,6 +11,8 @@ export interface Unproven {
   readonly refusal: string;
   /** Who it has claimed to be. */
   readonly claimed?: string;
+  /** Nothing was checked: the same login may succeed later. */
+  readonly isBusy?: true;
 }
 
 /** What a server makes of a client's message: its answer, with the user if it is the last, or a refusal. */

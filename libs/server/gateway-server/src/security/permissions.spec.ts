@@ -1,3 +1,5 @@
+import { incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
 import { GatewayScene, topic } from '../testing/gateway-scene';
 
 it('refuses every method to a caller without ACLs, but for the features and an empty list of topics', async () => {
@@ -11,4 +13,30 @@ it('refuses every method to a caller without ACLs, but for the features and an e
   }
   expect(open.sort()).toEqual(['GetFeature', 'ListFeatures', 'ListTopics']);
   expect(await scene.call('TopicService/ListTopics')).not.toHaveProperty('topics');
+});
+
+it('tells no configuration to who may change it and is forbidden to see it', async () => {
+  const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+  const acl = {
+    type: 'AccessControlEntryRecord',
+    resourceType: 'TOPIC',
+    resourceName: 'orders',
+    patternType: 'LITERAL',
+    principal: 'User:*',
+    host: '*',
+  } as const;
+  const metadataOffset = scene.log.commit([
+    ...topic('orders', 1, [1]),
+    { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '5' },
+    { ...acl, operation: 'ALL', permissionType: 'ALLOW' },
+  ]);
+  scene.controller(incrementalAlterConfigsRpc, ({ resources }) =>
+    success({ resources: resources.map(({ resource }) => ({ resource, result: success(null) })), metadataOffset }),
+  );
+  await scene.look(2);
+  const request = { name: 'topics/orders', alterations: [{ key: 'flush.ms', operation: 2 }], validateOnly: true };
+  expect(await scene.call('TopicService/UpdateTopicConfigs', request)).toHaveProperty('configs');
+  scene.log.commit([{ ...acl, operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' }]);
+  await scene.look(2);
+  expect(await scene.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
 });

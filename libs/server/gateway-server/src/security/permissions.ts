@@ -58,13 +58,13 @@ interface Named {
 }
 
 /** A topic is told with its configuration, which needs more than to see it. */
-function withoutForbiddenConfigs(answer: Named, access: Access): Named {
-  const shown = (one: Named) =>
-    access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(one.name ?? '')) ? one : { ...one, configs: {} };
+function withoutForbiddenConfigs(answer: Named, request: Named, access: Access): Named {
+  const shown = (one: Named, { name = '' } = one) =>
+    access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(name)) ? one : { ...one, configs: {} };
   return {
-    ...answer,
+    ...('configs' in answer && request.name !== undefined ? shown(answer, request) : answer),
     ...(answer.topic && { topic: shown(answer.topic) }),
-    ...(answer.topics && { topics: answer.topics.map(shown) }),
+    ...(answer.topics && { topics: answer.topics.map((each) => shown(each)) }),
   };
 }
 
@@ -105,7 +105,9 @@ export function guarded(
           errors,
         });
       }
-      return outcome.ok ? success({ ...withoutForbiddenConfigs(outcome.value as Named, access) }) : outcome;
+      return outcome.ok
+        ? success({ ...withoutForbiddenConfigs(outcome.value as Named, request as Named, access) })
+        : outcome;
     },
   };
 }
