@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import type { Api } from './api';
 import type { Field, Fields, ScalarType } from './field';
 import { joinFrame } from './frame';
+import { deleteGroups, shareFetch } from './index';
 import { KAFKA_APIS } from './kafka-apis';
 import { refusalOf } from './refusal';
 import { readRequestHeader } from './request-header';
@@ -163,4 +164,20 @@ describe('a refusal', () => {
     });
     expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those have no place for one
   });
+});
+
+it('reads no request of more than a million elements', () => {
+  const body = { groupsNames: Array<string>(1_000_001).fill('') };
+  const frame = deleteGroups.encodeRequest({ apiVersion: 2, correlationId: 1, clientId: null }, body);
+  expect(() => decodeRequestFrame(deleteGroups, frame)).toThrow(/too many elements/);
+});
+
+it('refuses the acknowledgements in a ShareFetch with it', () => {
+  const said = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
+  const partitions = [said, []].map((acknowledgementBatches, partitionIndex) => ({
+    partitionIndex,
+    acknowledgementBatches,
+  }));
+  const { responses } = refusalOf(shareFetch, 1, { topics: [{ partitions }] } as never, 'TOPIC_AUTHORIZATION_FAILED');
+  expect(responses[0]?.partitions).toMatchObject([{ acknowledgeErrorCode: 29 }, { acknowledgeErrorCode: 0 }]);
 });

@@ -57,21 +57,24 @@ interface Codec<F extends Fields> {
   readonly writer: MessageWriter<F>;
 }
 
+/** An element of a request takes a byte or two to send, and hundreds to answer. */
+const REQUEST_ELEMENTS_MAX = 1_000_000;
+
 /** Makes an API out of its definition. Codecs are compiled once per version, when it is first used. */
 export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDefinition<Q, S>): Api<Q, S> {
   const { key, name, versions, flexibleSince = Infinity } = definition;
   const isFlexible = (version: number) => version >= flexibleSince;
-  const compiled = <F extends Fields>(fields: F) => {
+  const compiled = <F extends Fields>(fields: F, elementsMax?: number) => {
     const codecs: Codec<F>[] = [];
     return (version: number): Codec<F> => {
       invariant(includesVersion(versions, version), 'no schema for this version', { name, version });
       return (codecs[version] ??= {
-        reader: compileMessageReader(fields, version, isFlexible(version)),
+        reader: compileMessageReader(fields, version, isFlexible(version), elementsMax),
         writer: compileMessageWriter(fields, version, isFlexible(version)),
       });
     };
   };
-  const requestCodec = compiled(definition.request);
+  const requestCodec = compiled(definition.request, REQUEST_ELEMENTS_MAX);
   const responseCodec = compiled(definition.response);
   const hasTaggedHeader = (version: number) => isFlexible(version) && definition.plainResponseHeader !== true;
   return {

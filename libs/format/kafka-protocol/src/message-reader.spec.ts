@@ -14,6 +14,19 @@ function bytesOf(write: (out: ByteWriter) => void): ByteReader {
 describe('arrays', () => {
   const fields = { names: stringList('0+'), items: array('0+', { id: int32('0+'), size: int64('0+') }) };
 
+  it('have only so many elements in a message, all of them together', () => {
+    const lists = compileMessageReader({ first: stringList('0+'), second: stringList('0+') }, 0, false, 10);
+    const of = (...counts: number[]) =>
+      bytesOf((out) => {
+        for (const count of counts) {
+          out.int32(count);
+          out.bytes(Buffer.alloc(2 * count));
+        }
+      });
+    expect(() => lists.read(of(9, 2))).toThrow(/too many elements/);
+    expect(lists.read(of(9, 1)).second).toEqual(['']);
+  });
+
   it.each([false, true])('refuse a count that the remaining bytes cannot hold (flexible: %s)', (flexible) => {
     const reader = bytesOf((out) => {
       if (flexible) out.unsignedVarint(0x7fffffff);

@@ -10,6 +10,14 @@ const STRING_BYTES_MAX = 0x7fff;
 /** Bytes of the character that stands for a byte that is no text. */
 const REPLACEMENT_BYTES = 3;
 
+/** What all readers of one message of one version share. */
+interface Reading {
+  readonly version: number;
+  readonly flexible: boolean;
+  /** Of the message that is being read. */
+  elementsLeft: number;
+}
+
 /** Reads one value. `bytesMin` is the least number of bytes it takes on the wire, which bounds declared counts. */
 interface ValueReader {
   readonly bytesMin: number;
@@ -21,13 +29,24 @@ export interface MessageReader<F extends Fields> {
   read(reader: ByteReader): Message<F>;
 }
 
-/** Compiles the decoder of `fields` at `version`. Flexible versions have compact lengths and tagged fields (KIP-482). */
+/**
+ * Compiles the decoder of `fields` at `version`. Flexible versions have compact lengths and tagged fields (KIP-482).
+ * `elementsMax` is of all arrays of a message together.
+ */
 export function compileMessageReader<F extends Fields>(
   fields: F,
   version: number,
   flexible: boolean,
+  elementsMax = Infinity,
 ): MessageReader<F> {
-  return fieldsReader(fields, version, flexible) as MessageReader<F> & ValueReader;
+  const reading = { version, flexible, elementsLeft: 0 };
+  const message = fieldsReader(fields, reading);
+  return {
+    read(reader) {
+      reading.elementsLeft = elementsMax;
+      return message.read(reader) as Message<F>;
+    },
+  };
 }
 
 /** Skips a tagged field section of which no tag is known. */
@@ -42,7 +61,8 @@ interface NamedReader {
   readonly value: ValueReader;
 }
 
-function fieldsReader(fields: Fields, version: number, flexible: boolean): ValueReader {
+function fieldsReader(fields: Fields, reading: Reading): ValueReader {
+  const { version, flexible } = reading;
   const names: string[] = [];
   const defaults: unknown[] = [];
   const values: (ValueReader | undefined)[] = [];
@@ -50,7 +70,7 @@ function fieldsReader(fields: Fields, version: number, flexible: boolean): Value
   let bytesMin = flexible ? 1 : 0;
   for (const [name, field] of Object.entries(fields)) {
     const present = includesVersion(field.versions, version);
-    const value = present ? fieldReader(field, version, flexible) : undefined;
+    const value = present ? fieldReader(field, reading) : undefined;
     const inLine = value !== undefined && field.tag === undefined;
     if (value !== undefined && field.tag !== undefined) tagged.set(field.tag, { name, value });
     if (inLine) bytesMin += value.bytesMin;
@@ -96,18 +116,19 @@ function readTaggedFields(
   }
 }
 
-function fieldReader(field: Field, version: number, flexible: boolean): ValueReader {
+function fieldReader(field: Field, reading: Reading): ValueReader {
+  const { version, flexible } = reading;
   const nullable = includesVersion(field.nullableIn, version);
   const { shape } = field;
   switch (shape.kind) {
     case 'scalar':
       return scalarReader(shape.type, nullable, flexible);
     case 'list':
-      return arrayReader(scalarReader(shape.type, false, flexible), nullable, flexible);
+      return arrayReader(scalarReader(shape.type, false, flexible), nullable, reading);
     case 'array':
-      return arrayReader(fieldsReader(shape.fields, version, flexible), nullable, flexible);
+      return arrayReader(fieldsReader(shape.fields, reading), nullable, reading);
     case 'struct': {
-      const value = fieldsReader(shape.fields, version, flexible);
+      const value = fieldsReader(shape.fields, reading);
       return nullable ? nullableStructReader(value) : value;
     }
     default:
@@ -167,7 +188,8 @@ function scalarReader(type: ScalarType, nullable: boolean, flexible: boolean): V
 }
 
 /** The one place that reads arrays: a declared count must fit in the bytes that remain before anything is made of it. */
-function arrayReader(element: ValueReader, nullable: boolean, flexible: boolean): ValueReader {
+function arrayReader(element: ValueReader, nullable: boolean, reading: Reading): ValueReader {
+  const { flexible } = reading;
   const elementBytesMin = Math.max(1, element.bytesMin);
   return {
     bytesMin: flexible ? 1 : 4,
@@ -177,6 +199,8 @@ function arrayReader(element: ValueReader, nullable: boolean, flexible: boolean)
       if (count > reader.remaining / elementBytesMin) {
         throw new MalformedInput(`${count} elements declared with ${reader.remaining} bytes remaining`);
       }
+      reading.elementsLeft -= count;
+      if (reading.elementsLeft < 0) throw new MalformedInput('too many elements in one message');
       const elements: unknown[] = [];
       for (let index = 0; index < count; index++) elements.push(element.read(reader));
       return elements;

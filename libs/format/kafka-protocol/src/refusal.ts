@@ -46,6 +46,8 @@ function valueOf(
   refusing: Refusing,
 ): unknown {
   if (name === 'errorCode' || name === 'partitionErrorCode') return errorCode(refusing.error);
+  if (name === 'acknowledgeErrorCode' && itemsAt(asked, 'acknowledgementBatches').length > 0)
+    return errorCode(refusing.error);
   if (name === 'errorMessage') return errorInfo(refusing.error).text;
   if (shape.kind === 'struct' && tag === undefined && nullableIn === NO_VERSIONS)
     return refuse(shape.fields, {}, refusing);

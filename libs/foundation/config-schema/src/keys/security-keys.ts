@@ -52,7 +52,7 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'long',
     default: '0',
-    doc: 'A login counts this long, or until its token expires; 0 for as long as the connection lasts (KIP-368).',
+    doc: 'A login counts this long, 0 for no limit, and never beyond the end of its token (KIP-368).',
   },
   'sasl.enabled.mechanisms': {
     ...NOT_DYNAMIC,

@@ -72,7 +72,7 @@ export function createApiHandler(broker: BrokerContext, ports: ApiPorts): Reques
     }
     if (handler.overlaps !== true) await turn.comes();
     const connection = sasl?.connectionFor(header.apiKey) ?? accepted;
-    const pause = throttle.pauseOf(connection);
+    const pause = throttle.before(handler.api, { connection, clientId: header.clientId });
     if (pause !== undefined) await pause;
     const startedMs = clock.monotonicMs();
     const access = authorizer.access(broker.image(), connection, handler.api.name);
@@ -109,6 +109,8 @@ async function carryOut(
     turn,
     trace: span?.context,
   };
+  // Strangers are all one user and may name any client id: they would spend the quotas of others.
+  const isCounted = sasl?.isStranger !== true;
   let problem: string | undefined;
   try {
     const isServed = apiVersion >= api.servedSince;
@@ -116,7 +118,9 @@ async function carryOut(
     const workMs = clock.monotonicMs() - beganMs;
     const response = await answering;
     const requestBytes = reader.buffer.length;
-    const throttleTimeMs = throttle.after(api, { connection, clientId, requestBytes, response, workMs });
+    const throttleTimeMs = isCounted
+      ? throttle.after(api, { connection, clientId, requestBytes, response, workMs })
+      : 0;
     if (response === undefined) return undefined;
     return api.encodeResponse(
       apiVersion,

@@ -59,7 +59,8 @@ export class ClientTelemetry {
   readonly #subscriptions: MetricSubscriptions;
   readonly #pushed: PushedMetrics;
   readonly #instances = new Map<Uuid, ClientInstance>();
-  readonly #software = new WeakMap<ClientConnection, { readonly name: string; readonly version: string }>();
+  /** By what stays of a connection when it logs in. */
+  readonly #software = new WeakMap<ClientConnection['closed'], { readonly name: string; readonly version: string }>();
 
   constructor(broker: BrokerContext) {
     this.#broker = broker;
@@ -74,7 +75,7 @@ export class ClientTelemetry {
 
   /** Remembers what a client said of itself when it connected. */
   noteSoftware(connection: ClientConnection, name: string, version: string): void {
-    this.#software.set(connection, { name, version });
+    this.#software.set(connection.closed, { name, version });
   }
 
   /** What is wanted of a client; one that has no id yet is given one. THROTTLING_QUOTA_EXCEEDED when it asks too often. */
@@ -142,7 +143,7 @@ export class ClientTelemetry {
   }
 
   #identity(instanceId: Uuid, { connection, clientId }: TelemetryCaller): TelemetryClient {
-    const { name, version } = this.#software.get(connection) ?? { name: '', version: '' };
+    const { name, version } = this.#software.get(connection.closed) ?? { name: '', version: '' };
     const portAt = connection.remoteAddress.lastIndexOf(':');
     return {
       client_id: clientId ?? '',

@@ -4,6 +4,9 @@ import type { MetadataImage, QuotaEntity } from '@milena/metadata';
 export type ClientQuotaKey =
   'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate';
 
+/** So much of a client id tells budgets apart; thousands of them are remembered. */
+const CLIENT_ID_CHARACTERS_MAX = 256;
+
 /** Who sends a request, as quotas tell clients apart. */
 export interface QuotaClient {
   readonly user: string;
@@ -40,7 +43,10 @@ export function clientLimit(
   for (const entity of entities) {
     const perSecond = image.clientQuota(entity, key);
     if (perSecond === undefined) continue;
-    const names = [entity.user === undefined ? null : user, entity['client-id'] === undefined ? null : clientId];
+    const names = [
+      entity.user === undefined ? null : user,
+      entity['client-id'] === undefined ? null : clientId.slice(0, CLIENT_ID_CHARACTERS_MAX),
+    ];
     return { perSecond, sharedBy: JSON.stringify([key, ...names]) };
   }
   return undefined;

@@ -1,7 +1,15 @@
-import { createPartitions, createTopics, deleteTopics, fetch, listGroups, metadata } from '@milena/kafka-protocol';
+import {
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  fetch,
+  listGroups,
+  metadata,
+  shareFetch,
+} from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
-import { EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
+import { CLIENT, EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
 import { Budgets } from './budgets';
 import { clientLimit } from './client-limit';
 import { ClientThrottle } from './client-throttle';
@@ -33,6 +41,13 @@ describe('clientLimit', () => {
     });
     expect(limit('bob', 'other')).toMatchObject({ perSecond: 4 });
     expect(limit('bob', 'other')?.sharedBy).not.toBe(limit('carol', 'other')?.sharedBy);
+  });
+
+  it('remembers little of a client id, however long', () => {
+    const broker = new FakeBroker();
+    broker.commit([quota({ 'client-id': null }, 5)]);
+    const limit = clientLimit(broker.image, { ...client, clientId: 'x'.repeat(32_767) }, 'producer_byte_rate');
+    expect(limit?.sharedBy.length).toBeLessThan(300);
   });
 
   it('is shared by all clients of a user where only the user is named', () => {
@@ -127,13 +142,21 @@ it('a client that takes more of the broker than its share pauses', () => {
   const broker = new FakeBroker({ 'quota.window.num': '1' });
   broker.commit([{ type: 'ClientQuotaRecord', entity: { 'client-id': null }, key: 'request_percentage', value: 10 }]);
   const throttle = new ClientThrottle(broker.context);
-  const connection = { id: 1, listenerName: 'PLAINTEXT', remoteAddress: '', principal: 'User:a' };
-  const exchange = {
-    ...{ connection: { ...connection, closed: new AbortController().signal }, clientId: 'app' },
-    ...{ requestBytes: 10, response: {} },
-  };
+  const exchange = { connection: CLIENT, clientId: 'app', requestBytes: 10, response: {} };
   expect(throttle.after(listGroups, { ...exchange, workMs: 100 })).toBe(0);
   expect(throttle.after(listGroups, { ...exchange, workMs: 20 })).toBe(200);
+});
+
+it.each([fetch, shareFetch])('what was taken by $name is owed on a new connection too', (api) => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'consumer_byte_rate', value: 1000 }]);
+  const throttle = new ClientThrottle(broker.context);
+  const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+  const response = { responses: [{ partitions: [{ records: Buffer.alloc(1500) }] }] };
+  expect(throttle.before(api, anew())).toBeUndefined();
+  expect(throttle.after(api, { ...anew(), requestBytes: 10, workMs: 0, response })).toBe(500);
+  expect(throttle.before(api, anew())).toBeDefined();
+  expect(throttle.before(metadata, anew())).toBeUndefined();
 });
 
 it('an address that connects too often is kept waiting, whatever others do', async () => {

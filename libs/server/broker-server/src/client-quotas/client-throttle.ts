@@ -1,4 +1,4 @@
-import { fetch, produce, type ResponseInputOf } from '@milena/kafka-protocol';
+import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
 import type { BrokerContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
@@ -32,7 +32,10 @@ export class ClientThrottle {
   }
 
   /** Resolves when the connection may go on; undefined when it may at once. */
-  pauseOf(connection: ClientConnection): Promise<void> | undefined {
+  before(api: { readonly key: number }, client: ThrottledClient): Promise<void> | undefined {
+    const { connection } = client;
+    // Fetches are paid for afterwards, so a new connection takes over what is owed.
+    if (isFetch(api) && this.broker.image().hasClientQuotas) this.#spend('consumer_byte_rate', client, 0);
     if (!this.#pausedUntilMs.has(connection)) return undefined;
     const leftMs = this.#pauseMs(connection);
     if (leftMs > 0) return new Promise((resolve) => this.broker.platform.timers.after(leftMs, resolve));
@@ -45,7 +48,7 @@ export class ClientThrottle {
     if (!this.broker.image().hasClientQuotas) return 0;
     this.#spend('request_percentage', exchange, exchange.workMs / 10);
     if (api.key === produce.key) this.#spend('producer_byte_rate', exchange, exchange.requestBytes);
-    if (api.key === fetch.key) this.#spend('consumer_byte_rate', exchange, recordBytes(exchange.response));
+    if (isFetch(api)) this.#spend('consumer_byte_rate', exchange, recordBytes(exchange.response));
     return this.#pauseMs(exchange.connection);
   }
 
@@ -75,6 +78,10 @@ export class ClientThrottle {
     const untilMs = this.#pausedUntilMs.get(connection);
     return untilMs === undefined ? 0 : Math.max(0, Math.ceil(untilMs - this.broker.platform.clock.monotonicMs()));
   }
+}
+
+function isFetch({ key }: { readonly key: number }): boolean {
+  return key === fetch.key || key === shareFetch.key;
 }
 
 function recordBytes(response: object | undefined): number {

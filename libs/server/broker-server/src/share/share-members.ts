@@ -28,6 +28,8 @@ export interface SharerRequest {
 export interface SharerFetch extends SharerRequest, Omit<ShareFetch, 'partitions'> {
   readonly added: readonly SessionPartition[];
   readonly removed: readonly SessionPartition[];
+  /** Asked for every partition of its session, which may have been forbidden since it was added. */
+  readonly mayRead: (place: SessionPartition) => boolean;
 }
 
 /** What became of what a member said of one partition. */
@@ -65,8 +67,12 @@ export class ShareMembers {
     const session = sessions.next(request, request);
     if (!session.ok) return session;
     const outcomes = await this.#takeIn(request);
-    const partitions = [...session.value.partitions.values()];
-    const fetched = request.isRenewal ? [] : await fetches.fetch({ ...request, partitions });
+    const partitions: SessionPartition[] = [];
+    const denied: SharedRecordsFetched[] = [];
+    for (const place of session.value.partitions.values())
+      if (request.mayRead(place)) partitions.push(place);
+      else denied.push({ ...place, error: 'TOPIC_AUTHORIZATION_FAILED', records: Buffer.alloc(0), acquired: [] });
+    const fetched = request.isRenewal ? [] : [...denied, ...(await fetches.fetch({ ...request, partitions }))];
     return success({ lockMs: this.#lockMs(request), outcomes, fetched });
   }
 

@@ -57,6 +57,7 @@ class ShareScene extends GroupScene {
       isRenewal: false,
       added: [PLACE],
       removed: [],
+      mayRead: () => true,
     };
     const answer = await this.time.resolve(this.shares(id).members.fetch({ ...request, ...more }), 60_000);
     if (!answer.ok) return answer.error.code;
@@ -136,6 +137,15 @@ describe('a share group', () => {
       [4, 4, 1],
     ]);
     expect(await brokers.take(2, 'n', 0)).toEqual([]);
+  });
+
+  test('acquires nothing for a member that may no longer read what is in its session', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    await brokers.join('m');
+    expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
+    expect(await brokers.take(1, 'm', 1, { added: [], mayRead: () => false })).toBe('TOPIC_AUTHORIZATION_FAILED');
+    expect(await brokers.take(1, 'n', 0)).toEqual([[2, 3, 1]]);
   });
 
   test('gives records to the next one when a member ends its session, and when its locks end', async () => {

@@ -129,17 +129,6 @@ export const GROUP_PERMISSIONS: readonly AnyPermission[] = [
   to(api.alterShareGroupOffsets).changes().needs(group('READ')).each('topics', topic('READ')),
   to(api.deleteShareGroupOffsets).changes().needs(group('DELETE')).each('topics', topic('READ')),
   to(api.shareAcknowledge).needs(group('READ')).each('topics', topic('READ')),
-  // A session has topics that the request has not, and that may have been forbidden since.
-  to(api.shareFetch)
-    .needs(group('READ'))
-    .each('topics', topic('READ'))
-    .shows(({ responses }, context) => {
-      const nothing = { ...DENIED, records: Buffer.alloc(0), acquiredRecords: [] };
-      const isForbidden = (each: TopicItem): boolean => topic('READ')(each, context) === 'TOPIC_AUTHORIZATION_FAILED';
-      return {
-        responses: responses.map((each) =>
-          isForbidden(each) ? { ...each, partitions: each.partitions.map((one) => ({ ...one, ...nothing })) } : each,
-        ),
-      };
-    }),
+  // Its handler asks too: a session has topics that the request has not.
+  to(api.shareFetch).needs(group('READ')).each('topics', topic('READ')),
 ];

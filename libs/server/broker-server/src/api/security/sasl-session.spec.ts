@@ -1,13 +1,15 @@
-import { metadata, saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
+import { apiVersions, metadata, saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
 import { errorName } from '@milena/model';
+import type { SaslStep } from '@milena/security';
 import { FakeBroker } from '../testing/fake-broker';
 
 /** Whoever says a name is believed, for a second. */
-function scene() {
-  const step = (user: string) => Promise.resolve(user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } });
+function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: () => SaslStep } = {}) {
+  const step = (user: string) =>
+    Promise.resolve(outcome?.() ?? (user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } }));
   const broker = new FakeBroker(
     {},
-    { logins: () => ({ mechanisms: ['NAME'], sessionMs: () => 1_000, begin: () => step }) },
+    { logins: () => ({ mechanisms: ['NAME'], sessionMs: () => sessionMs, begin: () => step }) },
   );
   async function logIn(user: string) {
     await broker.answer(saslHandshake, 1, { mechanism: 'NAME' });
@@ -35,6 +37,33 @@ describe('a connection to a listener with SASL', () => {
     expect(await logIn(user)).toBe('SASL_AUTHENTICATION_FAILED');
     await expect(ask()).rejects.toThrow('has failed');
     await expect(logIn('alice')).rejects.toThrow('has failed');
+  });
+
+  it('ends with its token, also where logins have no limit', async () => {
+    const outcome = (): SaslStep => ({ reply: '', proven: { user: 'alice', expiresAtMs: broker.nowMs + 500 } });
+    const { broker, logIn, ask } = scene({ sessionMs: 0, outcome });
+    await logIn('alice');
+    await ask();
+    await broker.passTime(501);
+    await expect(ask()).rejects.toThrow('has expired');
+  });
+
+  it('is closed without a verdict when its password could not be checked', async () => {
+    const { logIn } = scene({ outcome: () => ({ refusal: 'too many', isBusy: true }) });
+    await expect(logIn('alice')).rejects.toThrow('too many');
+  });
+
+  it('has no part in any quota before its login', async () => {
+    const { broker, logIn } = scene();
+    broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 1 }]);
+    let nowMs = 0;
+    // Every request takes a second.
+    jest.spyOn(broker.context.platform.clock, 'monotonicMs').mockImplementation(() => (nowMs += 1_000));
+    const pauseMs = async () =>
+      (await broker.answer(apiVersions, 2, { clientSoftwareName: '', clientSoftwareVersion: '' })).throttleTimeMs;
+    expect(await pauseMs()).toBe(0);
+    await logIn('alice');
+    expect(await pauseMs()).toBeGreaterThan(0);
   });
 
   it('sends its message bare after a handshake of version 0', async () => {

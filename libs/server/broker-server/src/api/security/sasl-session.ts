@@ -28,6 +28,11 @@ export class SaslSession {
     return this.#isBare && this.#exchange !== undefined;
   }
 
+  /** Whether no login has succeeded yet. */
+  get isStranger(): boolean {
+    return this.#known === undefined;
+  }
+
   /** The connection with its principal; throws CloseConnection when a request of this API may not come now. */
   connectionFor(apiKey: number): ClientConnection {
     if (this.#hasFailed) throw new CloseConnection('its login has failed');
@@ -52,6 +57,8 @@ export class SaslSession {
   async step(message: Buffer): Promise<Result<{ readonly authBytes: Buffer; readonly sessionLifetimeMs: number }>> {
     if (this.#exchange === undefined) return this.#fail('ILLEGAL_SASL_STATE', 'a login begins with SaslHandshake');
     const step = await this.#exchange(message.toString());
+    // Clients give up on a login that has failed, and come again when the connection ends.
+    if ('refusal' in step && step.isBusy) throw new CloseConnection(step.refusal);
     if ('refusal' in step) return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.refusal}`);
     const lifetime = step.proven === undefined ? success(0) : this.#logIn(step.proven);
     return lifetime.ok ? success({ authBytes: Buffer.from(step.reply), sessionLifetimeMs: lifetime.value }) : lifetime;
@@ -63,14 +70,14 @@ export class SaslSession {
       return this.#fail('SASL_AUTHENTICATION_FAILED', 'Authentication failed: a connection keeps its user');
     const { clock } = this.broker.platform;
     const lifetimeMs = Math.min(
-      this.logins.sessionMs(this.#mechanism),
+      this.logins.sessionMs(this.#mechanism) || Infinity,
       Math.max(1, Math.floor(expiresAtMs - clock.wallMs())),
     );
-    this.#endsAtMs = lifetimeMs > 0 ? clock.monotonicMs() + lifetimeMs : Infinity;
+    this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
     this.#known ??= { ...this.connection, principal };
     this.#exchange = undefined;
     this.connection.admit?.();
-    return success(lifetimeMs);
+    return success(lifetimeMs < Infinity ? lifetimeMs : 0);
   }
 
   #fail(code: Exclude<ErrorName, 'NONE'>, message: string): Result<never> {

@@ -13,7 +13,7 @@ const NOTHING = { records: Buffer.alloc(0), acquired: [], error: 'NONE' } as con
 /** ShareFetch: a member of a share group says what became of records, and acquires others. */
 export const shareFetchApi: ApiHandler<typeof shareFetch> = {
   api: shareFetch,
-  async handle(request, { broker, connection }) {
+  async handle(request, { broker, connection, access }) {
     if (!isSharingOn(broker)) return { ...SHARING_IS_OFF, responses: [], nodeEndpoints: [] };
     const answered = await broker.shares.members.fetch({
       ...sharerRequest(request, connection),
@@ -23,6 +23,10 @@ export const shareFetchApi: ApiHandler<typeof shareFetch> = {
       removed: request.forgottenTopicsData.flatMap(({ topicId, partitions }) =>
         partitions.map((partition) => ({ topicId, partition })),
       ),
+      mayRead({ topicId }) {
+        const topic = broker.image().topicById(topicId);
+        return topic === undefined || access.may('READ', 'TOPIC', topic.name);
+      },
       maxWaitMs: request.maxWaitMs,
       minBytes: request.minBytes,
       maxBytes: Math.min(request.maxBytes, broker.config.server.number('fetch.max.bytes')),

@@ -32,7 +32,10 @@ export function sharerRequest(
 /** Gathers what is told of partitions by their topics. */
 export function byTopic<T>(entries: Iterable<{ readonly topicId: Uuid; readonly answer: T }>) {
   const topics = new Map<Uuid, T[]>();
-  for (const { topicId, answer } of entries) topics.set(topicId, [...(topics.get(topicId) ?? []), answer]);
+  for (const { topicId, answer } of entries) {
+    if (!topics.has(topicId)) topics.set(topicId, []);
+    topics.get(topicId)?.push(answer);
+  }
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 

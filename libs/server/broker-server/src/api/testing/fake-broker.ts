@@ -23,6 +23,7 @@ import {
 import type { AppendOutcome, AppendRequest } from '../../produce/append-request';
 import { DEFAULT_BROKER_LIMITS } from '../../broker-config';
 import type { BrokerContext } from '../../broker-context';
+import type { ClientConnection } from '../../client-connection';
 import { LostBrokers } from '../../cluster/lost-brokers';
 import type { DirectoryState } from '../../directories/log-directories';
 import type { FetchOutcome, FetchRequest } from '../../fetch/fetch-request';
@@ -44,7 +45,8 @@ export const EVENTS = { name: 'events', id: testUuid(1) };
 /** Topic of the fake cluster with one partition led by broker 1. */
 export const AUDIT = { name: 'audit', id: testUuid(2) };
 
-const CLIENT = {
+/** The connection that every request comes in on. */
+export const CLIENT: ClientConnection = {
   id: 1,
   listenerName: 'PLAINTEXT',
   remoteAddress: '127.0.0.1:5000',
