@@ -8,6 +8,7 @@ import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -49,12 +50,16 @@ public class ShareMember {
 
     private static void work(KafkaShareConsumer<String, String> consumer) {
         List<ConsumerRecord<String, String>> accepted = new ArrayList<>();
-        for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(500))) {
+        ConsumerRecords<String, String> records = consumer.poll(Duration.ofMillis(500));
+        // Where one commit goes to two brokers, the client of 4.4.0 looks for renewals only if the request that is answered last
+        // had one. Otherwise it waits for them for ever.
+        boolean mayRenew = records.partitions().size() == 1;
+        for (ConsumerRecord<String, String> record : records) {
             say("given", record);
             boolean isFirst = record.deliveryCount().orElse((short) 1) == 1;
             if (isFirst && record.offset() % 11 == 0) {
                 consumer.acknowledge(record, AcknowledgeType.RELEASE);
-            } else if (isFirst && record.offset() % 13 == 0 && renewed.add(record.value())) {
+            } else if (mayRenew && isFirst && record.offset() % 13 == 0 && renewed.add(record.value())) {
                 consumer.acknowledge(record, AcknowledgeType.RENEW);
             } else {
                 consumer.acknowledge(record, AcknowledgeType.ACCEPT);
