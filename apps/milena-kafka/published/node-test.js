@@ -1,4 +1,4 @@
-const { after, afterEach, before } = require('node:test');
+const { after, afterEach, before, beforeEach } = require('node:test');
 const { useKafka } = require('./index.js');
 
-exports.useKafka = (options) => useKafka(options, { beforeAll: before, afterEach, afterAll: after });
+exports.useKafka = (options) => useKafka(options, { beforeAll: before, beforeEach, afterEach, afterAll: after });

@@ -1,4 +1,4 @@
-import { afterAll, afterEach, beforeAll } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach } from 'vitest';
 import { useKafka as use } from './index.js';
 
-export const useKafka = (options) => use(options, { beforeAll, afterEach, afterAll });
+export const useKafka = (options) => use(options, { beforeAll, beforeEach, afterEach, afterAll });

@@ -83,8 +83,9 @@ export interface Kafka extends AsyncDisposable {
   offsets(topic: string, options?: { readonly group?: string }): Promise<PartitionOffsets[]>;
   waitForGroup(group: string, condition?: GroupCondition & { readonly timeout?: Duration }): Promise<Group>;
   /**
-   * Undoes faults and the clock, empties the topics that it was started with but for their first messages, deletes all others
-   * and the groups without members. Clients stay connected; offsets go on where they were, except in compacted topics.
+   * Undoes faults and the clock, and aborts open transactions. The topics that it was started with get their first configuration
+   * and messages, with offsets that go on where they were; all others are deleted, and the groups without members. Clients stay
+   * connected, and leaders where they were moved.
    */
   reset(): Promise<void>;
   /** Another cluster in the same server, with ports, clock and faults of its own. It ends with this one at the latest. */

@@ -87,11 +87,12 @@ export class RequestFaults {
     if (api === undefined || !includesVersion(api.versions, apiVersion)) return carryOut();
     const request = api.decodeRequest(reader, apiVersion);
     const sender = { ...namesIn(request, from.broker.image()), clientId, broker: from.broker.nodeId };
-    const rule = [...this.#rules].find(
-      ({ scope, hits, ...each }) => each.api === api.name && hits < (scope.times ?? Infinity) && fits(scope, sender),
-    );
     this.#remember(from, sender);
-    if (rule === undefined) return carryOut();
+    // A fetch changes nothing, and that of an idle consumer is nearly always waiting already when a fault is added.
+    const isLookedAtAfter = api.name === 'Fetch' && this.#ruleFor(api.name, sender) === undefined;
+    const fetched = isLookedAtAfter ? await carryOut() : undefined;
+    const rule = from.closed.aborted && isLookedAtAfter ? undefined : this.#ruleFor(api.name, sender);
+    if (rule === undefined) return fetched ?? carryOut();
     rule.hits += 1;
     this.activity.happened();
     const { effect } = rule;
@@ -104,10 +105,16 @@ export class RequestFaults {
         refusalOf(api, apiVersion, request, effect.error as ErrorName),
       );
     }
-    const answer = await carryOut();
+    const answer = fetched ?? (await carryOut());
     if ('dropsAnswer' in effect) return void from.close();
     if (this.#rules.has(rule)) await this.#hold(rule, effect.delayMs);
     return answer;
+  }
+
+  #ruleFor(api: string, sender: Sender): Rule | undefined {
+    return [...this.#rules].find(
+      ({ scope, hits, ...each }) => each.api === api && hits < (scope.times ?? Infinity) && fits(scope, sender),
+    );
   }
 
   #hold({ held }: Rule, delayMs: number): Promise<void> {

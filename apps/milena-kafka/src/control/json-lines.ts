@@ -38,7 +38,9 @@ function toBytes(_key: string, value: { readonly $bytes?: unknown } | null): unk
 
 /** Sends a line of JSON that may have bytes in it. */
 export function sendLine(socket: Socket, message: Call | Reply): void {
-  socket.write(`${JSON.stringify(message, withBytes)}\n`);
+  // JSON leaves two characters as they are at which the readline of Node 24 ends a line.
+  const line = JSON.stringify(message, withBytes).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
+  socket.write(`${line}\n`);
 }
 
 /** Reads what `sendLine` has sent. */

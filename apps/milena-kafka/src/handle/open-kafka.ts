@@ -7,12 +7,18 @@ import type { Remote } from './remote';
 import { remoteFaults } from './remote-faults';
 import { waitForMessages } from './wait-for-messages';
 
+/** A handle, with what only the hooks of runners call. */
+export interface OpenKafka extends Kafka {
+  /** Deletes the groups that had members at the last reset, and have none now. */
+  finishReset(): Promise<void>;
+}
+
 /** Has a server start a cluster, and gives the test its handle. `onStopped` is waited for when it has stopped. */
 export async function openKafka(
   client: ControlClient,
   options: KafkaOptions,
   onStopped: () => unknown,
-): Promise<Kafka> {
+): Promise<OpenKafka> {
   const started = await client.call({ cluster: 0, method: 'start', args: [options] });
   const { cluster, brokers } = started as { readonly cluster: number; readonly brokers: string[] };
   let stopping: Promise<void> | undefined;
@@ -36,6 +42,7 @@ export async function openKafka(
     waitForGroup: async (group, { timeout = DEFAULT_TIMEOUT, ...condition } = {}) =>
       await remote('waitForGroup', group, condition, milliseconds(timeout)),
     reset: () => remote('reset'),
+    finishReset: () => remote('finishReset'),
     async fresh(given = {}) {
       const other: Kafka = await openKafka(client, given, () => others.delete(other));
       others.add(other);

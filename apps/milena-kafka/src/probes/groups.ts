@@ -1,10 +1,11 @@
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
-import { topicPartitionName } from '@milena/model';
+import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { Group, GroupCondition, GroupMember } from '../api/kafka';
 import { checkNames } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
 import { committedBy, coordinatorOf, offsetAt } from './offsets';
+import { partitionsOf } from './partitions';
 import { committedBatches } from './read-messages';
 
 /** Waits until every running broker answers for the groups that are its own. */
@@ -52,16 +53,27 @@ export async function describeGroup(
   return { state, members, isClassic: true };
 }
 
-/** Counted in records: the marker at the end of a transaction has an offset that many consumers never commit. */
-async function lagOf(cluster: Cluster, groupId: string, members: readonly GroupMember[]): Promise<number> {
+type Position = TopicPartition & { readonly offset: number };
+
+/** Where a group stands. One without members may be between two of their lives: it has all of the topics that it has read. */
+async function positionsOf(
+  cluster: Cluster,
+  groupId: string,
+  members: readonly GroupMember[],
+): Promise<readonly Position[]> {
+  const committed = await committedBy(cluster, groupId);
   const assigned = members
     .flatMap(({ partitions }) => Object.entries(partitions))
-    .flatMap(([topic, partitions]) => partitions.map((partition) => ({ topic, partition, offset: 0 })));
-  const places = new Map(
-    [...assigned, ...(await committedBy(cluster, groupId))].map((at) => [topicPartitionName(at), at]),
-  );
+    .flatMap(([topic, partitions]) => partitions.map((partition) => ({ topic, partition })));
+  const read = [...new Set(committed.map(({ topic }) => topic))].flatMap((topic) => partitionsOf(cluster, topic));
+  const unread = (members.length > 0 ? assigned : read).map((at) => ({ ...at, offset: 0 }));
+  return [...new Map([...unread, ...committed].map((at) => [topicPartitionName(at), at])).values()];
+}
+
+/** Counted in records: the marker at the end of a transaction has an offset that many consumers never commit. */
+async function lagOf(cluster: Cluster, positions: readonly Position[]): Promise<number> {
   let lag = 0;
-  for (const at of places.values()) {
+  for (const at of positions) {
     if (cluster.image().topicByName(at.topic) === undefined) continue;
     const from = Math.max(at.offset, await offsetAt(cluster, at, 'start'));
     for await (const { header } of committedBatches(cluster, at, from))
@@ -70,9 +82,11 @@ async function lagOf(cluster: Cluster, groupId: string, members: readonly GroupM
   return lag;
 }
 
-function isMet({ members, lag }: GroupCondition, group: Group): boolean {
+function isMet({ members, lag }: GroupCondition, group: Group, hasPositions: boolean): boolean {
   const hasMembers =
-    members === undefined ? lag !== undefined || group.members.length > 0 : group.members.length === members;
+    members === undefined
+      ? (lag !== undefined && hasPositions) || group.members.length > 0
+      : group.members.length === members;
   const isSettled =
     ['Stable', 'Empty'].includes(group.state) || (group.state === 'Dead' && members === 0 && lag === undefined);
   return isSettled && hasMembers && group.lag <= (lag ?? Infinity);
@@ -88,8 +102,9 @@ export function waitForGroup(
   checkNames(condition, ['members', 'lag'], 'a condition of a group');
   async function look(): Promise<Group | string> {
     const { state, members } = await describeGroup(cluster, groupId);
-    const group = { state, members, lag: await lagOf(cluster, groupId, members) };
-    if (isMet(condition, group)) return group;
+    const positions = await positionsOf(cluster, groupId, members);
+    const group = { state, members, lag: await lagOf(cluster, positions) };
+    if (isMet(condition, group, positions.length > 0)) return group;
     if (state === 'Dead') return `there is no group ${groupId}`;
     const who = members.map(({ clientId, partitions }) => `\n  ${clientId} ${JSON.stringify(partitions)}`).join('');
     return `group ${groupId} is not ${JSON.stringify(condition)}: it is ${state} with a lag of ${group.lag} and ${members.length} members${who}`;

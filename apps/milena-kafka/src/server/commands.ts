@@ -5,12 +5,13 @@ import { advanceClock } from '../faults/advance-clock';
 import { fillDisk, killBroker, restartBroker } from '../faults/broker-faults';
 import { expireMembers } from '../faults/expire-members';
 import { moveLeader } from '../faults/move-leader';
+import { StandingFaults } from '../faults/standing-faults';
 import type { RequestEffect } from '../cluster/request-faults';
 import { untilCoordinated, waitForGroup } from '../probes/groups';
 import { offsetsOf } from '../probes/offsets';
 import { produceMessages } from '../probes/produce-messages';
 import { readMessages } from '../probes/read-messages';
-import { reset } from '../probes/reset';
+import { forgetGroups, reset } from '../probes/reset';
 import { createTopics, topicEntries } from '../probes/topics';
 
 /** What tests can have done with a cluster. Arguments and results travel as JSON. */
@@ -32,17 +33,9 @@ export async function startCommands(options: KafkaOptions): Promise<Commands> {
 
 function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
   const { requestFaults, activity } = cluster;
-  const faults = new Map<number, { undo(): unknown; readonly hits?: number }>();
-  let count = 0;
-  const keep = (fault: { undo(): unknown }): number => {
-    faults.set((count += 1), fault);
-    return count;
-  };
-  async function undo(id: number): Promise<void> {
-    const fault = faults.get(id);
-    faults.delete(id);
-    await fault?.undo();
-  }
+  const faults = new StandingFaults();
+  /** Groups that had members at the last reset. */
+  let lingering: readonly string[] = [];
   return {
     addresses: () => cluster.brokers.map(({ address }) => address),
     createTopics: createTopics.bind(undefined, cluster),
@@ -56,20 +49,26 @@ function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
     expireMembers: expireMembers.bind(undefined, cluster),
     restartBroker: restartBroker.bind(undefined, cluster),
     closeConnections: (scope: Scope) => requestFaults.closeConnections(scope),
-    killBroker: async (id: number) => keep({ undo: await killBroker(cluster, id) }),
-    fillDisk: (id: number | null) => keep({ undo: fillDisk(cluster, id) }),
-    disturb: (api: string, effect: RequestEffect, scope: RequestScope) => keep(requestFaults.add(api, effect, scope)),
+    killBroker: async (id: number) => faults.keep({ undo: await killBroker(cluster, id) }),
+    fillDisk: (id: number | null) => faults.keep({ undo: fillDisk(cluster, id) }),
+    disturb: (api: string, effect: RequestEffect, scope: RequestScope) =>
+      faults.keep(requestFaults.add(api, effect, scope)),
     async hit(id: number, times: number, timeoutMs: number): Promise<void> {
-      const hits = (): number => faults.get(id)?.hits ?? 0;
+      const hits = (): number => faults.hits(id);
       await activity.until(
         () => hits() >= times || `the fault has befallen ${hits()} requests, not ${times}`,
         timeoutMs,
       );
     },
-    undo,
+    undo: (id: number) => faults.undo(id),
+    settled: () => faults.settled(),
     async reset(): Promise<void> {
-      await Promise.all([...faults.keys()].map(undo));
+      await faults.clear();
       await reset(cluster, topics);
+      lingering = await forgetGroups(cluster);
+    },
+    async finishReset(): Promise<void> {
+      lingering = await forgetGroups(cluster, lingering);
     },
     stop: () => cluster.stop(),
   };

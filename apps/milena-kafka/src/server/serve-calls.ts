@@ -31,6 +31,8 @@ function serveAdmitted(socket: Socket): void {
     const commands = clusters.get(cluster);
     if (commands === undefined) throw new Error('this Kafka was stopped');
     if (method === 'stop') clusters.delete(cluster);
+    // A plain `using` cannot wait until its fault is undone, so whatever comes next does.
+    if (method !== 'undo') await commands.settled();
     return Reflect.apply(commands[method as keyof Commands], undefined, args);
   }
 

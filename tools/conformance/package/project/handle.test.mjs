@@ -1,7 +1,7 @@
 // What a test asks of its Kafka, and what it is told when it asks for something wrong.
 import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
-import { describe, test } from 'node:test';
+import { afterEach, describe, test } from 'node:test';
 import { useKafka } from 'milena-kafka/node-test';
 import { clientOf, consumerOf, patiently, producerOf, valuesOf } from './clients.mjs';
 
@@ -59,6 +59,89 @@ describe('a Kafka', () => {
     assert.deepEqual(seen, ['before', 'after']);
   });
 
+  test('counts in the lag of a group without members what it has never committed', async (t) => {
+    const consumer = await consumerOf(t, kafka);
+    await kafka.produce('orders', { partition: 1, value: 'read' });
+    await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+    await consumer.disconnect();
+    await kafka.produce('orders', { partition: 2, value: 'unread' });
+    await assert.rejects(kafka.waitForGroup('billing', { lag: 0, timeout: 20 }), /Empty with a lag of 1/);
+  });
+
+  test('keeps characters that end lines elsewhere', async () => {
+    await kafka.produce('lines', { value: 'a\u2028b\u2029c\r\n' });
+    assert.deepEqual(valuesOf(await kafka.messages('lines')), ['a\u2028b\u2029c\r\n']);
+  });
+
+  test('is not reset by a test inside of a test', async (t) => {
+    await kafka.produce('orders', { value: 'outer' });
+    await t.test('inner', () => undefined);
+    assert.deepEqual(valuesOf(await kafka.messages('orders')), ['outer']);
+  });
+
+  test('goes on with the offsets of a compacted topic after a reset, and compacts it still', async () => {
+    const [before] = await kafka.offsets('prices');
+    await kafka.reset();
+    assert.equal((await kafka.offsets('prices'))[0].start, before.end);
+    await assert.rejects(kafka.produce('prices', { value: 'without a key' }), /INVALID_RECORD/);
+  });
+
+  test('is rid of an open transaction by a reset', async (t) => {
+    const producer = await producerOf(t, kafka, { transactionalId: 'left open' });
+    await (await producer.transaction()).send({ topic: 'orders', messages: [{ partition: 0, value: 'open' }] });
+    await kafka.reset();
+    await kafka.produce('orders', { partition: 0, value: 'after' });
+    assert.deepEqual(valuesOf(await kafka.messages('orders')), ['after']);
+  });
+
+  test('has the first partitions and configuration of its topics after a reset', async (t) => {
+    const admin = clientOf(kafka).admin();
+    t.after(() => admin.disconnect());
+    const configEntries = [{ name: 'max.message.bytes', value: '100' }];
+    await admin.alterConfigs({ resources: [{ type: 2, name: 'prices', configEntries }] });
+    await admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 9 }] });
+    await kafka.reset();
+    await kafka.produce('prices', { key: 'k', value: 'x'.repeat(200) });
+    assert.equal((await kafka.offsets('orders')).length, 7);
+  });
+
+  test('lets records expire on time after a reset has set the clock back', async () => {
+    const other = await kafka.fresh({ topics: ['a'] });
+    await other.clock.advance('7d');
+    await other.produce('a', { value: 'of next week' });
+    await other.reset();
+    await other.produce('a', { value: 'of today' });
+    await other.clock.advance('8d');
+    assert.deepEqual(await other.messages('a'), []);
+  });
+
+  test('waits for a fault that a plain `using` undoes, and knows afterwards whom it befell', async (t) => {
+    (await kafka.faults.killBroker())[Symbol.for('Symbol.dispose')]();
+    await kafka.produce('orders', { value: 'a' });
+    const refusal = await kafka.faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { times: 1 });
+    await (await producerOf(t, kafka)).write('b');
+    await refusal.undo();
+    await refusal.hit();
+  });
+
+  test('holds back the answer to a fetch that was waiting already', async (t) => {
+    const consumer = clientOf(kafka).consumer({ groupId: 'idle', maxWaitTimeInMs: 2_000 });
+    t.after(() => consumer.disconnect());
+    const seen = [];
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    const asked = await kafka.faults.delay('Fetch', 0, { times: 1 });
+    await consumer.run({ eachMessage: async ({ message }) => seen.push(`${message.value}`) });
+    await asked.hit(1, patiently);
+    await new Promise((next) => consumer.on(consumer.events.FETCH_START, next));
+    await kafka.offsets('orders');
+    const held = await kafka.faults.delay('Fetch', '1h');
+    await kafka.produce('orders', { value: 'late' });
+    await held.hit(1, patiently);
+    assert.deepEqual(seen, []);
+    await held.undo();
+    await kafka.waitForGroup('idle', { lag: 0, ...patiently });
+  });
+
   for (const brokers of [1, 3])
     test(`brings back nothing from before a reset when the leader of ${brokers} is killed`, async () => {
       const other = await kafka.fresh({ brokers, topics: ['a'] });
@@ -113,4 +196,20 @@ describe('a Kafka', () => {
     [() => kafka.clock.advance('a week'), /no duration/],
   ])
     test(`says ${told}`, () => assert.rejects(ask, told));
+});
+
+describe('a consumer that a later hook disconnects', () => {
+  const kafka = useKafka({ topics: { orders: { messages: [{ value: 'first' }] } } });
+  const ends = [];
+  afterEach(async () => {
+    await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+    await ends.pop()();
+  });
+
+  for (const which of ['one test', 'the next'])
+    test(`gets the first messages in ${which}`, async () => {
+      const { seen } = await consumerOf({ after: (end) => ends.push(end) }, kafka);
+      await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+      assert.deepEqual(seen, ['first']);
+    });
 });

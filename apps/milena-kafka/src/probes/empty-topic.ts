@@ -1,0 +1,47 @@
+import { alterConfigs, deleteRecords } from '@milena/kafka-protocol';
+import type { TopicOptions } from '../api/options';
+import type { Cluster } from '../cluster/cluster';
+import { ask, granted, TIMEOUT } from './ask';
+import { partitionsOf } from './partitions';
+
+/** Kafka's number for a topic among the things that have a configuration. */
+const TOPIC = 2;
+
+async function configure(cluster: Cluster, name: string, config: TopicOptions['config'] = {}): Promise<void> {
+  const configs = Object.entries(config).map(([key, value]) => ({ name: key, value: String(value) }));
+  const present = cluster.image().config({ type: 'TOPIC', name });
+  if (present.size === configs.length && configs.every((each) => present.get(each.name) === each.value)) return;
+  const resources = [{ resourceType: TOPIC, resourceName: name, configs }];
+  const { responses } = await ask(cluster.anyServer, alterConfigs, { resources, validateOnly: false });
+  granted(`configure topic ${name}`, responses[0]);
+  await cluster.untilSettled();
+}
+
+/** False when they are kept, as those of a compacted topic are. */
+async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean> {
+  for (const at of partitionsOf(cluster, name)) {
+    const topics = [{ name, partitions: [{ partitionIndex: at.partition, offset: -1 }] }];
+    const answer = await ask(cluster.leaderOf(at), deleteRecords, { topics, ...TIMEOUT });
+    if (answer.topics[0]?.partitions[0]?.errorCode !== 0) return false;
+  }
+  return true;
+}
+
+/**
+ * Gives a topic its first configuration and no records, with offsets that go on: a consumer keeps its position, and would skip
+ * those of a topic that is made anew. False where only that helps: it is gone, or has more partitions than it had.
+ */
+export async function emptyTopic(
+  cluster: Cluster,
+  name: string,
+  { partitions, config }: TopicOptions,
+): Promise<boolean> {
+  const count = partitions ?? cluster.anyServer.context.config.server.number('num.partitions');
+  if (partitionsOf(cluster, name).length !== count) return false;
+  if (!(await deleteAllRecords(cluster, name))) {
+    await configure(cluster, name, { ...config, 'cleanup.policy': 'delete' });
+    if (!(await deleteAllRecords(cluster, name))) return false;
+  }
+  await configure(cluster, name, config);
+  return true;
+}
