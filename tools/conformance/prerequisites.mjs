@@ -21,6 +21,8 @@ export const pythonClients = [
 ];
 const grpcurlVersion = 'v1.9.4';
 const slowBuildMs = 1_200_000;
+/** The same for all, so that what they share is compiled once; not optimised, because they only judge. */
+const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
 
 /** Folder in the cache whose name changes with what its content is made of. */
 const cached = (name, ...ingredients) =>
@@ -107,7 +109,7 @@ async function goIsThere() {
 function goBuild(folder, program) {
   return once(join(goProgram(folder), '..'), async (into) => {
     await goIsThere();
-    const args = ['build', '-trimpath', '-ldflags', '-s -w', '-o', join(into, folder), program];
+    const args = ['build', ...goFlags, '-o', join(into, folder), program];
     await run('go', args, { cwd: ours(folder), timeoutMs: slowBuildMs });
   });
 }
@@ -133,7 +135,7 @@ const providers = {
     once(join(grpcurl(), '..'), async (into) => {
       await goIsThere();
       const program = `github.com/fullstorydev/grpcurl/cmd/grpcurl@${grpcurlVersion}`;
-      await run('go', ['install', program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
+      await run('go', ['install', ...goFlags, program], { env: { GOBIN: into }, timeoutMs: slowBuildMs });
     }),
   jaeger: () => goBuild('jaeger', 'github.com/jaegertracing/jaeger/cmd/all-in-one'),
   metricsJudge: () => goBuild('metrics-judge', '.'),
@@ -141,7 +143,7 @@ const providers = {
   goClients: () =>
     once(goClients(), async (into) => {
       await goIsThere();
-      const args = ['build', '-trimpath', '-ldflags', '-s -w', '-o', `${into}/`, './franz-go', './sarama'];
+      const args = ['build', ...goFlags, '-o', `${into}/`, './franz-go', './sarama'];
       await run('go', args, { cwd: ours('client-matrix'), timeoutMs: slowBuildMs });
     }),
   olderNodes: () =>

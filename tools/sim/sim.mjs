@@ -1,12 +1,12 @@
 // `npm run sim`: runs seeds of the simulation in two processes.
 //   --seeds N        N seeds of each profile (100 unless said otherwise), after those that once found a defect
 //   --from N         the first of them (1)
-//   --minutes N      no seed begins later than that: a slow machine plays fewer of them
+//   --minutes N      no seed begins later than that: a slow machine plays fewer of them, and a fifth at least
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
 //   --profile NAME   quorum, controller, zookeeper, cluster or zookeeper-mode alone
 //   --twice          every seed again in fresh processes: the event hashes must be equal
 //   --determinism    200 seeds of the quorum (--seeds says otherwise), twice in one process and once in a fresh one
-//   --planted        plants each bug in turn and runs seeds, at most 1000 of them (--seeds), until it is caught
+//   --planted        plants each bug alone and runs seeds, at most 1000 of them (--seeds), until it is caught
 //   --bug TEXT       the bugs whose name contains it: with --planted only those, with --seed plants each of them
 //   --shrink         with --seed, or with --bug for the first seed that catches it: looks for the smallest story that still
 //                    fails, prints it and leaves it in dist/sim-shrunk
@@ -36,6 +36,8 @@ const folder = join(root, 'dist', 'sim', String(process.pid));
 const bundle = join(folder, 'simulation.cjs');
 /** Seeds that a story with a planted bug may try: what is luck in it changes with the code. */
 const LUCKS = 10;
+/** Of its seeds, what a run plays however late it is. */
+const SHARE_PLAYED_MIN = 0.2;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'];
 
 const { values: flags } = parseArgs({
@@ -112,7 +114,6 @@ async function runStories(stories) {
     tasks,
     ({ story }, { violation }) => {
       if (violation !== undefined) caught.add(story);
-      return true;
     },
     ({ story }) => !caught.has(story),
   );
@@ -133,10 +134,9 @@ async function playAgain(tasks, hashes) {
   endAll();
   const take = (task, { hash }) => {
     const before = hashes.get(runName(task));
-    if (before === hash) return true;
+    if (before === hash) return;
     mismatches += 1;
     console.log(`DIFFERS ${task.profile} seed ${task.seed}, commit ${commit}: ${before}, then ${hash}`);
-    return true;
   };
   await runAll(tasks, take, (task) => hashes.has(runName(task)));
   console.log(`${hashes.size} seeds twice, in fresh processes: ${mismatches} hashes differ`);
@@ -155,13 +155,12 @@ async function runSeeds(tasks, rareStates) {
     totals.simulatedMs += report.simulatedMs;
     totals.acknowledged += report.acknowledged;
     reach.add(report);
-    if (report.violation === undefined) return true;
+    if (report.violation === undefined) return;
     totals.violations += 1;
     printFailure(task, report);
     for (const line of report.log ?? []) console.log(`    ${line}`);
-    return true;
   };
-  await runAll(tasks, take, () => performance.now() < endsAt);
+  await runAll(tasks, take, () => performance.now() < endsAt || totals.seeds < tasks.length * SHARE_PLAYED_MIN);
   if (totals.seeds < tasks.length) console.log(`the time was over after ${totals.seeds} of ${tasks.length} seeds`);
   const seconds = (performance.now() - started) / 1000;
   const mismatches = flags.twice ? await playAgain(tasks, hashes) : 0;
@@ -174,26 +173,26 @@ async function runSeeds(tasks, rareStates) {
   return totals.violations + mismatches === 0 && isAllReached;
 }
 
+/** Seed by seed over all bugs that are still at large, so that no process waits for another or plays a seed in vain. */
 async function runPlanted(bugs) {
-  let escaped = 0;
-  const seedsTaken = [];
   const cap = whole('seeds', 1000);
+  const tasks = Array.from({ length: cap }, (_, index) =>
+    bugs.map(({ bug, profile }) => ({ profile, seed: index + 1, plantedBug: bug })),
+  ).flat();
+  const caught = new Map();
+  const take = ({ plantedBug }, report) => {
+    if (report.violation !== undefined && report.seed < (caught.get(plantedBug)?.seed ?? Infinity))
+      caught.set(plantedBug, report);
+  };
+  await runAll(tasks, take, ({ plantedBug }) => !caught.has(plantedBug));
   for (const { bug, profile } of bugs) {
-    const tasks = Array.from({ length: cap }, (_, index) => ({ profile, seed: index + 1, plantedBug: bug }));
-    let caught;
-    await runAll(tasks, (_, report) => {
-      if (report.violation === undefined) return caught === undefined;
-      if (caught === undefined || report.seed < caught.seed) caught = report;
-      return false;
-    });
-    if (caught === undefined) escaped += 1;
-    else seedsTaken.push(caught.seed);
-    const outcome =
-      caught === undefined ? `ESCAPED ${cap} seeds` : `seed ${caught.seed}: ${caught.violation.invariant}`;
+    const { seed, violation } = caught.get(bug) ?? {};
+    const outcome = violation === undefined ? `ESCAPED ${cap} seeds` : `seed ${seed}: ${violation.invariant}`;
     console.log(`planted bug ${bug} (${profile}): ${outcome}`);
   }
-  const median = seedsTaken.toSorted((left, right) => left - right)[seedsTaken.length >> 1];
-  console.log(`${bugs.length} bugs planted, ${escaped} escaped, median ${median ?? 'none'} seeds`);
+  const seeds = [...caught.values()].map(({ seed }) => seed).sort((left, right) => left - right);
+  const escaped = bugs.length - caught.size;
+  console.log(`${bugs.length} bugs planted, ${escaped} escaped, median ${seeds[seeds.length >> 1] ?? 'none'} seeds`);
   return escaped === 0;
 }
 
@@ -206,10 +205,9 @@ async function runDeterminism() {
   let differ = 0;
   const take = ({ seed }, { hash }) => {
     if (!hashes.has(seed)) hashes.set(seed, hash);
-    if (hashes.get(seed) === hash) return true;
+    if (hashes.get(seed) === hash) return;
     differ += 1;
     console.log(`DIFFERS ${profile} seed ${seed}, commit ${commit}: ${hashes.get(seed)}, then ${hash}`);
-    return true;
   };
   const processes = Math.min(whole('workers'), count);
   await Promise.all(
@@ -257,10 +255,9 @@ async function runCrashPoints(scenarios) {
     const tasks = points.flatMap((at) => CRASH_MODES.map((mode) => ({ crashPoints: name, at, mode })));
     await runAll(tasks, (task, report) => {
       runs += 1;
-      if (report.violation === undefined) return true;
+      if (report.violation === undefined) return;
       failed += 1;
       printCrash(task, report);
-      return true;
     });
     console.log(`${name}: ${effects} effects, ${tasks.length} crashes`);
   }

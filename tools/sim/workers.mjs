@@ -37,7 +37,7 @@ export function createWorkers(bundle, count) {
     };
   }
 
-  /** Runs all tasks that are still `wanted`, one per worker at a time; `onReport` says false to leave the rest. */
+  /** Runs all tasks that are still `wanted`, one per worker at a time. */
   async function runAll(tasks, onReport, wanted = () => true) {
     const queue = [...tasks];
     await Promise.all(
@@ -45,8 +45,7 @@ export function createWorkers(bundle, count) {
         const worker = idle.pop() ?? startWorker();
         try {
           for (let task = queue.shift(); task !== undefined; task = queue.shift()) {
-            if (!wanted(task)) continue;
-            if (onReport(task, await worker.run(task)) === false) queue.length = 0;
+            if (wanted(task)) onReport(task, await worker.run(task));
           }
         } catch (error) {
           worker.end();

@@ -8,6 +8,7 @@ import { expect, until } from '../process.mjs';
 export const title =
   'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, healthy and with a broker dead';
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
+export const isQuiet = true;
 
 const agreeWithinMs = 15_000;
 const sorted = (ids) => [...ids].sort((left, right) => left - right);

@@ -6,6 +6,7 @@ import { expect, run as runCommand, until } from '../process.mjs';
 export const title =
   'two of three controllers gone is never reported ready, and quorum recover brings the cluster back with its topics';
 export const needs = [];
+export const isQuiet = true;
 
 const wedgedWithinMs = 15_000;
 const watchedForMs = 8_000;

@@ -8,6 +8,7 @@ import { expect, run as runCommand, until } from '../process.mjs';
 export const title =
   'a damaged file of a stopped controller is repaired from the others or refused by its path, and the quorum goes on';
 export const needs = [];
+export const isQuiet = true;
 
 const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
 /** Longer than a controller's record of what is committed is behind. */

@@ -11,6 +11,7 @@ import { mountSmallDisk } from '../small-disk.mjs';
 export const title =
   'a producer fills the disk of a node: reads, groups and topics go on, writing too once there is room, and nothing acknowledged is lost';
 export const needs = ['kcat', 'python', 'mount'];
+export const isQuiet = true;
 
 const topic = 'filling';
 const partitions = 2;

@@ -43,7 +43,7 @@ describe('the same seed', () => {
   );
 
   it(
-    'plays the same way in fresh processes; .ci/run looks at 200 seeds',
+    'plays the same way in fresh processes; .ci/run looks at more seeds',
     async () => {
       const { exitCode, lines } = await runSim('--determinism', '--seeds', '4');
       expect(lines).toEqual(['4 seeds twice in one process and once in a fresh one: 0 hashes differ']);
