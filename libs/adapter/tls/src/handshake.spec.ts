@@ -36,12 +36,13 @@ const storesOf = (own?: KeyPair) =>
   });
 
 /** Who the server takes a client for, or why it does not. */
-async function meet(clientAuth: string, shown?: KeyPair) {
+async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
   const reasons: string[] = [];
   const handshake = createHandshake({
     stores: storesOf(node),
     clientAuth,
     principalOf: String,
+    wallMs,
     onRefused: ({ reason }) => reasons.push(reason),
   });
   const server = createServer().listen(0, host);
@@ -73,8 +74,7 @@ describe('a handshake', () => {
   );
 
   it('looks at the end of a certificate itself, as OpenSSL does not when a session is resumed', async () => {
-    const now = jest.spyOn(Date, 'now').mockReturnValue(Date.now() + 2 * 86_400_000);
-    expect(await meet('required', node).finally(() => now.mockRestore())).toMatch(/CERT_HAS_EXPIRED/);
+    expect(await meet('required', node, () => Date.now() + 2 * 86_400_000)).toMatch(/CERT_HAS_EXPIRED/);
   });
 
   it('finds no role inside of another name', async () => {

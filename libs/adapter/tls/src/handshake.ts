@@ -26,6 +26,8 @@ export interface HandshakeOptions {
   /** Undefined refuses the certificate. */
   readonly principalOf: (subject: string) => string | undefined;
   readonly onRefused: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
+  /** The wall clock, milliseconds since 1970; the system's when left out. */
+  readonly wallMs?: () => number;
 }
 
 /** Node's server does not say which of the sockets it was given an event is about, but for this. */
@@ -34,13 +36,13 @@ const plainOf = (secure: TLSSocket): Socket => (secure as unknown as { readonly 
 const distrust = ({ authorizationError }: TLSSocket): string =>
   `its certificate is not trusted: ${String(authorizationError)}`;
 
-function peerOf(socket: TLSSocket, { clientAuth, principalOf }: HandshakeOptions): TlsPeer | string {
+function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now }: HandshakeOptions): TlsPeer | string {
   const shown = socket.getPeerX509Certificate();
   if (shown === undefined)
     return clientAuth === 'required' ? 'it has no certificate' : { principal: undefined, uris: [] };
   if (!socket.authorized) return distrust(socket);
   // A session that is resumed brings along the verdict of its first handshake.
-  if (shown.validToDate.getTime() < Date.now()) return 'its certificate is not trusted: CERT_HAS_EXPIRED';
+  if (shown.validToDate.getTime() < wallMs()) return 'its certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
   const principal = principalOf(subject);
   return principal === undefined ? `no rule of ssl.principal.mapping.rules fits ${subject}` : { principal, uris };

@@ -2,9 +2,9 @@ import { createTopicsRpc } from '@milena/cluster-protocol';
 import { groupPartition } from '@milena/coordinator';
 import {
   isActiveBroker,
-  OFFSETS_TOPIC,
-  SHARE_STATE_TOPIC,
-  TRANSACTION_TOPIC,
+  type OFFSETS_TOPIC,
+  type SHARE_STATE_TOPIC,
+  type TRANSACTION_TOPIC,
   type MetadataImage,
 } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';

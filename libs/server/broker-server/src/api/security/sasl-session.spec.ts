@@ -58,7 +58,7 @@ describe('a connection to a listener with SASL', () => {
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 1 }]);
     let nowMs = 0;
     // Every request takes a second.
-    jest.spyOn(broker.context.platform.clock, 'monotonicMs').mockImplementation(() => (nowMs += 1_000));
+    Object.assign(broker.context.platform.clock, { monotonicMs: () => (nowMs += 1_000) });
     const pauseMs = async () =>
       (await broker.answer(apiVersions, 2, { clientSoftwareName: '', clientSoftwareVersion: '' })).throttleTimeMs;
     expect(await pauseMs()).toBe(0);
