@@ -65,6 +65,21 @@ describe('records and groups from the command line', () => {
       { groupId: 'billing', state: 'Empty', lag: 1, offsets: [{ topic: 'orders', committed: 2, end: 3, lag: 1 }] },
     ]);
     expect(await read()).toMatchObject({ code: 0, stdout: 'three\n' });
+    const reset = (...words: string[]) =>
+      run('milena', 'group', 'reset-offsets', 'billing', 'orders', ...words, '-o', 'ndjson', ...address);
+    for (const [to, offset] of Object.entries({ start: 0, 99: 3, '2001-01-01': 0, '2999-01-01T00:00:00Z': 3 }))
+      expect(JSON.parse((await reset('--to', to, '--dry-run')).stdout)).toEqual({
+        topic: 'orders',
+        partition: 0,
+        offset,
+      });
+    expect(await reset('--to', 'soon')).toMatchObject({ code: 2 });
+    expect(await reset('7', '--to', 'end')).toMatchObject({ code: 3 });
+    await reset('0', '--to', '1');
+    await reset('--to', 'start', '--dry-run');
+    expect(await read()).toMatchObject({ code: 0, stdout: 'two\nthree\n' });
+    expect(await run('milena', 'group', 'delete-offsets', 'billing', 'orders', ...address)).toMatchObject({ code: 0 });
+    expect(await read()).toMatchObject({ code: 0, stdout: 'one\ntwo\nthree\n' });
     const deleted = await run('milena', 'group', 'delete', 'billing', 'nobody', ...address);
     expect(deleted).toMatchObject({ code: 3, stdout: 'DELETED\nbilling\n' });
     expect(deleted.stderr).toContain('group nobody: GROUP_ID_NOT_FOUND');

@@ -270,7 +270,24 @@ async function groups(call, cluster, topic, group) {
       `GetGroup: ${JSON.stringify(described)}`,
     );
     await refused(call('GroupService/DeleteGroup', { name }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
+    const of = { name, topic: `topics/${topic}` };
+    const reset = (target) => call('GroupService/ResetGroupOffsets', { ...of, ...target });
+    await refused(reset({ offset: 0 }), 'FAILED_PRECONDITION', 'NON_EMPTY_GROUP');
+    await refused(call('GroupService/DeleteGroupOffsets', of), 'FAILED_PRECONDITION', 'GROUP_SUBSCRIBED_TO_TOPIC');
     await member.stop();
+    const committed = async () => (await call('GroupService/ListGroupOffsets', { parent: name })).offsets ?? [];
+    const targets = [
+      [{ position: 'LOG_POSITION_START' }, records],
+      [{ time: '2999-01-01T00:00:00Z' }, 0],
+      [{ time: '2001-01-01T00:00:00Z' }, records],
+    ];
+    for (const [target, expected] of targets) {
+      await reset(target);
+      const lag = (await committed()).reduce((sum, each) => sum + Number(each.lag), 0);
+      expect(lag === expected, `a lag of ${lag} after a reset to ${JSON.stringify(target)}`);
+    }
+    await call('GroupService/DeleteGroupOffsets', { ...of, partitionIndexes: [0, 2] });
+    expect(`${(await committed()).map(({ partition }) => partition)}` === '1', 'DeleteGroupOffsets left others');
     await call('GroupService/DeleteGroup', { name, validateOnly: true });
     await call('GroupService/DeleteGroup', { name });
     await refused(call('GroupService/GetGroup', { name }), 'NOT_FOUND', 'GROUP_ID_NOT_FOUND');

@@ -3,6 +3,7 @@ import type { ClusterOptions } from '../commands/cluster-options';
 import type { ConfigGetOptions, ConfigResource, ConfigSetOptions } from '../commands/config-commands';
 import type { ElectLeaderOptions } from '../commands/elect-leader';
 import type { FeatureChangeOptions } from '../commands/feature-commands';
+import type { ResetOffsetsOptions } from '../commands/group-offsets';
 import type { ReassignOptions } from '../commands/reassign-commands';
 import type { CreateOptions } from '../commands/topic-commands';
 import { bootstrapServerOption, commandConfigOption, count, outputOption, repeated } from './option-kinds';
@@ -95,7 +96,9 @@ export function addFeatures(program: Command): void {
 
 /** `milena group`. */
 export function addGroup(program: Command): void {
-  const group = program.command('group').description('list, describe and delete consumer groups');
+  const group = program
+    .command('group')
+    .description('list, describe and delete consumer groups, and change their offsets');
   clusterCommand(group, 'list', 'list the groups of all coordinators').action(async (options: ClusterOptions) =>
     (await import('../commands/group-list.js')).listGroupsCommand(options),
   );
@@ -109,6 +112,22 @@ export function addGroup(program: Command): void {
     .action(async (ids: string[], options: ClusterOptions) =>
       (await import('../commands/group-delete.js')).deleteGroupsCommand(ids, options),
     );
+  const offsets = () => import('../commands/group-offsets.js');
+  const ofOffsets = (name: string, description: string) =>
+    clusterCommand(group, name, description)
+      .argument('<group>')
+      .argument('<topic>')
+      .argument('[partition...]', 'only these');
+  ofOffsets('reset-offsets', 'say where a group without members goes on')
+    .requiredOption('--to <where>', 'start, end, an offset, or a time such as 2026-01-31T12:00:00Z')
+    .option('--dry-run', 'only show the offsets')
+    .action(async (groupId: string, topic: string, partitions: string[], options: ResetOffsetsOptions) =>
+      (await offsets()).resetOffsets({ groupId, topic, partitions }, options),
+    );
+  ofOffsets('delete-offsets', 'forget what a group committed in a topic that it reads no more').action(
+    async (groupId: string, topic: string, partitions: string[], options: ClusterOptions) =>
+      (await offsets()).deleteOffsets({ groupId, topic, partitions }, options),
+  );
 }
 
 /** `milena broker`. */

@@ -1,15 +1,20 @@
 import { listOffsets, metadata } from '@milena/kafka-protocol';
 import type { ClusterClient } from './cluster-client';
 
-const LATEST = -1;
+/** Kafka's timestamps for the two ends of a log. */
+export const LOG_ENDS = { start: -2, end: -1 } as const;
 const CONSUMER = -1;
 const READ_UNCOMMITTED = 0;
 
-/** End offsets by topic and partition; a partition whose leader is not to be had is left out. */
+/** Offsets by topic and partition; a partition whose leader is not to be had is left out, and an unknown topic. */
 export type PartitionEnds = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-/** Asks the leaders of these topics' partitions where their logs end; an unknown topic has no partitions. */
-export async function partitionEnds(cluster: ClusterClient, names: readonly string[]): Promise<PartitionEnds> {
+/** Asks the leaders of these topics' partitions where their logs end, or stood at a time: -1 where no record is as new. */
+export async function partitionEnds(
+  cluster: ClusterClient,
+  names: readonly string[],
+  timestamp: number = LOG_ENDS.end,
+): Promise<PartitionEnds> {
   const ends = new Map<string, Map<number, number>>();
   if (names.length === 0) return ends;
   const body = { topics: names.map((name) => ({ name })), allowAutoTopicCreation: false };
@@ -18,7 +23,7 @@ export async function partitionEnds(cluster: ClusterClient, names: readonly stri
   const wantedOf = (leader: number) =>
     topics.flatMap(({ name, partitions }) => {
       const led = partitions.filter(({ leaderId }) => leaderId === leader);
-      const wanted = led.map(({ partitionIndex }) => ({ partitionIndex, timestamp: LATEST }));
+      const wanted = led.map(({ partitionIndex }) => ({ partitionIndex, timestamp }));
       return name === null || led.length === 0 ? [] : [{ name, partitions: wanted }];
     });
   const ask = async (leader: number) => {

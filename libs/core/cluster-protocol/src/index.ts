@@ -55,6 +55,10 @@ export {
   type BrokerListGroupOffsetsRequest,
   type BrokerListGroupOffsetsResponse,
 } from './broker/list-group-offsets-rpc';
+export { commitGroupOffsetsRpc, type BrokerCommitGroupOffsetsRequest } from './broker/commit-group-offsets-rpc';
+export { deleteGroupOffsetsRpc, type BrokerDeleteGroupOffsetsRequest } from './broker/delete-group-offsets-rpc';
+export { findOffsetsRpc, type FindOffsetsRequest, type FindOffsetsResponse } from './broker/find-offsets-rpc';
+export type { PartitionOffset } from './broker/partition-offset';
 export type { ReplicaLogState } from './broker/replica-log-wire';
 export {
   listReplicaLogsRpc,

@@ -367,6 +367,7 @@ export {
   GroupSchema,
   GroupService,
   GroupState,
+  LogPosition,
 } from './gen/milena/admin/v1/group_pb';
 export {
   ElectLeadersRequest_ElectionType as AdminElectionType,
@@ -387,6 +388,12 @@ export {
 } from './gen/milena/admin/v1/topic_pb';
 export {
   BrokerAdminService,
+  CommitGroupOffsetsRequestSchema as BrokerCommitGroupOffsetsRequestSchema,
+  CommitGroupOffsetsResponseSchema as BrokerCommitGroupOffsetsResponseSchema,
+  DeleteGroupOffsetsRequestSchema as BrokerDeleteGroupOffsetsRequestSchema,
+  DeleteGroupOffsetsResponseSchema as BrokerDeleteGroupOffsetsResponseSchema,
+  FindOffsetsRequestSchema as BrokerFindOffsetsRequestSchema,
+  FindOffsetsResponseSchema as BrokerFindOffsetsResponseSchema,
   DeleteGroupRequestSchema as BrokerDeleteGroupRequestSchema,
   DeleteGroupResponseSchema as BrokerDeleteGroupResponseSchema,
   DescribeGroupRequestSchema as BrokerDescribeGroupRequestSchema,

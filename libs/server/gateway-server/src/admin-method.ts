@@ -30,7 +30,8 @@ export type AdminServiceDescriptor = Omit<DescService, 'method'> & {
   readonly method: Readonly<Record<string, DescMethod>>;
 };
 
-type Request<S extends AdminServiceDescriptor, Name extends keyof S['method']> = MessageShape<
+/** What the handler of a method is asked. */
+export type AdminRequest<S extends AdminServiceDescriptor, Name extends keyof S['method']> = MessageShape<
   S['method'][Name]['input']
 >;
 type Response<S extends AdminServiceDescriptor, Name extends keyof S['method']> = MessageInitShape<
@@ -44,7 +45,7 @@ export type AdminAnswer<S extends AdminServiceDescriptor, Name extends keyof S['
 
 /** A handler for every method of a service, by the methods' names in TypeScript. */
 export type AdminHandlers<S extends AdminServiceDescriptor> = {
-  readonly [Name in keyof S['method']]: (request: Request<S, Name>, call: AdminCall) => AdminAnswer<S, Name>;
+  readonly [Name in keyof S['method']]: (request: AdminRequest<S, Name>, call: AdminCall) => AdminAnswer<S, Name>;
 };
 
 /** The methods of a service with their handlers. */

@@ -3,9 +3,12 @@ import { MalformedInput } from '@milena/bytes';
 import { NO_EPOCH, offset } from '@milena/model';
 import { BrokerListGroupOffsetsRequestSchema, BrokerListReplicaLogsResponseSchema } from '@milena/proto';
 import type { Rpc } from '../rpc';
+import { commitGroupOffsetsRpc } from './commit-group-offsets-rpc';
+import { deleteGroupOffsetsRpc } from './delete-group-offsets-rpc';
 import { deleteGroupRpc } from './delete-group-rpc';
 import { describeGroupRpc } from './describe-group-rpc';
 import { describeReplicaLogsRpc } from './describe-replica-logs-rpc';
+import { findOffsetsRpc } from './find-offsets-rpc';
 import { listGroupOffsetsRpc } from './list-group-offsets-rpc';
 import { listGroupsRpc } from './list-groups-rpc';
 import { listReplicaLogsRpc } from './list-replica-logs-rpc';
@@ -67,6 +70,10 @@ const all: readonly { name: string; value: unknown; again: () => unknown }[] = [
       { topicPartition: orders, offset: offset(0), leaderEpoch: NO_EPOCH, metadata: '' },
     ],
   }),
+  ...requests(commitGroupOffsetsRpc, { groupId: 'g', topic: 't', offsets: [{ partition: 1, offset: offset(2) }] }),
+  ...requests(deleteGroupOffsetsRpc, { groupId: 'g', topic: 't', partitions: [0, 2] }),
+  ...requests(findOffsetsRpc, { topic: 't', partitions: [0, 2], timestamp: 1_800_000_000_000 }),
+  ...responses(findOffsetsRpc, { offsets: [{ partition: 1, offset: offset(2) }] }),
   ...requests(listReplicaLogsRpc, { limit: 5 }, { after: orders, limit: 5 }),
   ...responses(listReplicaLogsRpc, { logs }),
   ...requests(describeReplicaLogsRpc, { partitions: [orders] }),

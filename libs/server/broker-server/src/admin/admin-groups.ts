@@ -1,4 +1,6 @@
 import type {
+  BrokerCommitGroupOffsetsRequest,
+  BrokerDeleteGroupOffsetsRequest,
   BrokerDeleteGroupResponse,
   BrokerDescribeGroupResponse,
   BrokerListGroupOffsetsRequest,
@@ -6,11 +8,13 @@ import type {
   BrokerListGroupsRequest,
   BrokerListGroupsResponse,
 } from '@milena/cluster-protocol';
+import type { CommitOffsetsResponse } from '@milena/coordinator';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import {
   errorInfo,
   failure,
+  NO_EPOCH,
   offset,
   success,
   type ErrorName,
@@ -131,6 +135,38 @@ export async function listGroupOffsets(
       metadata,
     })),
   });
+}
+
+/** Commits offsets as Kafka's administrators do, without being a member. */
+export async function commitGroupOffsets(
+  groups: GroupCoordinators,
+  { groupId, topic, offsets }: BrokerCommitGroupOffsetsRequest,
+): Promise<Result<object>> {
+  const partitions = offsets.map((each) => ({ ...each, leaderEpoch: NO_EPOCH, metadata: '' }));
+  const { topics } = await groups.commitOffsets({
+    groupId,
+    generationId: -1,
+    memberId: '',
+    topics: [{ topic, partitions }],
+  });
+  const error = firstError(topics);
+  return error === undefined
+    ? success({})
+    : refusal(error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error, groupId);
+}
+
+/** Forgets offsets in a topic that no member reads. */
+export async function deleteGroupOffsets(
+  groups: GroupCoordinators,
+  { groupId, topic, partitions }: BrokerDeleteGroupOffsetsRequest,
+): Promise<Result<object>> {
+  const deleted = await groups.deleteOffsets({ groupId, topics: [{ topic, partitions }] });
+  const error = deleted.error === 'NONE' ? firstError(deleted.topics) : deleted.error;
+  return error === undefined ? success({}) : refusal(error, groupId);
+}
+
+function firstError(topics: CommitOffsetsResponse['topics']): ErrorName | undefined {
+  return topics.flatMap(({ partitions }) => partitions).find(({ error }) => error !== 'NONE')?.error;
 }
 
 function refusal(error: ErrorName, groupId: string): { readonly ok: false; readonly error: Failure } {

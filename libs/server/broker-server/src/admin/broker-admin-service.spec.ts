@@ -1,7 +1,10 @@
 import {
+  commitGroupOffsetsRpc,
+  deleteGroupOffsetsRpc,
   deleteGroupRpc,
   describeGroupRpc,
   describeReplicaLogsRpc,
+  findOffsetsRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
   listReplicaLogsRpc,
@@ -11,7 +14,7 @@ import {
 import type { DescribedMember, FetchedOffset, ListedGroup } from '@milena/coordinator';
 import { missingConsumerGroup, missingStreamsGroup } from '@milena/coordinator';
 import { consumerAssignment } from '@milena/kafka-protocol';
-import { addOffset, NO_EPOCH, type Result, ZERO_OFFSET } from '@milena/model';
+import { addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
 import { fakeGroups } from '../api/testing/fake-groups';
 import type { GroupCoordinators } from '../coordinator/group-coordinators';
@@ -44,7 +47,12 @@ function administered(scripted: Partial<GroupCoordinators>) {
     throw new Error('not asked');
   };
   serveBrokerAdmin(host, {
-    broker: { image: unused, config: undefined as never, groups: fakeGroups(scripted) },
+    broker: {
+      image: unused,
+      config: undefined as never,
+      replicaManager: undefined as never,
+      groups: fakeGroups(scripted),
+    },
     replicaLogs: { list: unused, find: unused },
     waitForMetadataEnd: unused,
   });
@@ -77,6 +85,19 @@ describe('BrokerAdminService, on logs', () => {
     expect(await ask(scene, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
       logs: [{ ...log, isLeader: false }],
     });
+  });
+
+  it('finds the first record of a time, or the end, where it leads', async () => {
+    const scene = new BrokerScene();
+    await scene.start(1, 2);
+    scene.createTopic([1, 2]);
+    await scene.time.advance(100);
+    await scene.produced(1, ['a', 'b', 'c']);
+    const find = (id: number, timestamp: number) =>
+      ask(scene, id, findOffsetsRpc, { topic: TOPIC.name, partitions: [0], timestamp });
+    expect(await find(1, 0)).toEqual({ offsets: [{ partition: 0, offset: 0 }] });
+    expect(await find(1, 2 ** 50)).toEqual({ offsets: [{ partition: 0, offset: 3 }] });
+    expect(await find(2, 0)).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
   it('leaves out what is not there, and goes on behind what was named', async () => {
@@ -265,4 +286,17 @@ describe('BrokerAdminService, on groups', () => {
     ]);
     expect(await positions({ topic: 'a', partition: 10 })).toEqual([['b', 0, 7]]);
   });
+});
+
+it('BrokerAdminService says why the offsets of a group with members stay', async () => {
+  const refused = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
+  const call = administered({
+    commitOffsets: () => Promise.resolve({ topics: refused('UNKNOWN_MEMBER_ID') }),
+    deleteOffsets: () => Promise.resolve({ error: 'NONE', topics: refused('GROUP_SUBSCRIBED_TO_TOPIC') }),
+  });
+  const names = { groupId: 'g', topic: 't' };
+  expect(await call(commitGroupOffsetsRpc, { ...names, offsets: [{ partition: 0, offset: ZERO_OFFSET }] })).toBe(
+    'NON_EMPTY_GROUP',
+  );
+  expect(await call(deleteGroupOffsetsRpc, { ...names, partitions: [0] })).toBe('GROUP_SUBSCRIBED_TO_TOPIC');
 });

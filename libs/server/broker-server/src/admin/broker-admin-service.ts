@@ -1,7 +1,10 @@
 import {
+  commitGroupOffsetsRpc,
+  deleteGroupOffsetsRpc,
   deleteGroupRpc,
   describeGroupRpc,
   describeReplicaLogsRpc,
+  findOffsetsRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
   listReplicaLogsRpc,
@@ -11,7 +14,15 @@ import {
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { BrokerContext } from '../broker-context';
-import { deleteGroup, describeGroup, listGroupOffsets, listGroups } from './admin-groups';
+import {
+  commitGroupOffsets,
+  deleteGroup,
+  deleteGroupOffsets,
+  describeGroup,
+  listGroupOffsets,
+  listGroups,
+} from './admin-groups';
+import { findOffsets } from './find-offsets';
 import type { ReplicaLogs } from './replica-logs';
 import { topicConfigs } from './topic-configs';
 
@@ -25,7 +36,7 @@ const METADATA_TIMEOUT_MS = 2_000;
 
 /** What the service answers from. */
 export interface BrokerAdminOptions {
-  readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups'>;
+  readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager'>;
   readonly replicaLogs: ReplicaLogs;
   /** Resolves to whether the broker has applied everything before `end` of the metadata log within the time. */
   readonly waitForMetadataEnd: (end: number, timeoutMs: number) => Promise<boolean>;
@@ -42,6 +53,9 @@ export function serveBrokerAdmin(
   serve(host, listGroupOffsetsRpc, (request) =>
     listGroupOffsets(broker.groups, bounded(request), () => broker.image()),
   );
+  serve(host, commitGroupOffsetsRpc, (request) => commitGroupOffsets(broker.groups, request));
+  serve(host, deleteGroupOffsetsRpc, (request) => deleteGroupOffsets(broker.groups, request));
+  serve(host, findOffsetsRpc, (request) => findOffsets(broker.replicaManager, request));
   serve(host, listReplicaLogsRpc, (request) => {
     const { after, limit } = bounded(request);
     return success({ logs: replicaLogs.list(after, limit) });

@@ -1,13 +1,17 @@
 import {
+  commitGroupOffsetsRpc,
+  deleteGroupOffsetsRpc,
   deleteGroupRpc,
   describeGroupRpc,
   describeReplicaLogsRpc,
+  findOffsetsRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
 } from '@milena/cluster-protocol';
 import { groupPartition } from '@milena/coordinator';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import { failure, NO_EPOCH, offset, success } from '@milena/model';
+import { LogPosition } from '@milena/proto';
 import { broker, GatewayScene, served, testUuid, topic } from '../testing/gateway-scene';
 
 /** Two brokers; partitions 0 and 1 of `__consumer_offsets` are led by brokers 1 and 2. */
@@ -210,5 +214,94 @@ describe('GroupService', () => {
       ],
       unreachable: ['brokers/2'],
     });
+  });
+});
+
+describe('the offsets of a group', () => {
+  const request = { name: `groups/${atOne}`, topic: 'topics/orders' };
+
+  /** Partitions hold the offsets from 10 to before 20, and 15 is the one of every time. */
+  async function start() {
+    const scene = await GatewayScene.with(cluster);
+    const changes: unknown[] = [];
+    const log = {
+      logStartOffset: offset(10),
+      logEndOffset: offset(21),
+      highWatermark: offset(20),
+      sizeInBytes: 1,
+      isLeader: true,
+    };
+    const ofLeader = [
+      served(describeReplicaLogsRpc, ({ partitions }) =>
+        success({ logs: partitions.map((topicPartition) => ({ ...log, topicPartition })) }),
+      ),
+      served(findOffsetsRpc, ({ partitions }) =>
+        success({ offsets: partitions.map((partition) => ({ partition, offset: offset(15) })) }),
+      ),
+    ];
+    const note = (change: object) => success({ count: changes.push(change) });
+    const empty = served(describeGroupRpc, () => success({ ...stable, members: [] }));
+    scene.server(
+      'broker1',
+      9094,
+      ...ofLeader,
+      empty,
+      served(commitGroupOffsetsRpc, note),
+      served(deleteGroupOffsetsRpc, note),
+    );
+    scene.server('broker2', 9094, ...ofLeader);
+    return { scene, changes };
+  }
+
+  it.each([
+    ['position', LogPosition.START, 10],
+    ['position', LogPosition.END, 20],
+    ['offset', 12n, 12],
+    ['offset', 0n, 10],
+    ['offset', 2n ** 62n, 20],
+    ['time', { seconds: 5n }, 15],
+  ])('are reset by %s (%#), within what the log has', async (kind, value, at) => {
+    const { scene, changes } = await start();
+    const answer = await scene.call('GroupService/ResetGroupOffsets', { ...request, target: { case: kind, value } });
+    expect(answer['offsets']).toMatchObject([{ committedOffset: `${at}` }, { partition: 1, committedOffset: `${at}` }]);
+    expect(changes).toEqual([
+      { groupId: atOne, topic: 'orders', offsets: [0, 1].map((partition) => ({ partition, offset: at })) },
+    ]);
+  });
+
+  const target = { case: 'position', value: LogPosition.END };
+
+  it.each([
+    [{ target, validateOnly: true }, undefined],
+    [{}, 'INVALID_REQUEST'],
+    [{ target: { case: 'offset', value: -1n } }, 'INVALID_REQUEST'],
+    [{ target: { case: 'time', value: { seconds: 2n ** 62n } } }, 'INVALID_REQUEST'],
+    [{ target, topic: 'topics/none' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    [{ target, partitionIndexes: [0, 2] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+    [{ target, partitionIndexes: [-1] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
+  ])('stay as they are when a reset is only checked, or refused (%#)', async (fields, code) => {
+    const { scene, changes } = await start();
+    expect((await scene.call('GroupService/ResetGroupOffsets', { ...request, ...fields })).failure?.code).toBe(code);
+    expect(changes).toEqual([]);
+  });
+
+  it('are not reset in part while a leader is away', async () => {
+    const { scene, changes } = await start();
+    scene.log.commit(topic('wide', 2, [1, -1]));
+    for (const to of [target, { case: 'time', value: {} }]) {
+      const { failure: failed } = await scene.call('GroupService/ResetGroupOffsets', {
+        ...request,
+        topic: 'topics/wide',
+        target: to,
+      });
+      expect(failed?.code).toBe('LEADER_NOT_AVAILABLE');
+    }
+    expect(changes).toEqual([]);
+  });
+
+  it('are deleted in the partitions that are named', async () => {
+    const { scene, changes } = await start();
+    expect(await scene.call('GroupService/DeleteGroupOffsets', { ...request, partitionIndexes: [1, 1] })).toEqual({});
+    expect(changes).toEqual([{ groupId: atOne, topic: 'orders', partitions: [1] }]);
   });
 });

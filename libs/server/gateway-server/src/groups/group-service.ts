@@ -1,13 +1,15 @@
 import { deleteGroupRpc, describeGroupRpc, type BrokerDescribeGroupResponse } from '@milena/cluster-protocol';
-import { failure, success } from '@milena/model';
+import { success } from '@milena/model';
 import { GroupService } from '@milena/proto';
 import { adminMethods, type AdminCall, type AdminMethod } from '../admin-method';
 import { askCoordinator } from './ask-coordinator';
+import { checkEmpty } from './check-empty';
 import type { GatewayContext } from '../gateway-context';
 import { groupMemberMessage } from './group-member-message';
 import { listGroupOffsets } from './group-offsets';
 import { groupStateMessage } from './group-state';
 import { listGroups } from './list-groups';
+import { deleteGroupOffsets, resetGroupOffsets } from './offset-changes';
 import { brokerName, groupName, parseGroupName } from '../resource-name';
 
 /** GroupService: each group from the broker that coordinates it. */
@@ -17,6 +19,8 @@ export function groupService(context: GatewayContext): readonly AdminMethod[] {
     getGroup: ({ name }, call) => getGroup(context, name, call),
     deleteGroup: (request, call) => deleteGroup(context, request, call),
     listGroupOffsets: (request, call) => listGroupOffsets(context, request, call),
+    resetGroupOffsets: (request, call) => resetGroupOffsets(context, request, call),
+    deleteGroupOffsets: (request, call) => deleteGroupOffsets(context, request, call),
   });
 }
 
@@ -51,14 +55,8 @@ async function deleteGroup(
   const parsed = parseGroupName(name, 'name');
   if (!parsed.ok) return parsed;
   const groupId = parsed.value;
-  if (!validateOnly) {
-    const deleted = await askCoordinator(context, groupId, deleteGroupRpc, { groupId }, call);
-    return deleted.ok ? success({}) : deleted;
-  }
-  const answer = await askCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
-  if (!answer.ok) return answer;
-  const { members } = answer.value.response;
-  if (members.length === 0) return success({});
-  const message = `group '${groupId}' has ${members.length} members`;
-  return failure('NON_EMPTY_GROUP', message, { about: { group: groupName(groupId) } });
+  const deleted = await (validateOnly
+    ? checkEmpty(context, groupId, call)
+    : askCoordinator(context, groupId, deleteGroupRpc, { groupId }, call));
+  return deleted.ok ? success({}) : deleted;
 }

@@ -2,6 +2,15 @@ import { incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import { success } from '@milena/model';
 import { GatewayScene, topic } from '../testing/gateway-scene';
 
+const acl = {
+  type: 'AccessControlEntryRecord',
+  resourceType: 'TOPIC',
+  resourceName: 'orders',
+  patternType: 'LITERAL',
+  principal: 'User:*',
+  host: '*',
+} as const;
+
 it('refuses every method to a caller without ACLs, but for the features and an empty list of topics', async () => {
   const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
   scene.log.commit(topic('orders', 1, [1]));
@@ -17,14 +26,6 @@ it('refuses every method to a caller without ACLs, but for the features and an e
 
 it('tells no configuration to who may change it and is forbidden to see it', async () => {
   const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
-  const acl = {
-    type: 'AccessControlEntryRecord',
-    resourceType: 'TOPIC',
-    resourceName: 'orders',
-    patternType: 'LITERAL',
-    principal: 'User:*',
-    host: '*',
-  } as const;
   const metadataOffset = scene.log.commit([
     ...topic('orders', 1, [1]),
     { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '5' },
@@ -39,4 +40,18 @@ it('tells no configuration to who may change it and is forbidden to see it', asy
   scene.log.commit([{ ...acl, operation: 'DESCRIBE_CONFIGS', permissionType: 'DENY' }]);
   await scene.look(2);
   expect(await scene.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
+});
+
+it.each(['Reset', 'Delete'])('wants READ of the topic too for %sGroupOffsets', async (verb) => {
+  const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+  scene.log.commit([
+    ...topic('orders', 1, [1]),
+    { ...acl, resourceType: 'GROUP', operation: 'ALL', permissionType: 'ALLOW' },
+  ]);
+  await scene.look(2);
+  const { failure } = await scene.call(`GroupService/${verb}GroupOffsets`, {
+    name: 'groups/orders',
+    topic: 'topics/orders',
+  });
+  expect(failure?.code).toBe('TOPIC_AUTHORIZATION_FAILED');
 });

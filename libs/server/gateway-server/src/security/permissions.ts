@@ -47,7 +47,9 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('GetTopicConfig ListTopicConfigs', topic('DESCRIBE_CONFIGS')),
   ...all('UpdateTopicConfigs', topic('ALTER_CONFIGS')),
   ...all('GetGroup ListGroupOffsets', group('DESCRIBE')),
-  ...all('DeleteGroup', group('DELETE')),
+  // The handlers of offsets ask for READ of the topic too.
+  ...all('DeleteGroup DeleteGroupOffsets', group('DELETE')),
+  ...all('ResetGroupOffsets', group('READ')),
 ]);
 
 interface Named {

@@ -1,4 +1,3 @@
-import type { MessageShape } from '@bufbuild/protobuf';
 import {
   createPartitionsRpc,
   createTopicsRpc,
@@ -9,13 +8,13 @@ import type { ConfigChange, CreatedTopic } from '@milena/controller';
 import { isInternalTopic } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 import { ConfigOperation, ReadConsistency, type ConfigAlteration, type TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
+import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext, MetadataChange } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { parseTopicName, topicName } from '../resource-name';
 import { aboutTopic, findTopic, ofTopic, topicMessage, type TopicMessage } from './topic-message';
 
-type Request<Name extends keyof typeof TopicService.method> = MessageShape<(typeof TopicService.method)[Name]['input']>;
+type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
 /** Creates a topic. */
 export async function createTopic(

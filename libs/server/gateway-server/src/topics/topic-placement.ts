@@ -1,17 +1,17 @@
-import type { MessageInitShape, MessageShape } from '@bufbuild/protobuf';
+import type { MessageInitShape } from '@bufbuild/protobuf';
 import { alterPartitionReassignmentsRpc, electLeadersRpc } from '@milena/cluster-protocol';
 import type { ElectionType, PartitionOutcomes, PartitionReassignment } from '@milena/controller';
 import type { PartitionState, TopicImage } from '@milena/metadata';
 import { success, type Failure, type Result } from '@milena/model';
 import { AdminElectionType, ReadConsistency, type PartitionFailureSchema, type TopicService } from '@milena/proto';
-import type { AdminAnswer, AdminCall } from '../admin-method';
+import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { invalidField } from '../invalid-field';
 import { reassignmentMessage, type ReassignmentMessage } from './list-reassignments';
 import { parseTopicName, partitionName } from '../resource-name';
 import { findTopic, ofTopic } from './topic-message';
 
-type Request<Name extends keyof typeof TopicService.method> = MessageShape<(typeof TopicService.method)[Name]['input']>;
+type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
 /** The topic id that stands for all topics (AIP-159). */
 const ALL_TOPICS = '-';

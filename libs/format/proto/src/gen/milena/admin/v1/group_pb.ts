@@ -6,13 +6,15 @@
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
+import type { Timestamp } from "@bufbuild/protobuf/wkt";
+import { file_google_protobuf_timestamp } from "@bufbuild/protobuf/wkt";
 import type { Message } from "@bufbuild/protobuf";
 
 /**
  * Describes the file milena/admin/v1/group.proto.
  */
 export const file_milena_admin_v1_group: GenFile = /*@__PURE__*/
-  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSJnChFMaXN0R3JvdXBzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIrCgZzdGF0ZXMYAyADKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZSJqChJMaXN0R3JvdXBzUmVzcG9uc2USJgoGZ3JvdXBzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSIfCg9HZXRHcm91cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSI5ChBHZXRHcm91cFJlc3BvbnNlEiUKBWdyb3VwGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwIsUBCgVHcm91cBIMCgRuYW1lGAEgASgJEhAKCGdyb3VwX2lkGAIgASgJEioKBXN0YXRlGAMgASgOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSFQoNcHJvdG9jb2xfdHlwZRgEIAEoCRIVCg1wcm90b2NvbF9uYW1lGAUgASgJEhMKC2Nvb3JkaW5hdG9yGAYgASgJEi0KB21lbWJlcnMYByADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBNZW1iZXIi1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIjoKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIjkKEkRlbGV0ZUdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJQChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkidwoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJItEBCgtHcm91cE9mZnNldBINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSGAoQY29tbWl0dGVkX29mZnNldBgDIAEoAxIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAIgBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gBiAEBEhAKA2xhZxgHIAEoA0gCiAEBQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrQgYKBF9sYWcqjAIKCkdyb3VwU3RhdGUSGwoXR1JPVVBfU1RBVEVfVU5TUEVDSUZJRUQQABIVChFHUk9VUF9TVEFURV9FTVBUWRABEiMKH0dST1VQX1NUQVRFX1BSRVBBUklOR19SRUJBTEFOQ0UQAhIkCiBHUk9VUF9TVEFURV9DT01QTEVUSU5HX1JFQkFMQU5DRRADEhYKEkdST1VQX1NUQVRFX1NUQUJMRRAEEhQKEEdST1VQX1NUQVRFX0RFQUQQBRIZChVHUk9VUF9TVEFURV9BU1NJR05JTkcQBhIbChdHUk9VUF9TVEFURV9SRUNPTkNJTElORxAHEhkKFUdST1VQX1NUQVRFX05PVF9SRUFEWRAIMogDCgxHcm91cFNlcnZpY2USWgoKTGlzdEdyb3VwcxIiLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVxdWVzdBojLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBzUmVzcG9uc2UiA5ACARJUCghHZXRHcm91cBIgLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuR2V0R3JvdXBSZXNwb25zZSIDkAIBElgKC0RlbGV0ZUdyb3VwEiMubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cFJlc3BvbnNlEmwKEExpc3RHcm91cE9mZnNldHMSKC5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIgOQAgFiBnByb3RvMw");
+  fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSJnChFMaXN0R3JvdXBzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIrCgZzdGF0ZXMYAyADKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZSJqChJMaXN0R3JvdXBzUmVzcG9uc2USJgoGZ3JvdXBzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSIfCg9HZXRHcm91cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSI5ChBHZXRHcm91cFJlc3BvbnNlEiUKBWdyb3VwGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwIsUBCgVHcm91cBIMCgRuYW1lGAEgASgJEhAKCGdyb3VwX2lkGAIgASgJEioKBXN0YXRlGAMgASgOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSFQoNcHJvdG9jb2xfdHlwZRgEIAEoCRIVCg1wcm90b2NvbF9uYW1lGAUgASgJEhMKC2Nvb3JkaW5hdG9yGAYgASgJEi0KB21lbWJlcnMYByADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBNZW1iZXIi1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIjoKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIjkKEkRlbGV0ZUdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJQChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkidwoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJItEBCgtHcm91cE9mZnNldBINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSGAoQY29tbWl0dGVkX29mZnNldBgDIAEoAxIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAIgBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gBiAEBEhAKA2xhZxgHIAEoA0gCiAEBQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrQgYKBF9sYWci4wEKGFJlc2V0R3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFEjAKCHBvc2l0aW9uGAQgASgOMhwubWlsZW5hLmFkbWluLnYxLkxvZ1Bvc2l0aW9uSAASEAoGb2Zmc2V0GAUgASgDSAASKgoEdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABIVCg12YWxpZGF0ZV9vbmx5GAcgASgIQggKBnRhcmdldCJKChlSZXNldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQiUwoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlKowCCgpHcm91cFN0YXRlEhsKF0dST1VQX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRR1JPVVBfU1RBVEVfRU1QVFkQARIjCh9HUk9VUF9TVEFURV9QUkVQQVJJTkdfUkVCQUxBTkNFEAISJAogR1JPVVBfU1RBVEVfQ09NUExFVElOR19SRUJBTEFOQ0UQAxIWChJHUk9VUF9TVEFURV9TVEFCTEUQBBIUChBHUk9VUF9TVEFURV9ERUFEEAUSGQoVR1JPVVBfU1RBVEVfQVNTSUdOSU5HEAYSGwoXR1JPVVBfU1RBVEVfUkVDT05DSUxJTkcQBxIZChVHUk9VUF9TVEFURV9OT1RfUkVBRFkQCCpZCgtMb2dQb3NpdGlvbhIcChhMT0dfUE9TSVRJT05fVU5TUEVDSUZJRUQQABIWChJMT0dfUE9TSVRJT05fU1RBUlQQARIUChBMT0dfUE9TSVRJT05fRU5EEAIy4wQKDEdyb3VwU2VydmljZRJaCgpMaXN0R3JvdXBzEiIubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXNwb25zZSIDkAIBElQKCEdldEdyb3VwEiAubWlsZW5hLmFkbWluLnYxLkdldEdyb3VwUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlc3BvbnNlIgOQAgESWAoLRGVsZXRlR3JvdXASIy5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVzcG9uc2USbAoQTGlzdEdyb3VwT2Zmc2V0cxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2UiA5ACARJqChFSZXNldEdyb3VwT2Zmc2V0cxIpLm1pbGVuYS5hZG1pbi52MS5SZXNldEdyb3VwT2Zmc2V0c1JlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuUmVzZXRHcm91cE9mZnNldHNSZXNwb25zZRJtChJEZWxldGVHcm91cE9mZnNldHMSKi5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
 
 /**
  * Asks for groups.
@@ -450,6 +452,150 @@ export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_group, 11);
 
 /**
+ * Says where a group is to go on.
+ *
+ * @generated from message milena.admin.v1.ResetGroupOffsetsRequest
+ */
+export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffsetsRequest"> & {
+  /**
+   * Resource name, `groups/billing`.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The topic, `topics/orders`.
+   *
+   * @generated from field: string topic = 2;
+   */
+  topic: string;
+
+  /**
+   * Partitions of it; all when empty.
+   *
+   * @generated from field: repeated int32 partition_indexes = 3;
+   */
+  partitionIndexes: number[];
+
+  /**
+   * Where, in each of them.
+   *
+   * @generated from oneof milena.admin.v1.ResetGroupOffsetsRequest.target
+   */
+  target: {
+    /**
+     * At one of its ends.
+     *
+     * @generated from field: milena.admin.v1.LogPosition position = 4;
+     */
+    value: LogPosition;
+    case: "position";
+  } | {
+    /**
+     * At this offset, or at the end that is nearest to it.
+     *
+     * @generated from field: int64 offset = 5;
+     */
+    value: bigint;
+    case: "offset";
+  } | {
+    /**
+     * At the first record of this time or later, or at the end.
+     *
+     * @generated from field: google.protobuf.Timestamp time = 6;
+     */
+    value: Timestamp;
+    case: "time";
+  } | { case: undefined; value?: undefined };
+
+  /**
+   * Tells the offsets, and commits nothing.
+   *
+   * @generated from field: bool validate_only = 7;
+   */
+  validateOnly: boolean;
+};
+
+/**
+ * Describes the message milena.admin.v1.ResetGroupOffsetsRequest.
+ * Use `create(ResetGroupOffsetsRequestSchema)` to create a new message.
+ */
+export const ResetGroupOffsetsRequestSchema: GenMessage<ResetGroupOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_group, 12);
+
+/**
+ * Where the group goes on.
+ *
+ * @generated from message milena.admin.v1.ResetGroupOffsetsResponse
+ */
+export type ResetGroupOffsetsResponse = Message<"milena.admin.v1.ResetGroupOffsetsResponse"> & {
+  /**
+   * The offsets, by partition.
+   *
+   * @generated from field: repeated milena.admin.v1.GroupOffset offsets = 1;
+   */
+  offsets: GroupOffset[];
+};
+
+/**
+ * Describes the message milena.admin.v1.ResetGroupOffsetsResponse.
+ * Use `create(ResetGroupOffsetsResponseSchema)` to create a new message.
+ */
+export const ResetGroupOffsetsResponseSchema: GenMessage<ResetGroupOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_group, 13);
+
+/**
+ * Asks that offsets be forgotten.
+ *
+ * @generated from message milena.admin.v1.DeleteGroupOffsetsRequest
+ */
+export type DeleteGroupOffsetsRequest = Message<"milena.admin.v1.DeleteGroupOffsetsRequest"> & {
+  /**
+   * Resource name, `groups/billing`.
+   *
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * The topic, `topics/orders`.
+   *
+   * @generated from field: string topic = 2;
+   */
+  topic: string;
+
+  /**
+   * Partitions of it; all when empty.
+   *
+   * @generated from field: repeated int32 partition_indexes = 3;
+   */
+  partitionIndexes: number[];
+};
+
+/**
+ * Describes the message milena.admin.v1.DeleteGroupOffsetsRequest.
+ * Use `create(DeleteGroupOffsetsRequestSchema)` to create a new message.
+ */
+export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_group, 14);
+
+/**
+ * The offsets are gone.
+ *
+ * @generated from message milena.admin.v1.DeleteGroupOffsetsResponse
+ */
+export type DeleteGroupOffsetsResponse = Message<"milena.admin.v1.DeleteGroupOffsetsResponse"> & {
+};
+
+/**
+ * Describes the message milena.admin.v1.DeleteGroupOffsetsResponse.
+ * Use `create(DeleteGroupOffsetsResponseSchema)` to create a new message.
+ */
+export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_admin_v1_group, 15);
+
+/**
  * What a group is doing.
  *
  * @generated from enum milena.admin.v1.GroupState
@@ -526,6 +672,40 @@ export const GroupStateSchema: GenEnum<GroupState> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_group, 0);
 
 /**
+ * An end of a partition.
+ *
+ * @generated from enum milena.admin.v1.LogPosition
+ */
+export enum LogPosition {
+  /**
+   * None.
+   *
+   * @generated from enum value: LOG_POSITION_UNSPECIFIED = 0;
+   */
+  UNSPECIFIED = 0,
+
+  /**
+   * The oldest record that is kept.
+   *
+   * @generated from enum value: LOG_POSITION_START = 1;
+   */
+  START = 1,
+
+  /**
+   * Behind the newest record that can be read.
+   *
+   * @generated from enum value: LOG_POSITION_END = 2;
+   */
+  END = 2,
+}
+
+/**
+ * Describes the enum milena.admin.v1.LogPosition.
+ */
+export const LogPositionSchema: GenEnum<LogPosition> = /*@__PURE__*/
+  enumDesc(file_milena_admin_v1_group, 1);
+
+/**
  * Consumer groups. Each is asked of the broker that coordinates it, at every call.
  *
  * @generated from service milena.admin.v1.GroupService
@@ -570,6 +750,26 @@ export const GroupService: GenService<{
     methodKind: "unary";
     input: typeof ListGroupOffsetsRequestSchema;
     output: typeof ListGroupOffsetsResponseSchema;
+  },
+  /**
+   * Says where a group without members goes on in a topic. A group that is not there yet comes into being.
+   *
+   * @generated from rpc milena.admin.v1.GroupService.ResetGroupOffsets
+   */
+  resetGroupOffsets: {
+    methodKind: "unary";
+    input: typeof ResetGroupOffsetsRequestSchema;
+    output: typeof ResetGroupOffsetsResponseSchema;
+  },
+  /**
+   * Forgets what a group committed in a topic that none of its members reads.
+   *
+   * @generated from rpc milena.admin.v1.GroupService.DeleteGroupOffsets
+   */
+  deleteGroupOffsets: {
+    methodKind: "unary";
+    input: typeof DeleteGroupOffsetsRequestSchema;
+    output: typeof DeleteGroupOffsetsResponseSchema;
   },
 }> = /*@__PURE__*/
   serviceDesc(file_milena_admin_v1_group, 0);

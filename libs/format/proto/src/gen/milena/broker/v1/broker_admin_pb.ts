@@ -12,7 +12,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file milena/broker/v1/broker_admin.proto.
  */
 export const file_milena_broker_v1_broker_admin: GenFile = /*@__PURE__*/
-  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJFCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJIigKFERlc2NyaWJlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIoQBChVEZXNjcmliZUdyb3VwUmVzcG9uc2USDQoFc3RhdGUYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRIVCg1wcm90b2NvbF9uYW1lGAMgASgJEi4KB21lbWJlcnMYBCADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwTWVtYmVyIqQBCgtHcm91cE1lbWJlchIRCgltZW1iZXJfaWQYASABKAkSHgoRZ3JvdXBfaW5zdGFuY2VfaWQYAiABKAlIAIgBARIRCgljbGllbnRfaWQYAyABKAkSEwoLY2xpZW50X2hvc3QYBCABKAkSEAoIbWV0YWRhdGEYBSABKAwSEgoKYXNzaWdubWVudBgGIAEoDEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiJgoSRGVsZXRlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UiaQoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSLQoFYWZ0ZXIYAiABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgDIAEoBSIwCgxQYXJ0aXRpb25LZXkSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFIkoKGExpc3RHcm91cE9mZnNldHNSZXNwb25zZRIuCgdvZmZzZXRzGAEgAygLMh0ubWlsZW5hLmJyb2tlci52MS5Hcm91cE9mZnNldCJ4CgtHcm91cE9mZnNldBIxCglwYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIOCgZvZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgREhAKCG1ldGFkYXRhGAQgASgJIlYKFkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QSLQoFYWZ0ZXIYASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgCIAEoBSJFChdMaXN0UmVwbGljYUxvZ3NSZXNwb25zZRIqCgRsb2dzGAEgAygLMhwubWlsZW5hLmJyb2tlci52MS5SZXBsaWNhTG9nIlAKGkRlc2NyaWJlUmVwbGljYUxvZ3NSZXF1ZXN0EjIKCnBhcnRpdGlvbnMYASADKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleSJJChtEZXNjcmliZVJlcGxpY2FMb2dzUmVzcG9uc2USKgoEbG9ncxgBIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuUmVwbGljYUxvZyLqAQoKUmVwbGljYUxvZxIxCglwYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIYChBsb2dfc3RhcnRfb2Zmc2V0GAIgASgDEhYKDmxvZ19lbmRfb2Zmc2V0GAMgASgDEhYKDmhpZ2hfd2F0ZXJtYXJrGAQgASgDEhIKCnNpemVfYnl0ZXMYBSABKAMSEQoJaXNfbGVhZGVyGAYgASgIEhcKCmxhc3RfZXBvY2gYByABKBFIAIgBARIQCghpc193aG9sZRgIIAEoCEINCgtfbGFzdF9lcG9jaCI+ChdMaXN0VG9waWNDb25maWdzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRIUCgxtZXRhZGF0YV9lbmQYAiABKAMiTwoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEjMKB2NvbmZpZ3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLlRvcGljQ29uZmlnVmFsdWUiTQoQVG9waWNDb25maWdWYWx1ZRILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlMt0FChJCcm9rZXJBZG1pblNlcnZpY2USVwoKTGlzdEdyb3VwcxIjLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3Vwc1JlcXVlc3QaJC5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cHNSZXNwb25zZRJgCg1EZXNjcmliZUdyb3VwEiYubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZUdyb3VwUmVxdWVzdBonLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVHcm91cFJlc3BvbnNlEloKC0RlbGV0ZUdyb3VwEiQubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cFJlcXVlc3QaJS5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwUmVzcG9uc2USaQoQTGlzdEdyb3VwT2Zmc2V0cxIpLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QaKi5taWxlbmEuYnJva2VyLnYxLkxpc3RHcm91cE9mZnNldHNSZXNwb25zZRJmCg9MaXN0UmVwbGljYUxvZ3MSKC5taWxlbmEuYnJva2VyLnYxLkxpc3RSZXBsaWNhTG9nc1JlcXVlc3QaKS5taWxlbmEuYnJva2VyLnYxLkxpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEnIKE0Rlc2NyaWJlUmVwbGljYUxvZ3MSLC5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlUmVwbGljYUxvZ3NSZXF1ZXN0Gi0ubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZVJlcGxpY2FMb2dzUmVzcG9uc2USaQoQTGlzdFRvcGljQ29uZmlncxIpLm1pbGVuYS5icm9rZXIudjEuTGlzdFRvcGljQ29uZmlnc1JlcXVlc3QaKi5taWxlbmEuYnJva2VyLnYxLkxpc3RUb3BpY0NvbmZpZ3NSZXNwb25zZWIGcHJvdG8z");
+  fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJFCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJIigKFERlc2NyaWJlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIoQBChVEZXNjcmliZUdyb3VwUmVzcG9uc2USDQoFc3RhdGUYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRIVCg1wcm90b2NvbF9uYW1lGAMgASgJEi4KB21lbWJlcnMYBCADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwTWVtYmVyIqQBCgtHcm91cE1lbWJlchIRCgltZW1iZXJfaWQYASABKAkSHgoRZ3JvdXBfaW5zdGFuY2VfaWQYAiABKAlIAIgBARIRCgljbGllbnRfaWQYAyABKAkSEwoLY2xpZW50X2hvc3QYBCABKAkSEAoIbWV0YWRhdGEYBSABKAwSEgoKYXNzaWdubWVudBgGIAEoDEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiJgoSRGVsZXRlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UiaQoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSLQoFYWZ0ZXIYAiABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgDIAEoBSIwCgxQYXJ0aXRpb25LZXkSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFIkoKGExpc3RHcm91cE9mZnNldHNSZXNwb25zZRIuCgdvZmZzZXRzGAEgAygLMh0ubWlsZW5hLmJyb2tlci52MS5Hcm91cE9mZnNldCJ4CgtHcm91cE9mZnNldBIxCglwYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIOCgZvZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgREhAKCG1ldGFkYXRhGAQgASgJInAKGUNvbW1pdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSMgoHb2Zmc2V0cxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uT2Zmc2V0IjQKD1BhcnRpdGlvbk9mZnNldBIRCglwYXJ0aXRpb24YASABKAUSDgoGb2Zmc2V0GAIgASgDIhwKGkNvbW1pdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIlAKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSEgoKcGFydGl0aW9ucxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSJKChJGaW5kT2Zmc2V0c1JlcXVlc3QSDQoFdG9waWMYASABKAkSEgoKcGFydGl0aW9ucxgCIAMoBRIRCgl0aW1lc3RhbXAYAyABKAMiSQoTRmluZE9mZnNldHNSZXNwb25zZRIyCgdvZmZzZXRzGAEgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiVgoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBItCgVhZnRlchgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg0KBWxpbWl0GAIgASgFIkUKF0xpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2ciUAoaRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QSMgoKcGFydGl0aW9ucxgBIAMoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5IkkKG0Rlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRIqCgRsb2dzGAEgAygLMhwubWlsZW5hLmJyb2tlci52MS5SZXBsaWNhTG9nIuoBCgpSZXBsaWNhTG9nEjEKCXBhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5EhgKEGxvZ19zdGFydF9vZmZzZXQYAiABKAMSFgoObG9nX2VuZF9vZmZzZXQYAyABKAMSFgoOaGlnaF93YXRlcm1hcmsYBCABKAMSEgoKc2l6ZV9ieXRlcxgFIAEoAxIRCglpc19sZWFkZXIYBiABKAgSFwoKbGFzdF9lcG9jaBgHIAEoEUgAiAEBEhAKCGlzX3dob2xlGAggASgIQg0KC19sYXN0X2Vwb2NoIj4KF0xpc3RUb3BpY0NvbmZpZ3NSZXF1ZXN0Eg0KBXRvcGljGAEgASgJEhQKDG1ldGFkYXRhX2VuZBgCIAEoAyJPChhMaXN0VG9waWNDb25maWdzUmVzcG9uc2USMwoHY29uZmlncxgBIAMoCzIiLm1pbGVuYS5icm9rZXIudjEuVG9waWNDb25maWdWYWx1ZSJNChBUb3BpY0NvbmZpZ1ZhbHVlEgsKA2tleRgBIAEoCRISCgV2YWx1ZRgCIAEoCUgAiAEBEg4KBnNvdXJjZRgDIAEoBUIICgZfdmFsdWUymwgKEkJyb2tlckFkbWluU2VydmljZRJXCgpMaXN0R3JvdXBzEiMubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBzUmVxdWVzdBokLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3Vwc1Jlc3BvbnNlEmAKDURlc2NyaWJlR3JvdXASJi5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlR3JvdXBSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZUdyb3VwUmVzcG9uc2USWgoLRGVsZXRlR3JvdXASJC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBolLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBSZXNwb25zZRJpChBMaXN0R3JvdXBPZmZzZXRzEikubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEm8KEkNvbW1pdEdyb3VwT2Zmc2V0cxIrLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVxdWVzdBosLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVzcG9uc2USbwoSRGVsZXRlR3JvdXBPZmZzZXRzEisubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZRJaCgtGaW5kT2Zmc2V0cxIkLm1pbGVuYS5icm9rZXIudjEuRmluZE9mZnNldHNSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5GaW5kT2Zmc2V0c1Jlc3BvbnNlEmYKD0xpc3RSZXBsaWNhTG9ncxIoLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2UScgoTRGVzY3JpYmVSZXBsaWNhTG9ncxIsLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QaLS5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRJpChBMaXN0VG9waWNDb25maWdzEikubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlYgZwcm90bzM");
 
 /**
  * Asks for groups.
@@ -394,6 +394,190 @@ export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 11);
 
 /**
+ * Says where a group is to go on in a topic.
+ *
+ * @generated from message milena.broker.v1.CommitGroupOffsetsRequest
+ */
+export type CommitGroupOffsetsRequest = Message<"milena.broker.v1.CommitGroupOffsetsRequest"> & {
+  /**
+   * Group id.
+   *
+   * @generated from field: string group_id = 1;
+   */
+  groupId: string;
+
+  /**
+   * Topic.
+   *
+   * @generated from field: string topic = 2;
+   */
+  topic: string;
+
+  /**
+   * The offsets.
+   *
+   * @generated from field: repeated milena.broker.v1.PartitionOffset offsets = 3;
+   */
+  offsets: PartitionOffset[];
+};
+
+/**
+ * Describes the message milena.broker.v1.CommitGroupOffsetsRequest.
+ * Use `create(CommitGroupOffsetsRequestSchema)` to create a new message.
+ */
+export const CommitGroupOffsetsRequestSchema: GenMessage<CommitGroupOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 12);
+
+/**
+ * An offset in a partition of a topic that is named beside it.
+ *
+ * @generated from message milena.broker.v1.PartitionOffset
+ */
+export type PartitionOffset = Message<"milena.broker.v1.PartitionOffset"> & {
+  /**
+   * Index of the partition.
+   *
+   * @generated from field: int32 partition = 1;
+   */
+  partition: number;
+
+  /**
+   * The offset.
+   *
+   * @generated from field: int64 offset = 2;
+   */
+  offset: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.PartitionOffset.
+ * Use `create(PartitionOffsetSchema)` to create a new message.
+ */
+export const PartitionOffsetSchema: GenMessage<PartitionOffset> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 13);
+
+/**
+ * The offsets are committed.
+ *
+ * @generated from message milena.broker.v1.CommitGroupOffsetsResponse
+ */
+export type CommitGroupOffsetsResponse = Message<"milena.broker.v1.CommitGroupOffsetsResponse"> & {
+};
+
+/**
+ * Describes the message milena.broker.v1.CommitGroupOffsetsResponse.
+ * Use `create(CommitGroupOffsetsResponseSchema)` to create a new message.
+ */
+export const CommitGroupOffsetsResponseSchema: GenMessage<CommitGroupOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 14);
+
+/**
+ * Asks that offsets of a group in a topic be forgotten.
+ *
+ * @generated from message milena.broker.v1.DeleteGroupOffsetsRequest
+ */
+export type DeleteGroupOffsetsRequest = Message<"milena.broker.v1.DeleteGroupOffsetsRequest"> & {
+  /**
+   * Group id.
+   *
+   * @generated from field: string group_id = 1;
+   */
+  groupId: string;
+
+  /**
+   * Topic.
+   *
+   * @generated from field: string topic = 2;
+   */
+  topic: string;
+
+  /**
+   * Indexes of the partitions.
+   *
+   * @generated from field: repeated int32 partitions = 3;
+   */
+  partitions: number[];
+};
+
+/**
+ * Describes the message milena.broker.v1.DeleteGroupOffsetsRequest.
+ * Use `create(DeleteGroupOffsetsRequestSchema)` to create a new message.
+ */
+export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 15);
+
+/**
+ * The offsets are gone.
+ *
+ * @generated from message milena.broker.v1.DeleteGroupOffsetsResponse
+ */
+export type DeleteGroupOffsetsResponse = Message<"milena.broker.v1.DeleteGroupOffsetsResponse"> & {
+};
+
+/**
+ * Describes the message milena.broker.v1.DeleteGroupOffsetsResponse.
+ * Use `create(DeleteGroupOffsetsResponseSchema)` to create a new message.
+ */
+export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 16);
+
+/**
+ * Asks where partitions of a topic stood at a time.
+ *
+ * @generated from message milena.broker.v1.FindOffsetsRequest
+ */
+export type FindOffsetsRequest = Message<"milena.broker.v1.FindOffsetsRequest"> & {
+  /**
+   * Topic.
+   *
+   * @generated from field: string topic = 1;
+   */
+  topic: string;
+
+  /**
+   * Indexes of the partitions.
+   *
+   * @generated from field: repeated int32 partitions = 2;
+   */
+  partitions: number[];
+
+  /**
+   * Milliseconds since 1970.
+   *
+   * @generated from field: int64 timestamp = 3;
+   */
+  timestamp: bigint;
+};
+
+/**
+ * Describes the message milena.broker.v1.FindOffsetsRequest.
+ * Use `create(FindOffsetsRequestSchema)` to create a new message.
+ */
+export const FindOffsetsRequestSchema: GenMessage<FindOffsetsRequest> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 17);
+
+/**
+ * What was found.
+ *
+ * @generated from message milena.broker.v1.FindOffsetsResponse
+ */
+export type FindOffsetsResponse = Message<"milena.broker.v1.FindOffsetsResponse"> & {
+  /**
+   * Of each partition, the first record of that time or later; the high watermark where there is none.
+   *
+   * @generated from field: repeated milena.broker.v1.PartitionOffset offsets = 1;
+   */
+  offsets: PartitionOffset[];
+};
+
+/**
+ * Describes the message milena.broker.v1.FindOffsetsResponse.
+ * Use `create(FindOffsetsResponseSchema)` to create a new message.
+ */
+export const FindOffsetsResponseSchema: GenMessage<FindOffsetsResponse> = /*@__PURE__*/
+  messageDesc(file_milena_broker_v1_broker_admin, 18);
+
+/**
  * Asks for replicas.
  *
  * @generated from message milena.broker.v1.ListReplicaLogsRequest
@@ -419,7 +603,7 @@ export type ListReplicaLogsRequest = Message<"milena.broker.v1.ListReplicaLogsRe
  * Use `create(ListReplicaLogsRequestSchema)` to create a new message.
  */
 export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 12);
+  messageDesc(file_milena_broker_v1_broker_admin, 19);
 
 /**
  * Replicas on a broker's disk.
@@ -440,7 +624,7 @@ export type ListReplicaLogsResponse = Message<"milena.broker.v1.ListReplicaLogsR
  * Use `create(ListReplicaLogsResponseSchema)` to create a new message.
  */
 export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 13);
+  messageDesc(file_milena_broker_v1_broker_admin, 20);
 
 /**
  * Asks for certain replicas.
@@ -461,7 +645,7 @@ export type DescribeReplicaLogsRequest = Message<"milena.broker.v1.DescribeRepli
  * Use `create(DescribeReplicaLogsRequestSchema)` to create a new message.
  */
 export const DescribeReplicaLogsRequestSchema: GenMessage<DescribeReplicaLogsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 14);
+  messageDesc(file_milena_broker_v1_broker_admin, 21);
 
 /**
  * The replicas that are here.
@@ -482,7 +666,7 @@ export type DescribeReplicaLogsResponse = Message<"milena.broker.v1.DescribeRepl
  * Use `create(DescribeReplicaLogsResponseSchema)` to create a new message.
  */
 export const DescribeReplicaLogsResponseSchema: GenMessage<DescribeReplicaLogsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 15);
+  messageDesc(file_milena_broker_v1_broker_admin, 22);
 
 /**
  * The log of one replica.
@@ -552,7 +736,7 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
  * Use `create(ReplicaLogSchema)` to create a new message.
  */
 export const ReplicaLogSchema: GenMessage<ReplicaLog> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 16);
+  messageDesc(file_milena_broker_v1_broker_admin, 23);
 
 /**
  * Asks for the configuration of a topic.
@@ -581,7 +765,7 @@ export type ListTopicConfigsRequest = Message<"milena.broker.v1.ListTopicConfigs
  * Use `create(ListTopicConfigsRequestSchema)` to create a new message.
  */
 export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 17);
+  messageDesc(file_milena_broker_v1_broker_admin, 24);
 
 /**
  * The configuration of a topic.
@@ -602,7 +786,7 @@ export type ListTopicConfigsResponse = Message<"milena.broker.v1.ListTopicConfig
  * Use `create(ListTopicConfigsResponseSchema)` to create a new message.
  */
 export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 18);
+  messageDesc(file_milena_broker_v1_broker_admin, 25);
 
 /**
  * A config key with the value in force.
@@ -637,7 +821,7 @@ export type TopicConfigValue = Message<"milena.broker.v1.TopicConfigValue"> & {
  * Use `create(TopicConfigValueSchema)` to create a new message.
  */
 export const TopicConfigValueSchema: GenMessage<TopicConfigValue> = /*@__PURE__*/
-  messageDesc(file_milena_broker_v1_broker_admin, 19);
+  messageDesc(file_milena_broker_v1_broker_admin, 26);
 
 /**
  * Served by every broker on its listener for peers. What concerns a request as a whole is refused with a gRPC status and
@@ -685,6 +869,36 @@ export const BrokerAdminService: GenService<{
     methodKind: "unary";
     input: typeof ListGroupOffsetsRequestSchema;
     output: typeof ListGroupOffsetsResponseSchema;
+  },
+  /**
+   * Commits offsets for a group without members; NON_EMPTY_GROUP when it has some.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.CommitGroupOffsets
+   */
+  commitGroupOffsets: {
+    methodKind: "unary";
+    input: typeof CommitGroupOffsetsRequestSchema;
+    output: typeof CommitGroupOffsetsResponseSchema;
+  },
+  /**
+   * Forgets offsets of a group; GROUP_SUBSCRIBED_TO_TOPIC while its members read the topic.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.DeleteGroupOffsets
+   */
+  deleteGroupOffsets: {
+    methodKind: "unary";
+    input: typeof DeleteGroupOffsetsRequestSchema;
+    output: typeof DeleteGroupOffsetsResponseSchema;
+  },
+  /**
+   * Finds offsets in partitions that this broker leads; fails as a whole with the first that it cannot.
+   *
+   * @generated from rpc milena.broker.v1.BrokerAdminService.FindOffsets
+   */
+  findOffsets: {
+    methodKind: "unary";
+    input: typeof FindOffsetsRequestSchema;
+    output: typeof FindOffsetsResponseSchema;
   },
   /**
    * Lists replicas on this broker's disk, by topic and partition.

@@ -1,0 +1,112 @@
+import { metadata, offsetCommit, offsetDelete } from '@milena/kafka-protocol';
+import { errorName } from '@milena/model';
+import { CommandFailure } from '../command-failure';
+import { withCluster, type ClusterClient } from '../kafka/cluster-client';
+import { kafkaFailure, throwOnError } from '../kafka/kafka-failure';
+import { LOG_ENDS, partitionEnds } from '../kafka/partition-ends';
+import { printRows, type Column } from '../output/printer';
+import type { ClusterOptions } from './cluster-options';
+import { partitionNumber } from './partition-numbers';
+
+/** The last version of OffsetCommit that calls topics by their names. */
+const BY_NAME_VERSION = 9;
+
+/** The offsets that a command is about: those of all partitions unless some are named. */
+export interface OffsetsOf {
+  readonly groupId: string;
+  readonly topic: string;
+  readonly partitions: readonly string[];
+}
+
+/** Options of `milena group reset-offsets`. */
+export interface ResetOffsetsOptions extends ClusterOptions {
+  /** `start`, `end`, an offset, or a time of ISO 8601. */
+  readonly to: string;
+  readonly dryRun?: boolean;
+}
+
+const COLUMNS: readonly Column<{ readonly topic: string; readonly partition: number }>[] = [
+  { heading: 'TOPIC', cell: ({ topic }) => topic },
+  { heading: 'PARTITION', cell: ({ partition }) => partition },
+];
+
+/** Where a group is to go on: at an offset, or the end of the log that is nearest to it; or at a time. */
+function parseTarget(text: string): { readonly offset: number } | { readonly timestamp: number } {
+  if (text === 'start' || text === 'end') return { offset: text === 'start' ? 0 : Infinity };
+  if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
+  const timestamp = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : NaN;
+  if (timestamp >= 0) return { timestamp };
+  throw new CommandFailure(2, `--to ${text}: must be start, end, an offset, or a time such as 2026-01-31T12:00:00Z`);
+}
+
+async function partitionsOf(cluster: ClusterClient, { topic, partitions }: OffsetsOf): Promise<readonly number[]> {
+  const named = new Set(partitions.map((text) => partitionNumber(text, 'partition')));
+  const [found] = (await cluster.any.request(metadata, { topics: [{ name: topic }], allowAutoTopicCreation: false }))
+    .topics;
+  throwOnError(`topic ${topic}`, found?.errorCode ?? -1);
+  const all = (found?.partitions ?? []).map(({ partitionIndex }) => partitionIndex);
+  const stray = [...named].find((partition) => partition >= all.length);
+  if (stray !== undefined)
+    throw new CommandFailure(3, `topic ${topic}: there is no partition ${stray}; it has ${all.length}`);
+  return [...(named.size > 0 ? named : all)].sort((left, right) => left - right);
+}
+
+async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnType<typeof parseTarget>) {
+  const { topic } = of;
+  const partitions = await partitionsOf(cluster, of);
+  const at = async (timestamp: number) => (await partitionEnds(cluster, [topic], timestamp)).get(topic);
+  // The ends first: what is written in between is then found, or lies behind them.
+  const [ends, firsts] = [await at(LOG_ENDS.end), await at('timestamp' in target ? target.timestamp : LOG_ENDS.start)];
+  return partitions.map((partition) => {
+    const [end, first] = [ends?.get(partition), firsts?.get(partition)];
+    if (end === undefined || first === undefined) throw kafkaFailure(`${topic}-${partition}`, 'LEADER_NOT_AVAILABLE');
+    const wanted = 'offset' in target ? Math.min(target.offset, end) : first;
+    return { topic, partition, offset: first < 0 ? end : Math.max(first, wanted) };
+  });
+}
+
+const firstError = (topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]) =>
+  topics.flatMap(({ partitions }) => partitions).find(({ errorCode }) => errorCode !== 0) ?? { errorCode: 0 };
+
+/** `milena group reset-offsets`: says where a group without members goes on in a topic (KIP-122). */
+export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions): Promise<void> {
+  const { groupId, topic: name } = of;
+  const target = parseTarget(options.to);
+  await withCluster(options, async (cluster) => {
+    const rows = await offsetsAt(cluster, of, target);
+    const partitions = rows.map(({ partition, offset }) => ({
+      partitionIndex: partition,
+      committedOffset: offset,
+      committedMetadata: '',
+    }));
+    const body = { groupId, memberId: '', topics: [{ name, partitions }] };
+    if (options.dryRun !== true)
+      await cluster.askCoordinator(groupId, async (coordinator) => {
+        const outcome = firstError(
+          (await coordinator.request(offsetCommit, body, { versionMax: BY_NAME_VERSION })).topics,
+        );
+        if (errorName(outcome.errorCode) === 'UNKNOWN_MEMBER_ID')
+          throw kafkaFailure(`group ${groupId}`, 'NON_EMPTY_GROUP');
+        return outcome;
+      });
+    await printRows(options.output, rows, [...COLUMNS, { heading: 'OFFSET', cell: ({ offset }) => offset }]);
+  });
+}
+
+/** `milena group delete-offsets`: forgets what a group committed in a topic that none of its members reads (KIP-496). */
+export async function deleteOffsets(of: OffsetsOf, options: ClusterOptions): Promise<void> {
+  const { groupId, topic } = of;
+  await withCluster(options, async (cluster) => {
+    const indexes = await partitionsOf(cluster, of);
+    const topics = [{ name: topic, partitions: indexes.map((partitionIndex) => ({ partitionIndex })) }];
+    await cluster.askCoordinator(groupId, async (coordinator) => {
+      const answer = await coordinator.request(offsetDelete, { groupId, topics });
+      return answer.errorCode === 0 ? firstError(answer.topics) : answer;
+    });
+    await printRows(
+      options.output,
+      indexes.map((partition) => ({ topic, partition })),
+      COLUMNS,
+    );
+  });
+}

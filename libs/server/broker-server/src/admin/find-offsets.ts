@@ -1,0 +1,26 @@
+import type { FindOffsetsRequest, FindOffsetsResponse } from '@milena/cluster-protocol';
+import { errorInfo, failure, NO_EPOCH, offset, success, topicPartitionName, type Result } from '@milena/model';
+import type { BrokerContext } from '../broker-context';
+import type { OffsetAnswer, OffsetSpec } from '../partition/offset-query';
+
+/** Where partitions that are led here stood at a time. */
+export async function findOffsets(
+  replicas: Pick<BrokerContext['replicaManager'], 'listOffsets'>,
+  { topic, partitions, timestamp }: FindOffsetsRequest,
+): Promise<Result<FindOffsetsResponse>> {
+  const ask = (spec: OffsetSpec) => {
+    const how = { spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
+    const queries = partitions.map((partition) => ({ ...how, topicPartition: { topic, partition } }));
+    return new Promise<readonly OffsetAnswer[]>((resolve) => replicas.listOffsets(queries, resolve));
+  };
+  // The ends first: what is written in between is then found, or lies behind them.
+  const [ends, found] = [await ask('latest'), await ask(timestamp)];
+  const failed = [...ends, ...found].find(({ error }) => error !== 'NONE');
+  if (failed !== undefined && failed.error !== 'NONE')
+    return failure(failed.error, `${topicPartitionName(failed.topicPartition)}: ${errorInfo(failed.error).text}`);
+  const offsets = ends.map(({ topicPartition: { partition }, offset: end }, index) => {
+    const at = found[index]?.offset ?? -1;
+    return { partition, offset: offset(at < 0 ? end : at) };
+  });
+  return success({ offsets });
+}

@@ -1,0 +1,16 @@
+import { describeGroupRpc } from '@milena/cluster-protocol';
+import { failure, success, type Result } from '@milena/model';
+import type { AdminCall } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { groupName } from '../resource-name';
+import { askCoordinator } from './ask-coordinator';
+
+/** What a change that needs a group without members would meet: NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. */
+export async function checkEmpty(context: GatewayContext, groupId: string, call: AdminCall): Promise<Result<object>> {
+  const answer = await askCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
+  if (!answer.ok) return answer;
+  const { members } = answer.value.response;
+  if (members.length === 0) return success({});
+  const message = `group '${groupId}' has ${members.length} members`;
+  return failure('NON_EMPTY_GROUP', message, { about: { group: groupName(groupId) } });
+}

@@ -1,0 +1,84 @@
+import { commitGroupOffsetsRpc, deleteGroupOffsetsRpc } from '@milena/cluster-protocol';
+import { failure, success, type Result } from '@milena/model';
+import { ReadConsistency, type GroupService } from '@milena/proto';
+import type { AdminAnswer, AdminCall, AdminRequest } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { parseGroupName, parseTopicName } from '../resource-name';
+import { findTopic } from '../topics/topic-message';
+import type { LedPartition } from '../topics/topic-partitions';
+import { askCoordinator } from './ask-coordinator';
+import { checkEmpty } from './check-empty';
+import { targetOffsets } from './target-offsets';
+
+type Service = typeof GroupService;
+
+/** The offsets that a request is about. */
+interface Meant {
+  readonly groupId: string;
+  readonly topic: string;
+  readonly partitions: readonly LedPartition[];
+}
+
+async function meantBy(
+  context: GatewayContext,
+  request: Pick<AdminRequest<Service, 'deleteGroupOffsets'>, 'name' | 'topic' | 'partitionIndexes'>,
+  call: AdminCall,
+): Promise<Result<Meant>> {
+  const [groupId, topic] = [parseGroupName(request.name, 'name'), parseTopicName(request.topic, 'topic')];
+  if (!groupId.ok) return groupId;
+  if (!topic.ok) return topic;
+  const denial = call.access.denial('READ', 'TOPIC', topic.value);
+  if (denial !== undefined) return failure(denial, `${call.principal} may not read ${request.topic}`);
+  const metadata = await context.read({ readConsistency: ReadConsistency.LINEARIZABLE }, call);
+  const found = metadata.ok ? findTopic(metadata.value.image, request.topic, 'topic') : metadata;
+  if (!found.ok) return found;
+  const named = [...new Set(request.partitionIndexes)].sort((left, right) => left - right);
+  const partitions: LedPartition[] = [];
+  for (const partition of named.length > 0 ? named : Array(found.value.partitionCount).keys()) {
+    const state = found.value.partition(partition);
+    if (state === undefined)
+      return invalidField(
+        'partition_indexes',
+        `${request.topic} has no partition ${partition}`,
+        'UNKNOWN_TOPIC_OR_PARTITION',
+      );
+    partitions.push({ topicPartition: { topic: topic.value, partition }, leaderId: state.leader });
+  }
+  return success({ groupId: groupId.value, topic: topic.value, partitions });
+}
+
+/** Says where a group without members goes on, as `kafka-consumer-groups --reset-offsets` does (KIP-122). */
+export async function resetGroupOffsets(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'resetGroupOffsets'>,
+  call: AdminCall,
+): AdminAnswer<Service, 'resetGroupOffsets'> {
+  const meant = await meantBy(context, request, call);
+  if (!meant.ok) return meant;
+  const { groupId, topic, partitions } = meant.value;
+  const found = await targetOffsets(context, partitions, request.target, call);
+  if (!found.ok) return found;
+  const offsets = found.value;
+  const done = await (request.validateOnly
+    ? checkEmpty(context, groupId, call)
+    : askCoordinator(context, groupId, commitGroupOffsetsRpc, { groupId, topic, offsets }, call));
+  if (!done.ok && !(request.validateOnly && done.error.code === 'GROUP_ID_NOT_FOUND')) return done;
+  return success({
+    offsets: offsets.map(({ partition, offset }) => ({ topic, partition, committedOffset: BigInt(offset) })),
+  });
+}
+
+/** Forgets what a group committed in a topic (KIP-496). */
+export async function deleteGroupOffsets(
+  context: GatewayContext,
+  request: AdminRequest<Service, 'deleteGroupOffsets'>,
+  call: AdminCall,
+): AdminAnswer<Service, 'deleteGroupOffsets'> {
+  const meant = await meantBy(context, request, call);
+  if (!meant.ok) return meant;
+  const { groupId, topic } = meant.value;
+  const partitions = meant.value.partitions.map(({ topicPartition }) => topicPartition.partition);
+  const deleted = await askCoordinator(context, groupId, deleteGroupOffsetsRpc, { groupId, topic, partitions }, call);
+  return deleted.ok ? success({}) : deleted;
+}

@@ -1,0 +1,71 @@
+import { timestampMs } from '@bufbuild/protobuf/wkt';
+import { findOffsetsRpc, type PartitionOffset } from '@milena/cluster-protocol';
+import { failure, NO_NODE, offset, success, type Result, type TopicPartition } from '@milena/model';
+import { LogPosition, type GroupService } from '@milena/proto';
+import type { AdminCall, AdminRequest } from '../admin-method';
+import type { GatewayContext } from '../gateway-context';
+import { invalidField } from '../invalid-field';
+import { partitionKey } from '../partition-key';
+import { partitionName } from '../resource-name';
+import { leaderLogs, type LedPartition } from '../topics/topic-partitions';
+
+type Target = AdminRequest<typeof GroupService, 'resetGroupOffsets'>['target'];
+type Found = Promise<Result<readonly PartitionOffset[]>>;
+
+/** The offsets that a target means in partitions of one topic, as their leaders say; fails when one of those does not. */
+export async function targetOffsets(
+  context: GatewayContext,
+  partitions: readonly LedPartition[],
+  target: Target,
+  call: AdminCall,
+): Found {
+  const unled = partitions.find(({ leaderId }) => leaderId === NO_NODE);
+  if (unled !== undefined) return noLeader(unled.topicPartition);
+  if (target.case === 'time') return atTime(context, partitions, timestampMs(target.value), call);
+  if (target.case === 'offset' && target.value < 0n) return invalidField('offset', 'must not be negative');
+  if (target.case === 'offset') return nearest(context, partitions, Number(target.value), call);
+  if (target.value === LogPosition.START) return nearest(context, partitions, 0, call);
+  if (target.value === LogPosition.END) return nearest(context, partitions, Infinity, call);
+  return invalidField('target', 'one of position, offset and time must be set');
+}
+
+async function nearest(
+  context: GatewayContext,
+  partitions: readonly LedPartition[],
+  wanted: number,
+  call: AdminCall,
+): Found {
+  const { logs } = await leaderLogs(context, partitions, call);
+  const offsets: PartitionOffset[] = [];
+  for (const { topicPartition } of partitions) {
+    const log = logs.get(partitionKey(topicPartition));
+    if (log === undefined) return noLeader(topicPartition);
+    const within = Math.max(log.logStartOffset, Math.min(wanted, log.highWatermark));
+    offsets.push({ partition: topicPartition.partition, offset: offset(within) });
+  }
+  return success(offsets);
+}
+
+async function atTime(
+  context: GatewayContext,
+  partitions: readonly LedPartition[],
+  timestamp: number,
+  call: AdminCall,
+): Found {
+  if (timestamp < 0 || !Number.isSafeInteger(timestamp)) return invalidField('time', 'is out of range');
+  const topic = partitions[0]?.topicPartition.topic ?? '';
+  const offsets: (readonly PartitionOffset[])[] = [];
+  for (const leader of new Set(partitions.map(({ leaderId }) => leaderId))) {
+    const led = partitions
+      .filter(({ leaderId }) => leaderId === leader)
+      .map(({ topicPartition }) => topicPartition.partition);
+    const answer = await context.askBroker(leader, findOffsetsRpc, { topic, partitions: led, timestamp }, call);
+    if (!answer.ok) return answer;
+    offsets.push(answer.value.offsets);
+  }
+  return success(offsets.flat().sort((left, right) => left.partition - right.partition));
+}
+
+function noLeader(topicPartition: TopicPartition): Result<never> {
+  return failure('LEADER_NOT_AVAILABLE', `no leader of ${partitionName(topicPartition)} answers`);
+}
