@@ -90,6 +90,12 @@ async function javaCopies(cluster, rounds) {
   await delay(2_000);
   const kills = await killInTurn(cluster, 'copy', { most: rounds, isOver: () => isOver });
   await copying;
+  // A commit is answered before its markers are written.
+  await until(
+    'the last transactions to be read',
+    throughWithinMs,
+    async () => (await readAll(bootstrap, 'copy')).length >= records.length,
+  );
   judge(await readAll(bootstrap, 'copy'), records.length);
   const described = await kafkaTool('kafka-transactions', bootstrap, 'describe', '--transactional-id', 'java-0');
   expect(described.includes('CompleteCommit'), `kafka-transactions describes ${described}`);

@@ -127,10 +127,19 @@ async function transactions(client) {
   expect(committed === 5, `committed is offset ${committed}, not 5, after an abort`);
   await transact('second', true, 9);
   const wanted = [...numbered('first', 10), ...numbered('second', 10)];
-  sameValues(await client.call('read', { topic, committed: true }), wanted, 'read_committed');
+  // A commit is answered before its markers are written, by Apache Kafka too.
+  const read = await until('the second transaction to be read', settleMs, async () => {
+    const values = await client.call('read', { topic, committed: true });
+    return values.length >= wanted.length && values;
+  });
+  sameValues(read, wanted, 'read_committed');
   const all = await client.call('read', { topic });
   expect(all.length === 30, `read_uncommitted gives ${all.length} of 30 records`);
-  expect((await client.call('committed', { group, topic })) === 9, 'the last offset is not committed');
+  await until(
+    'the last offset to be committed',
+    settleMs,
+    async () => (await client.call('committed', { group, topic })) === 9,
+  );
   return '';
 }
 
