@@ -6,8 +6,10 @@ import { performance } from 'node:perf_hooks';
 import { root } from '../cluster.mjs';
 import { run } from '../process.mjs';
 
-export const npm = (cwd, ...args) =>
-  run('npm', [...args, '--prefix', cwd, '--ignore-scripts', '--no-audit', '--no-fund'], { cwd, timeoutMs: 300_000 });
+/** With a level of its own: after `npm run --silent` it would inherit that, and say nothing. */
+const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=warn'];
+
+export const npm = (cwd, ...args) => run('npm', [...args, '--prefix', cwd, ...flags], { cwd, timeoutMs: 300_000 });
 
 /** Runs `use` with a project that has the package and kafkajs, and with what npm said of packing and installing it. */
 export async function withPackage(use) {
