@@ -152,11 +152,14 @@ describe.each(['stopped', 'killed'] as const)('the folder of a %s broker', (how)
 });
 
 describe('what stands in a log directory', () => {
-  it('under the name of a retired partition says that its folder was not lost', async () => {
-    const disk = await leaveFolder('killed');
-    disk.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
-    expect((await openDirectory(disk)).size).toBe(0);
-  });
+  it.each(['stopped', 'killed'] as const)(
+    'under the name of a retired partition says that its folder was not lost (%s)',
+    async (how) => {
+      const disk = await leaveFolder(how);
+      disk.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
+      expect((await openDirectory(disk)).size).toBe(0);
+    },
+  );
 
   it.each([
     ['stopped', 180],
