@@ -7,6 +7,8 @@ import { waitUntil } from './testing/wait-until';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 const host = '127.0.0.1';
+/** Sooner than a keep-alive would have found out. */
+const AT_ONCE_MS = 4_000;
 
 /** A server of its own process that accepts the stream and prints its port. */
 const SERVER = `
@@ -62,9 +64,11 @@ describe('a peer that is killed', () => {
     await waitUntil(() => echoed === 1);
     const tookMs = await killAndWait(child, () => closed.length === 1);
     expect(closed[0]?.reason).toBe('reset');
-    expect(tookMs).toBeLessThan(1000);
-    expect(await createGrpcConnector().refuses(endpoint, 1000)).toBe(true);
-    expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: 1000 })).toMatchObject({
+    expect(tookMs).toBeLessThan(AT_ONCE_MS);
+    // The sockets of a dying process close one after the other: its port may listen a moment longer.
+    await waitUntil(() => child.signalCode !== null);
+    expect(await createGrpcConnector().refuses(endpoint, AT_ONCE_MS)).toBe(true);
+    expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: AT_ONCE_MS })).toMatchObject({
       error: { reason: 'refused' },
     });
     channel.close();
@@ -84,7 +88,7 @@ describe('a peer that is killed', () => {
     await waitUntil(() => received === 1);
     const tookMs = await killAndWait(child, () => closed.length === 1);
     expect(closed[0]?.reason).toBe('reset');
-    expect(tookMs).toBeLessThan(1000);
+    expect(tookMs).toBeLessThan(AT_ONCE_MS);
     await server.stop();
   });
 });

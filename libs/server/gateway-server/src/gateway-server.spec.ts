@@ -47,7 +47,7 @@ describe('a gateway', () => {
     const { methods } = new GatewayScene().gateway;
     const names = methods.map(({ method }) => `${method.parent.name}/${method.name}`);
     expect(names).toEqual(expect.arrayContaining(['QuorumService/GetQuorum', 'GroupService/ListGroupOffsets']));
-    expect(methods).toHaveLength(32);
+    expect(methods).toHaveLength(34);
     for (const { answer } of methods) expect(answer).toBeInstanceOf(Function);
   });
 });
