@@ -1,6 +1,6 @@
 import type { Uuid } from '@milena/model';
 import type { Disk, Logger } from '@milena/platform';
-import { readTextFile, writeFile } from './small-file';
+import { readTextFile } from './small-file';
 
 /**
  * Says of which lives of the broker a log directory has all they were to keep. A killed process loses nothing that it wrote,
@@ -10,6 +10,8 @@ import { readTextFile, writeFile } from './small-file';
 export const BOOT_NOTE_FILE = '.milena_boot';
 /** Lives that are noted: of those only the last can be registered whose answer came to nobody. */
 const LIVES_MAX = 16;
+/** Room for all of them, and less than a page: a process that is killed has written all of it or nothing. */
+const NOTE_BYTES = 640;
 
 /** Former lives of a broker of which nothing is lost. */
 export interface FormerLives {
@@ -22,16 +24,26 @@ export interface FormerLives {
 /** No life is known of which nothing is lost. */
 export const NO_FORMER_LIVES: FormerLives = { brokerEpoch: undefined, incarnationIds: [] };
 
-/** Replaces the note. An I/O error only has the next start be distrusted: what was noted before holds still. */
+/**
+ * Writes the note over the one before, which takes no room: a broker whose disk is full is started again and again. An I/O
+ * error only has the next start be distrusted.
+ */
 export function writeBootNote(
   { disk, path: folder, logger }: { readonly disk: Disk; readonly path: string; readonly logger: Logger },
   { brokerEpoch = -1, incarnationIds }: FormerLives,
 ): void {
   const path = `${folder}/${BOOT_NOTE_FILE}`;
-  const note = { version: 0, bootId: disk.bootId(), brokerEpoch, incarnationIds: incarnationIds.slice(-LIVES_MAX) };
+  // The boot stands last, so that a write that fails half-way cannot give the lives of another boot to this one.
+  const note = { version: 0, brokerEpoch, incarnationIds: incarnationIds.slice(-LIVES_MAX), bootId: disk.bootId() };
+  const bytes = Buffer.from(JSON.stringify(note).padEnd(NOTE_BYTES));
   try {
-    writeFile(disk, `${path}.tmp`, Buffer.from(JSON.stringify(note)));
-    disk.rename(`${path}.tmp`, path);
+    const file = disk.open(path, { create: true });
+    try {
+      file.pwrite(bytes, 0);
+      if (file.size() > bytes.length) file.truncate(bytes.length);
+    } finally {
+      file.close();
+    }
   } catch (error) {
     logger.warn('the life of the broker is not noted', { path, error });
   }

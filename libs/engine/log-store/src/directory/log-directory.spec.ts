@@ -168,6 +168,27 @@ describe('log directory', () => {
       expect(await next()).toEqual([false]);
     });
 
+    it('has everything though its disk is full at every start', async () => {
+      const { disk, next } = await killed((before) => before.setCapacity(0));
+      const lives = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(22, 'A'));
+      for (const life of lives) {
+        disk.crash('keep');
+        await next(life);
+      }
+      disk.crash('keep');
+      expect(await next()).toEqual([...lives.slice(-16), true]);
+    });
+
+    it('is distrusted only once for a note that is noise', async () => {
+      const { disk, next } = await killed((before) =>
+        before.open('/data/.milena_boot').pwrite(Buffer.alloc(5_000, 'x'), 0),
+      );
+      disk.crash('keep');
+      expect(await next('second')).toEqual([false]);
+      disk.crash('keep');
+      expect(await next()).toEqual(['second', true]);
+    });
+
     it('has everything but the append that was under way', async () => {
       const { disk, next } = await killed((before) => {
         const file = before.open(segment);
