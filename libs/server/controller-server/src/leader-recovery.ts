@@ -16,7 +16,7 @@ interface ComparedLogs {
 
 /**
  * Finds leaders for partitions of which nobody is known to be whole, as after a power failure: asks the replicas that are
- * there how far their logs go, and elects by that (decision 34). Looks when brokers come or go, and then again and again
+ * there how far their logs go, and elects by that (decision 35). Looks when brokers come or go, and then again and again
  * while there is something to find.
  */
 export class LeaderRecovery {

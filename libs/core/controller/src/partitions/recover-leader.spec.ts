@@ -76,8 +76,10 @@ describe('a partition whose records are not', () => {
   const syncsFirst = false;
   const lost = [end(1, 6, 80), end(2, 6, 81)];
 
-  it('is led by the best there is, as recovering, when nobody eligible is left to wait for', () => {
-    expect(recovered({ ends: lost, syncsFirst, state: { elr: [] } })).toEqual({
+  it('waits for its last leader, though that may have lost records, and then is led by the best there is', () => {
+    const failure = { ends: [end(1, 5, 60, true), end(2, 6, 81)], syncsFirst, state: { elr: [], lastKnownElr: [3] } };
+    expect(recovered(failure)).toBeUndefined();
+    expect(recovered({ ...failure, isPatienceOver: true })).toEqual({
       leader: 2,
       isr: [2],
       elr: [],
@@ -127,11 +129,8 @@ describe('logs of which none is known to have had every record', () => {
     expect(recovered({ state: { ...state, lastKnownElr: [3] }, ends })).toBeUndefined();
   });
 
-  it.each([
-    ['nobody is', { lastKnownElr: [] }, true],
-    ['that one had not synced them', { lastKnownElr: [3] }, false],
-  ])('are the best there is where %s', (_name, state, syncsFirst) => {
-    const found = recovered({ state: { ...state, elr: [] }, syncsFirst, ends: [end(1, 7, 10), end(2, 7, 5)] });
+  it('are the best there is where nobody is', () => {
+    const found = recovered({ state: { elr: [], lastKnownElr: [] }, ends: [end(1, 7, 10), end(2, 7, 5)] });
     expect(found).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
   });
 });

@@ -51,19 +51,17 @@ export function replicasToCompare(state: PartitionState, rules: PartitionRules):
  * one's epoch leads. A higher epoch proves nothing: a leader commits records of older epochs without writing one of its
  * own (Raft, figure 8).
  *
- * Other records may have been lost with a machine, and whoever stayed whole may still come back: then a
- * leader is found only when nobody eligible is left, or when as many lost their machines as the topic does not bear and
- * nobody has come back for a while; it is the one with the highest last epoch, then the highest end, and counts as elected
- * uncleanly. Undefined while nobody is to lead.
+ * Without that proof, once nobody who is away is waited for, the highest last epoch leads, then the highest end, and counts as
+ * elected uncleanly. Undefined while nobody is to lead.
  */
 export function recoverLeader(
   { topicId, partitionId, state }: UnsettledPartition,
   ends: readonly ReplicaLogEnd[],
-  { rules, isPatienceOver }: RecoveryContext,
+  context: RecoveryContext,
 ): RecoveredLeader | undefined {
+  const { rules } = context;
   const asked = replicasToCompare(state, rules);
-  const holders = fewestHolders(state, rules);
-  const needed = state.replicas.length - holders + 1;
+  const needed = state.replicas.length - fewestHolders(state, rules) + 1;
   const known = asked.flatMap((id) => ends.find(({ brokerId }) => brokerId === id) ?? []);
   if (known.length < needed) return undefined;
   // An empty log beside others may be that of a disk that was replaced: it proves nothing.
@@ -71,10 +69,7 @@ export function recoverLeader(
   const telling = written.length === 0 ? known : written;
   const isHolder = ({ brokerId }: ReplicaLogEnd): boolean => state.lastKnownElr.includes(brokerId);
   const isComplete = rules.syncsFirst && telling.length >= needed && telling.some(isHolder);
-  const isHolderAway = rules.syncsFirst && state.lastKnownElr.length > 0 && !known.some(isHolder);
-  const isMissed = state.isr.length + state.elr.length > 0 || isHolderAway;
-  const tooManyLost = known.filter(({ isWhole }) => !isWhole).length >= holders;
-  if (!isComplete && isMissed && !(isPatienceOver && tooManyLost)) return undefined;
+  if (!isComplete && isSomebodyAwaited(state, known, context)) return undefined;
   const holderEpoch = isComplete ? furthest(telling.filter(isHolder)).lastEpoch : undefined;
   const candidates = isComplete ? telling.filter(({ lastEpoch }) => lastEpoch === holderEpoch) : known;
   const leader = furthest(candidates).brokerId;
@@ -87,6 +82,23 @@ export function recoverLeader(
     lossyReplicas: isComplete ? [] : state.replicas,
   });
   return record === undefined ? undefined : { record, isComplete };
+}
+
+/**
+ * Whether a replica that is away may have more than the `known` ones. One that has every record is waited for until as many
+ * have lost their machines as the topic does not bear, and patience is over. A last leader that may have lost what was not
+ * synced is still likely to have the most, and is waited for while patience lasts.
+ */
+function isSomebodyAwaited(
+  state: PartitionState,
+  known: readonly ReplicaLogEnd[],
+  { rules, isPatienceOver }: RecoveryContext,
+): boolean {
+  const { isr, elr, lastKnownElr } = state;
+  const isHolderAway = lastKnownElr.length > 0 && !known.some(({ brokerId }) => lastKnownElr.includes(brokerId));
+  const isWholeOneAway = isr.length + elr.length > 0 || (isHolderAway && rules.syncsFirst);
+  if (!isPatienceOver) return isWholeOneAway || isHolderAway;
+  return isWholeOneAway && known.filter(({ isWhole }) => !isWhole).length < fewestHolders(state, rules);
 }
 
 /** On how many replicas an acknowledged record was at least. */
