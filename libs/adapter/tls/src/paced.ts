@@ -3,12 +3,23 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KeyCounts } from '@milena/model';
 import type { Handshake } from './handshake';
 
-/** Milliseconds between two handshakes of an address. */
-const APART_MS = { trusted: 4, distrusted: 100 };
+/** Milliseconds between two handshakes of an address, and behind a connection that is closed instead. */
+const APART_MS = { trusted: 4, distrusted: 100, closed: 1 };
 /** An address is distrusted while it has begun so many lately that have come to nothing yet. */
 const UNPROVEN = { count: 30, withinMs: 5_000 };
 /** What has waited longer at such an address is closed: its client may be gone, which is not seen while nothing is read. */
 const WAIT_MS_MAX = 5_000;
+/** A distrusted line that is too long to be served in that time anyway has so many pauses for one, unless somebody logs in. */
+const FLOOD = { length: WAIT_MS_MAX / APART_MS.distrusted, pauses: 10 };
+
+/** The connections of one address that wait for their handshakes. */
+interface Line {
+  readonly address: string | undefined;
+  length: number;
+  isFlood: boolean;
+  /** Resolves when the next to come has its turn. */
+  end: Promise<void>;
+}
 
 /** How time passes; specs have their own. */
 interface PacingTime {
@@ -18,12 +29,12 @@ interface PacingTime {
 const systemTime: PacingTime = { pause: delay, nowMs: () => performance.now() };
 
 /**
- * Begins the handshakes of one address one after the other. Each holds the event loop for a millisecond or two, and hundreds that
+ * Begins the handshakes of one address one after the other. Each holds the event loop for milliseconds, and hundreds that
  * come at once would do so without a break. An address whose handshakes or logins fail or stall gets far fewer, but still some:
  * others may be behind it, too. Those that wait are connections, which their listener bounds.
  */
 export function paced(handshake: Handshake, { pause, nowMs }: PacingTime = systemTime): Handshake {
-  const pauses = new Map<string | undefined, Promise<void>>();
+  const lines = new Map<string | undefined, Line>();
   const unproven = new KeyCounts<string | undefined>();
 
   /** Counts a handshake against its address, until what it gives is called or the time is over. */
@@ -35,19 +46,34 @@ export function paced(handshake: Handshake, { pause, nowMs }: PacingTime = syste
     };
     unproven.add(address);
     setTimeout(forget, UNPROVEN.withinMs).unref();
-    return forget;
+    return () => {
+      forget();
+      const line = lines.get(address);
+      if (line !== undefined) line.isFlood = false;
+    };
+  }
+
+  /** Holds up the line behind a socket whose turn has come. */
+  async function pauseBehind(socket: Socket, line: Line, cameMs: number): Promise<void> {
+    if (!line.isFlood && unproven.of(line.address) < UNPROVEN.count) return pause(APART_MS.trusted);
+    line.isFlood = line.length > FLOOD.length;
+    if (nowMs() - cameMs > WAIT_MS_MAX) socket.destroy();
+    if (socket.destroyed) return pause(APART_MS.closed);
+    await pause(APART_MS.distrusted);
+    for (let pauses = 1; pauses < FLOOD.pauses && line.isFlood; pauses += 1) await pause(APART_MS.distrusted);
   }
 
   function turnOf(socket: Socket): Promise<void> {
     const [address, cameMs] = [socket.remoteAddress, nowMs()];
-    const before = pauses.get(address) ?? Promise.resolve();
-    const own: Promise<void> = before.then(async () => {
-      const isTrusted = unproven.of(address) < UNPROVEN.count;
-      if (!isTrusted && nowMs() - cameMs > WAIT_MS_MAX) socket.destroy();
-      if (!socket.destroyed) await pause(isTrusted ? APART_MS.trusted : APART_MS.distrusted);
-      if (pauses.get(address) === own) pauses.delete(address);
+    const line = lines.get(address) ?? { address, length: 0, isFlood: false, end: Promise.resolve() };
+    const before = line.end;
+    lines.set(address, line);
+    line.length += 1;
+    line.end = before.then(async () => {
+      await pauseBehind(socket, line, cameMs);
+      line.length -= 1;
+      if (line.length === 0) lines.delete(address);
     });
-    pauses.set(address, own);
     return before;
   }
 
