@@ -21,4 +21,9 @@ export interface Compressor {
   ): Buffer | DecompressionFailure | Promise<Buffer | DecompressionFailure>;
   /** Compresses at `level`, or at the codec's usual one; snappy and lz4 know one level only. */
   compress(codec: CompressionCodec, bytes: Buffer, level?: number): Promise<Buffer>;
+  /**
+   * The same compressor, with the same line, that tells `onWork` before each answer how long was worked for it away from the
+   * event loop, milliseconds: without the time in line.
+   */
+  timed(onWork: (ms: number) => void): Compressor;
 }

@@ -216,7 +216,7 @@ class Replicas implements BrokerReplicas {
       traffic: this.#traffic,
       plantedBugs,
     };
-    const { batches, ready } = prepareEntries(context, request.entries);
+    const { batches, ready } = prepareEntries(context, request);
     const partitions = request.entries.map(({ topicPartition }) => topicPartition);
     this.#appendOrder.run(partitions, ready, () =>
       this.#together(() => appendToPartitions(context, request, { batches, admissions }, respond)),

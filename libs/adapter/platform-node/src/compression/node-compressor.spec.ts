@@ -52,6 +52,15 @@ describe('createNodeCompressor', () => {
         expect(await compressor.decompress(codec, damaged, 64 * MIB)).toBe('damaged');
     });
 
+    it('tells of each piece of work, and only whom it is for', async () => {
+      const [own, others]: [number[], number[]] = [[], []];
+      const timed = compressor.timed((ms) => own.push(ms));
+      const frame = await compressor.timed((ms) => others.push(ms)).compress(codec, content);
+      expect(await timed.decompress(codec, frame, 16 * MIB)).toBe('too large');
+      // Once among the ordinary frames, and once apart.
+      expect([own, others].map((all) => all.map((ms) => ms > 0))).toEqual([[true, true], [true]]);
+    });
+
     it('lets an ordinary frame pass the bombs that came before it', async () => {
       const bomb = await compressor.compress(codec, content);
       const ordinary = await compressor.compress(codec, content.subarray(0, MIB));

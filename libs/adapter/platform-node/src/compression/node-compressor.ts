@@ -12,15 +12,26 @@ const SMALL_BYTES = { compressed: 16 * 1024, content: 128 * 1024 } as const;
 /** A frame that holds more than both, as bombs do, waits in a line of its own, where one is served at a time. */
 const ORDINARY = { bytes: 4 * 1024 * 1024, ratio: 8 } as const;
 
-class NodeCompressor implements Compressor {
-  readonly #slots = new WorkSlots(RUNNING_MAX);
-  readonly #slotOfLarge = new WorkSlots(1);
-  readonly #loaded = new Map<CompressionCodec, Codec>();
+/** What a compressor has in common with its timed views. */
+interface Shared {
+  readonly codecs: Codecs;
+  readonly loaded: Map<CompressionCodec, Codec>;
+  readonly slots: WorkSlots;
+  readonly slotOfLarge: WorkSlots;
+}
 
-  constructor(private readonly codecs: Codecs) {}
+class NodeCompressor implements Compressor {
+  constructor(
+    private readonly shared: Shared,
+    private readonly onWork?: (ms: number) => void,
+  ) {}
+
+  timed(onWork: (ms: number) => void): Compressor {
+    return new NodeCompressor(this.shared, onWork);
+  }
 
   decompress(name: CompressionCodec, bytes: Buffer, bytesMax: number): Decompressed | Promise<Decompressed> {
-    const codec = this.#loaded.get(name);
+    const codec = this.shared.loaded.get(name);
     if (codec !== undefined && bytes.length <= SMALL_BYTES.compressed) {
       const limit = Math.min(bytesMax, SMALL_BYTES.content);
       const outcome = codec.decompressSync(bytes, limit);
@@ -33,23 +44,29 @@ class NodeCompressor implements Compressor {
     const { decompress, decompressApart } = await this.#codec(name);
     const ordinaryBytes = Math.max(ORDINARY.bytes, ORDINARY.ratio * bytes.length);
     const limit = decompressApart === undefined ? bytesMax : Math.min(bytesMax, ordinaryBytes);
-    const outcome = await this.#slots.run(() => decompress(bytes, limit));
+    const outcome = await this.shared.slots.run(() => decompress(bytes, limit), this.onWork);
     if (outcome !== 'too large' || limit === bytesMax || decompressApart === undefined) return outcome;
-    return this.#slotOfLarge.run(() => decompressApart(bytes, bytesMax));
+    return this.shared.slotOfLarge.run(() => decompressApart(bytes, bytesMax), this.onWork);
   }
 
   compress(name: CompressionCodec, bytes: Buffer, level?: number): Promise<Buffer> {
-    return this.#slots.run(async () => (await this.#codec(name)).compress(bytes, level));
+    return this.shared.slots.run(async () => (await this.#codec(name)).compress(bytes, level), this.onWork);
   }
 
   async #codec(name: CompressionCodec): Promise<Codec> {
-    const codec = this.#loaded.get(name) ?? (await this.codecs[name]());
-    this.#loaded.set(name, codec);
+    const { loaded, codecs } = this.shared;
+    const codec = loaded.get(name) ?? (await codecs[name]());
+    loaded.set(name, codec);
     return codec;
   }
 }
 
 /** A compressor that has a few calls of `codecs` under way at a time. */
 export function createNodeCompressor(codecs: Codecs): Compressor {
-  return new NodeCompressor(codecs);
+  return new NodeCompressor({
+    codecs,
+    loaded: new Map(),
+    slots: new WorkSlots(RUNNING_MAX),
+    slotOfLarge: new WorkSlots(1),
+  });
 }

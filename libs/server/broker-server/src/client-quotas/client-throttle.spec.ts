@@ -5,11 +5,13 @@ import {
   fetch,
   listGroups,
   metadata,
+  produce,
   shareFetch,
 } from '@milena/kafka-protocol';
-import { errorCode } from '@milena/model';
+import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
-import { CLIENT, EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
+import { encodeBatch } from '@milena/record-batch';
+import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
 import { Budgets } from './budgets';
 import { clientLimit } from './client-limit';
 import { ClientThrottle } from './client-throttle';
@@ -157,6 +159,51 @@ it.each([fetch, shareFetch])('what was taken by $name is owed on a new connectio
   expect(throttle.after(api, { ...anew(), requestBytes: 10, workMs: 0, response })).toBe(500);
   expect(throttle.before(api, anew())).toBeDefined();
   expect(throttle.before(metadata, anew())).toBeUndefined();
+});
+
+describe('the time that other threads spend on batches', () => {
+  const records = encodeBatch({
+    ...{ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: timestampMs(1) },
+    records: [{ value: Buffer.from('v') }],
+  });
+  const topicData = [{ name: EVENTS.name, partitionData: [{ index: 0, records }] }];
+  const pauseAfter = async (broker: FakeBroker, workMs: number, error: ErrorName) => {
+    broker.onAppend = ({ entries, onWork }) => {
+      onWork?.(workMs);
+      return entries.map((entry) => ({ ...appended(entry, 0), error }));
+    };
+    const request = { acks: 1, timeoutMs: 1000, topicData, transactionalId: null };
+    return (await broker.answer(produce, 9, request)).throttleTimeMs;
+  };
+
+  it.each([
+    ['NONE', 0],
+    ['NOT_LEADER_OR_FOLLOWER', 0],
+    ['INVALID_RECORD', 1000],
+    ['UNKNOWN_SERVER_ERROR', 1000],
+  ] as const)('without a quota, ending in %s, makes a pause of %i ms the second time', async (error, pauseMs) => {
+    const broker = new FakeBroker();
+    expect([await pauseAfter(broker, 60, error), await pauseAfter(broker, 60, error)]).toEqual([0, pauseMs]);
+  });
+
+  it('holds up the connection that wasted it, and no other', () => {
+    const throttle = new ClientThrottle(new FakeBroker().context);
+    const bomber = { connection: CLIENT, clientId: 'app' };
+    const other = { connection: { ...CLIENT, id: CLIENT.id + 1 }, clientId: 'app' };
+    throttle.workedElsewhere(bomber, 500, true);
+    throttle.workedElsewhere(other, 5, true);
+    expect([bomber, other].map((each) => throttle.before(produce, each) !== undefined)).toEqual([true, false]);
+  });
+
+  it('counts against request_percentage, and is owed on a new connection too', async () => {
+    const broker = new FakeBroker({ 'quota.window.num': '1' });
+    broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 10 }]);
+    expect(await pauseAfter(broker, 120, 'NONE')).toBe(200);
+    const throttle = new ClientThrottle(broker.context);
+    const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+    throttle.workedElsewhere(anew(), 120, false);
+    expect([produce, metadata].map((api) => throttle.before(api, anew()) !== undefined)).toEqual([true, false]);
+  });
 });
 
 it('an address that connects too often is kept waiting, whatever others do', async () => {

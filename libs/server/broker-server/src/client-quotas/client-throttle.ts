@@ -5,6 +5,9 @@ import type { ClientConnection } from '../client-connection';
 import { quotaBudgets, type Budgets } from './budgets';
 import { clientLimit, type ClientQuotaKey } from './client-limit';
 
+/** What a connection may waste of other threads' time without any quota being set, milliseconds a second. */
+const WASTED_MS_PER_SECOND = 10;
+
 /** Who is throttled: a connection, by who its client is and what it calls itself. */
 export interface ThrottledClient {
   readonly connection: ClientConnection;
@@ -25,17 +28,21 @@ export interface Exchange extends ThrottledClient {
  */
 export class ClientThrottle {
   readonly #budgets: Budgets;
+  /** Apart, so that many connections do not make the budgets of quotas be forgotten. */
+  readonly #wasted: Budgets;
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
 
   constructor(private readonly broker: Pick<BrokerContext, 'config' | 'platform' | 'image'>) {
     this.#budgets = quotaBudgets(broker.config.server);
+    this.#wasted = quotaBudgets(broker.config.server);
   }
 
   /** Resolves when the connection may go on; undefined when it may at once. */
   before(api: { readonly key: number }, client: ThrottledClient): Promise<void> | undefined {
     const { connection } = client;
-    // Fetches are paid for afterwards, so a new connection takes over what is owed.
-    if (isFetch(api) && this.broker.image().hasClientQuotas) this.#spend('consumer_byte_rate', client, 0);
+    // One request can cost much, and is paid for afterwards: so a new connection takes over what is owed.
+    const owed = isFetch(api) ? 'consumer_byte_rate' : api.key === produce.key ? 'request_percentage' : undefined;
+    if (owed !== undefined && this.broker.image().hasClientQuotas) this.#spend(owed, client, 0);
     if (!this.#pausedUntilMs.has(connection)) return undefined;
     const leftMs = this.#pauseMs(connection);
     if (leftMs > 0) return new Promise((resolve) => this.broker.platform.timers.after(leftMs, resolve));
@@ -45,11 +52,23 @@ export class ClientThrottle {
 
   /** How long a client is to pause after this, milliseconds. */
   after(api: { readonly key: number }, exchange: Exchange): number {
-    if (!this.broker.image().hasClientQuotas) return 0;
+    if (!this.broker.image().hasClientQuotas) return this.#pauseMs(exchange.connection);
     this.#spend('request_percentage', exchange, exchange.workMs / 10);
     if (api.key === produce.key) this.#spend('producer_byte_rate', exchange, exchange.requestBytes);
     if (isFetch(api)) this.#spend('consumer_byte_rate', exchange, recordBytes(exchange.response));
     return this.#pauseMs(exchange.connection);
+  }
+
+  /**
+   * Counts milliseconds that other threads worked for a request as those of the event loop are counted. Where they were wasted on
+   * batches that had to be refused, as bombs are, the connection pays for them even without a quota.
+   */
+  workedElsewhere(client: ThrottledClient, workMs: number, isWasted: boolean): void {
+    this.#spend('request_percentage', client, workMs / 10);
+    if (!isWasted) return;
+    const { connection } = client;
+    const limit = { perSecond: WASTED_MS_PER_SECOND, sharedBy: `${connection.listenerName} ${connection.id}` };
+    this.#pause(connection, this.#wasted.spend(limit, workMs, this.broker.platform.clock.monotonicMs()));
   }
 
   /**
@@ -67,11 +86,14 @@ export class ClientThrottle {
     const user = connection.principal.slice(connection.principal.indexOf(':') + 1);
     const limit = clientLimit(this.broker.image(), { user, clientId: clientId ?? '' }, key);
     if (limit === undefined) return 0;
-    const nowMs = this.broker.platform.clock.monotonicMs();
-    const pauseMs = this.#budgets.spend(limit, amount, nowMs);
-    const before = this.#pausedUntilMs.get(connection) ?? 0;
-    if (pauses && pauseMs > 0) this.#pausedUntilMs.set(connection, Math.max(before, nowMs + pauseMs));
+    const pauseMs = this.#budgets.spend(limit, amount, this.broker.platform.clock.monotonicMs());
+    if (pauses) this.#pause(connection, pauseMs);
     return pauseMs;
+  }
+
+  #pause(connection: ClientConnection, ms: number): void {
+    if (ms <= this.#pauseMs(connection)) return;
+    this.#pausedUntilMs.set(connection, this.broker.platform.clock.monotonicMs() + ms);
   }
 
   #pauseMs(connection: ClientConnection): number {

@@ -38,6 +38,8 @@ export interface AppendRequest {
    * the next to be refused for.
    */
   readonly onWaiting?: (() => void) | undefined;
+  /** Hears of the time that other threads spend on its compressed batches, milliseconds. */
+  readonly onWork?: ((ms: number) => void) | undefined;
 }
 
 /** Outcome for one entry; entries and outcomes have the same order. */

@@ -1,6 +1,6 @@
 import type { Clock, Compressor } from '@milena/platform';
 import type { BatchResult } from '@milena/record-batch';
-import type { AppendEntry } from './append-request';
+import type { AppendRequest } from './append-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { prepareBatch } from './prepare-batch';
 
@@ -23,8 +23,9 @@ export interface PrepareContext {
 }
 
 /** Prepares every entry for a partition that this broker leads; what becomes of the others the append tells. */
-export function prepareEntries(context: PrepareContext, entries: readonly AppendEntry[]): PreparedEntries {
-  const { hosted, clock, compressor } = context;
+export function prepareEntries(context: PrepareContext, { entries, onWork }: AppendRequest): PreparedEntries {
+  const { hosted, clock } = context;
+  const compressor = onWork === undefined ? context.compressor : context.compressor.timed(onWork);
   const batches: (BatchResult<Buffer> | undefined)[] = [];
   const lanes: Promise<void>[] = [];
   for (const [index, { topicPartition, topicId, batches: bytes }] of entries.entries()) {

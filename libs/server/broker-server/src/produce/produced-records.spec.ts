@@ -1,5 +1,6 @@
 import { bytesNow } from '@milena/bytes';
 import { NO_EPOCH, offset, producerId, timestampMs } from '@milena/model';
+import type { Compressor } from '@milena/platform';
 import { memoryCompressor } from '@milena/platform/testing';
 import {
   BATCH_HEADER_BYTES,
@@ -65,6 +66,20 @@ describe('produced records', () => {
     expect(outcomes.map(({ error, baseOffset }) => [error, baseOffset])).toEqual(
       [0, 1, 2, 3].map((at) => ['NONE', at]),
     );
+  });
+
+  it('tell their request of the time that the compressor took', async () => {
+    const timed: Compressor['timed'] = (onWork) => ({
+      ...memoryCompressor,
+      decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
+    });
+    const { scene, make } = await sceneWith({}, { ...memoryCompressor, timed });
+    const entries = [{ topicPartition: PARTITION, batches: await compressed(make({ records: [{ value: LONG }] })) }];
+    const heard: unknown[] = [];
+    const request = { acks: 1, timeoutMs: 1000, entries, onWork: (ms: number) => heard.push(ms) } as const;
+    scene.broker(1).server.context.replicaManager.append(request, ([outcome]) => heard.push(outcome?.error));
+    await scene.time.advance(100);
+    expect(heard).toEqual([7, 'NONE']);
   });
 
   it('of one request, however many, keep those of the next from the compressor for two batches only', async () => {

@@ -24,4 +24,6 @@ export const memoryCompressor: Compressor = {
     prefix.writeUInt32BE(bytes.length, 1);
     return Promise.resolve(Buffer.concat([prefix, bytes]));
   },
+  // It takes no time.
+  timed: () => memoryCompressor,
 };

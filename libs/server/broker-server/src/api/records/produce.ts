@@ -35,7 +35,8 @@ const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 11 };
 export const produceApi: ApiHandler<typeof produce> = {
   api: produce,
   overlaps: true,
-  async handle(request, { broker, apiVersion, connection, trace, turn }) {
+  async handle(request, context) {
+    const { broker, apiVersion, connection, trace, turn, throttle } = context;
     const image = broker.image();
     const entries = translated(request, image, apiVersion);
     const appendable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
@@ -44,15 +45,18 @@ export const produceApi: ApiHandler<typeof produce> = {
     const { transactionalId } = request;
     const addsPartitions = apiVersion >= ADDS_PARTITIONS_SINCE;
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
+    let workMs = 0;
+    const onWork = (ms: number): void => void (workMs += ms);
     const appended =
       appendable.length === 0
         ? []
         : await new Promise<readonly AppendOutcome[]>((resolve) =>
             broker.replicaManager.append(
-              { acks, timeoutMs, entries: appendable, transaction, trace, onWaiting: turn.passOn },
+              { acks, timeoutMs, entries: appendable, transaction, trace, onWaiting: turn.passOn, onWork },
               resolve,
             ),
           );
+    if (workMs > 0) throttle.workedElsewhere(context, workMs, appended.some(isUnreadable));
     let next = 0;
     const outcomes = entries
       .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : refused(entry)))
@@ -67,6 +71,11 @@ export const produceApi: ApiHandler<typeof produce> = {
     return response(request, outcomes, undefined);
   },
 };
+
+/** Whether a batch was refused for what was in it when it was opened. */
+function isUnreadable({ error }: AppendOutcome): boolean {
+  return error === 'INVALID_RECORD' || error === 'UNKNOWN_SERVER_ERROR';
+}
 
 /** What the coordinator of a transaction said, as producers of the version know it. */
 function forVersion(error: ErrorName, version: number): ErrorName {
