@@ -1,9 +1,9 @@
-// What strangers at a secured port cost a client that has logged in, and the broker's memory.
+// What strangers at a secured port cost a client that has logged in, and the broker's memory. Needs Linux, chrt and python3.
 //   STRANGERS_ROUNDS (5): of each attack, in turns
 //   STRANGERS_ONLY: a word that the attacks have in their names, which are wanted
 import { spawn } from 'node:child_process';
-import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
+import { kafkaTool } from '../conformance/clients/kafka-tools.mjs';
 import { footprint } from '../conformance/footprint.mjs';
 import { unmet } from '../conformance/prerequisites.mjs';
 import { median } from '../conformance/process.mjs';
@@ -11,15 +11,26 @@ import { startSecuredNode } from '../conformance/secured/secured-node.mjs';
 import { makeSecurityFolder } from '../conformance/secured/security-folder.mjs';
 import { produce } from './compare/loads.mjs';
 import { Peer } from './compare/peers.mjs';
-import { attacks } from './strangers/attacker.mjs';
+import { attacks } from './strangers/attacks.mjs';
 
 export const title = 'acknowledgements over TLS while strangers try passwords, stall and lie';
 
 const rounds = Number(process.env.STRANGERS_ROUNDS ?? '5');
 const only = process.env.STRANGERS_ONLY ?? '';
 const [rate, seconds] = [500, 20];
-const attacker = join(import.meta.dirname, 'strangers', 'attacker.mjs');
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
+
+/** The login of a user who may write to the topic `own`. */
+async function hostileUser(node, folder, { requestPercentage }) {
+  const [address, user, topic] = [node.at.CLIENTS, 'mallory', 'own'];
+  const password = await node.admin(`user set ${user}`);
+  await node.admin(`acl allow ${user} WRITE topic ${topic}`);
+  if (requestPercentage !== undefined) {
+    const quota = ['--alter', '--user', user, '--add-config', `request_percentage=${requestPercentage}`];
+    await kafkaTool('kafka-configs', address, '--command-config', folder.file('admin.properties'), ...quota);
+  }
+  return { address, ca: folder.file('ca.crt'), mechanism: 'scram-sha-512', user, password, topic };
+}
 
 /** The figures of one attack, which begins with the load, at a node that has seen no other. */
 async function measure(name, folder) {
@@ -29,18 +40,17 @@ async function measure(name, folder) {
     const peer = new Peer('Milena', { bootstrap: node.at.CLIENTS, pids: [node.pid], clientKeys });
     await produce(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
     await produce(peer, 'own', { count: 1 });
-    const { 'sasl.username': user, 'sasl.password': password } = folder.admin;
-    const [address, ca] = [node.at.CLIENTS, folder.file('ca.crt')];
-    const login = JSON.stringify({ address, ca, mechanism: 'scram-sha-512', user, password, topic: 'own' });
+    const login = await hostileUser(node, folder, attacks[name]);
     // It gives way at once, as if it had a machine of its own; one that is only nice keeps a processor for milliseconds.
-    const child = spawn('chrt', ['--idle', '0', process.execPath, attacker, name, address.split(':')[1], login]);
+    const child = spawn('chrt', ['--idle', '0', ...attacks[name].argv(login)]);
     const count = text(child.stdout);
     const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });
-    const { p50, p99 } = await load.finally(() => child.kill());
+    const { p50, p99, p999 } = await load.finally(() => child.kill());
     return {
       tries: Number(await count),
       'p50 ms': p50 / 1e3,
       'p99 ms': p99 / 1e3,
+      'p99.9 ms': p999 / 1e3,
       MiB: Math.round(footprint(node.pid).rssMib),
     };
   } finally {
@@ -49,7 +59,7 @@ async function measure(name, folder) {
 }
 
 export async function run(print) {
-  const missing = await unmet(['recordClient']);
+  const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const folder = await makeSecurityFolder();
   const wanted = Object.keys(attacks).filter((name) => name === 'nobody' || name.includes(only));
