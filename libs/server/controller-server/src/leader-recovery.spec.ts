@@ -1,12 +1,21 @@
-import { createTopicsRpc, describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import {
+  createTopicsRpc,
+  describeReplicaLogsRpc,
+  registerBrokerRpc,
+  type ReplicaLogState,
+} from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
 import { CONTROLLER_LIMITS } from './controller-server-options';
-import { id, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
+import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
 const COMPARED = 'kafka_controller_controllerstats_electionsbycomparison_total';
 
 /** `orders`, on brokers 1 to 3, of which all have lost power and 1 and 2 are back; how far their logs go. */
-async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
+async function afterPowerFailure(
+  flushMessages: string,
+  ends: Readonly<Record<number, number>>,
+  isWhole = false,
+): Promise<TestCluster> {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
   await cluster.time.advance(10);
@@ -32,7 +41,7 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
         sizeInBytes: 0,
         isLeader: false,
         lastEpoch: 0,
-        isWhole: false,
+        isWhole,
       }));
       return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
     });
@@ -41,6 +50,13 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
 }
 
 const stateOf = (cluster: TestCluster) => cluster.controller(101).committedImage().topicByName('orders')?.partition(0);
+
+async function beat(cluster: TestCluster, seconds: number): Promise<void> {
+  for (let second = 0; second < seconds; second++) {
+    for (const brokerId of [1, 2]) await cluster.heartbeat(101, brokerId);
+    await cluster.time.advance(1_000);
+  }
+}
 
 it('finds the replica that has every acknowledged record by comparing logs, says so and counts it', async () => {
   const cluster = await afterPowerFailure('1', { 1: 80, 2: 81 });
@@ -53,14 +69,19 @@ it('finds the replica that has every acknowledged record by comparing logs, says
 
 it('waits a while for the third where records may be lost without it', async () => {
   const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
-  const beat = async (seconds: number) => {
-    for (let second = 0; second < seconds; second++) {
-      for (const brokerId of [1, 2]) await cluster.heartbeat(101, brokerId);
-      await cluster.time.advance(1_000);
-    }
-  };
-  await beat(10);
+  await beat(cluster, 10);
   expect(stateOf(cluster)).toMatchObject({ leader: -1 });
-  await beat(CONTROLLER_LIMITS.recoveryPatienceMs / 1_000);
+  await beat(cluster, CONTROLLER_LIMITS.recoveryPatienceMs / 1_000);
   expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
+});
+
+it('waits anew for a last leader that comes back after long, and is no longer eligible while it starts', async () => {
+  const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 }, true);
+  await beat(cluster, CONTROLLER_LIMITS.recoveryPatienceMs / 1_000 + 10);
+  await cluster.call(101, registerBrokerRpc, registration(3, { incarnationId: id(53) }));
+  await beat(cluster, 10);
+  expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [], lastKnownElr: [3] });
+  await cluster.startBroker(101, 3, { incarnationId: id(53) });
+  await beat(cluster, 1);
+  expect(stateOf(cluster)).toMatchObject({ leader: 3 });
 });

@@ -50,6 +50,8 @@ export class LeaderRecovery {
 
   /** Records were appended: brokers that come or go may leave something to find. */
   noteAppended(records: readonly MetadataRecord[]): void {
+    // A broker loses its eligibility when it registers, and can be asked only when it is unfenced.
+    if (records.some(({ type }) => type === 'RegisterBrokerRecord')) this.#lastReturnMs = this.#controller.nowMs();
     const changes = records.filter(({ type }) => type === 'BrokerRegistrationChangeRecord');
     if (changes.length === 0) return;
     if (changes.some((change) => 'fenced' in change && change.fenced === false)) {
