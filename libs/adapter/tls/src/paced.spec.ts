@@ -25,6 +25,13 @@ describe('the handshakes of an address are paced', () => {
   });
 });
 
+it('connections that were broken while they waited hold up nobody', async () => {
+  const pauses: number[] = [];
+  const shake = paced(fails, { pause: (ms) => Promise.resolve(void pauses.push(ms)), nowMs: () => 0 });
+  await Promise.all(Array.from({ length: 100 }, () => shake(from('10.0.0.1').destroy())));
+  expect(pauses).toEqual([]);
+});
+
 describe('connections that come from one address at once', () => {
   /** When each of them got its handshake; all are in line before any has an outcome. `logsIn` is asked of each. */
   async function come(length: number, logsIn: (index: number) => boolean = () => false) {

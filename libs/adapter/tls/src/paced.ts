@@ -55,10 +55,14 @@ export function paced(handshake: Handshake, { pause, nowMs }: PacingTime = syste
 
   /** Holds up the line behind a socket whose turn has come. */
   async function pauseBehind(socket: Socket, line: Line, cameMs: number): Promise<void> {
+    // Its listener does not count it any more, so nothing would bound the line if it took time.
+    if (socket.destroyed) return;
     if (!line.isFlood && unproven.of(line.address) < UNPROVEN.count) return pause(APART_MS.trusted);
     line.isFlood = line.length > FLOOD.length;
-    if (nowMs() - cameMs > WAIT_MS_MAX) socket.destroy();
-    if (socket.destroyed) return pause(APART_MS.closed);
+    if (nowMs() - cameMs > WAIT_MS_MAX) {
+      socket.destroy();
+      return pause(APART_MS.closed);
+    }
     await pause(APART_MS.distrusted);
     for (let pauses = 1; pauses < FLOOD.pauses && line.isFlood; pauses += 1) await pause(APART_MS.distrusted);
   }
