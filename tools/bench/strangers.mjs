@@ -46,8 +46,10 @@ async function measure(name, folder) {
     const count = text(child.stdout);
     const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });
     const { p50, p99, p999 } = await load.finally(() => child.kill());
+    const tries = Number.parseInt(await count);
+    if (!(tries > 0) && name !== 'nobody') throw new Error(`the attacker made no try: ${name}`);
     return {
-      tries: Number(await count),
+      tries,
       'p50 ms': p50 / 1e3,
       'p99 ms': p99 / 1e3,
       'p99.9 ms': p999 / 1e3,

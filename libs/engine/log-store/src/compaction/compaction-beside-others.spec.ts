@@ -102,6 +102,7 @@ describe('a log that is compacted', () => {
       onSynced = () => void turn();
       // Each batch is decompressed, and some are compressed again, while others have their turn.
       const compressor: Compressor = {
+        ...memoryCompressor,
         decompress: (...args) => turn().then(() => memoryCompressor.decompress(...args)),
         compress: (...args) => turn().then(() => memoryCompressor.compress(...args)),
       };

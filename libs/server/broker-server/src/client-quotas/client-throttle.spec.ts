@@ -8,7 +8,7 @@ import {
   produce,
   shareFetch,
 } from '@milena/kafka-protocol';
-import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET, type ErrorName } from '@milena/model';
+import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
 import { encodeBatch } from '@milena/record-batch';
 import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
@@ -167,23 +167,21 @@ describe('the time that other threads spend on batches', () => {
     records: [{ value: Buffer.from('v') }],
   });
   const topicData = [{ name: EVENTS.name, partitionData: [{ index: 0, records }] }];
-  const pauseAfter = async (broker: FakeBroker, workMs: number, error: ErrorName) => {
+  const pauseAfter = async (broker: FakeBroker, workMs: number, isWasted: boolean) => {
     broker.onAppend = ({ entries, onWork }) => {
-      onWork?.(workMs);
-      return entries.map((entry) => ({ ...appended(entry, 0), error }));
+      onWork?.(workMs, isWasted);
+      return entries.map((entry) => appended(entry, 0));
     };
     const request = { acks: 1, timeoutMs: 1000, topicData, transactionalId: null };
     return (await broker.answer(produce, 9, request)).throttleTimeMs;
   };
 
   it.each([
-    ['NONE', 0],
-    ['NOT_LEADER_OR_FOLLOWER', 0],
-    ['INVALID_RECORD', 1000],
-    ['UNKNOWN_SERVER_ERROR', 1000],
-  ] as const)('without a quota, ending in %s, makes a pause of %i ms the second time', async (error, pauseMs) => {
+    ['well spent', 0, false],
+    ['wasted', 1000, true],
+  ])('%s, without a quota, makes a pause of %i ms the second time', async (_, pauseMs, isWasted) => {
     const broker = new FakeBroker();
-    expect([await pauseAfter(broker, 60, error), await pauseAfter(broker, 60, error)]).toEqual([0, pauseMs]);
+    expect([await pauseAfter(broker, 60, isWasted), await pauseAfter(broker, 60, isWasted)]).toEqual([0, pauseMs]);
   });
 
   it('holds up the connection that wasted it, and no other', () => {
@@ -198,7 +196,7 @@ describe('the time that other threads spend on batches', () => {
   it('counts against request_percentage, and is owed on a new connection too', async () => {
     const broker = new FakeBroker({ 'quota.window.num': '1' });
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 10 }]);
-    expect(await pauseAfter(broker, 120, 'NONE')).toBe(200);
+    expect(await pauseAfter(broker, 120, false)).toBe(200);
     const throttle = new ClientThrottle(broker.context);
     const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
     throttle.workedElsewhere(anew(), 120, false);

@@ -61,7 +61,7 @@ export class ClientThrottle {
 
   /**
    * Counts milliseconds that other threads worked for a request as those of the event loop are counted. Where they were wasted on
-   * batches that had to be refused, as bombs are, the connection pays for them even without a quota.
+   * a batch that could not be read, as on a bomb, the connection pays for them even without a quota.
    */
   workedElsewhere(client: ThrottledClient, workMs: number, isWasted: boolean): void {
     this.#spend('request_percentage', client, workMs / 10);

@@ -38,8 +38,8 @@ export interface AppendRequest {
    * the next to be refused for.
    */
   readonly onWaiting?: (() => void) | undefined;
-  /** Hears of the time that other threads spend on its compressed batches, milliseconds. */
-  readonly onWork?: ((ms: number) => void) | undefined;
+  /** Hears of each batch that other threads worked on: how long, milliseconds, and whether it was too large or unreadable. */
+  readonly onWork?: ((ms: number, isWasted: boolean) => void) | undefined;
 }
 
 /** Outcome for one entry; entries and outcomes have the same order. */

@@ -25,7 +25,6 @@ export interface PrepareContext {
 /** Prepares every entry for a partition that this broker leads; what becomes of the others the append tells. */
 export function prepareEntries(context: PrepareContext, { entries, onWork }: AppendRequest): PreparedEntries {
   const { hosted, clock } = context;
-  const compressor = onWork === undefined ? context.compressor : context.compressor.timed(onWork);
   const batches: (BatchResult<Buffer> | undefined)[] = [];
   const lanes: Promise<void>[] = [];
   for (const [index, { topicPartition, topicId, batches: bytes }] of entries.entries()) {
@@ -33,11 +32,23 @@ export function prepareEntries(context: PrepareContext, { entries, onWork }: App
     batches.push(undefined);
     if (!lookup.found || lookup.partition.leaderState === undefined) continue;
     const { settings } = lookup.partition;
+    let workMs = 0;
+    const compressor = context.compressor.timed((ms) => (workMs += ms));
     const prepare = () => prepareBatch(bytes, { settings, nowMs: clock.wallMs(), compressor });
     const before = lanes.length < LANES ? undefined : lanes.shift();
     const prepared = before === undefined ? prepare() : before.then(prepare);
-    if (prepared instanceof Promise) lanes.push(prepared.then((batch) => void (batches[index] = batch)));
-    else batches[index] = prepared;
+    const take = (batch: BatchResult<Buffer>): void => {
+      batches[index] = batch;
+      if (workMs > 0) onWork?.(workMs, isUnreadable(batch));
+    };
+    if (prepared instanceof Promise) lanes.push(prepared.then(take));
+    else take(prepared);
   }
   return { batches, ready: lanes.length === 0 ? undefined : Promise.all(lanes) };
+}
+
+/** Whether it held too much, or no records. Single records that a topic does not take are a mistake of sound clients. */
+function isUnreadable(batch: BatchResult<Buffer>): boolean {
+  if (batch.ok || batch.error.records !== undefined) return false;
+  return batch.error.code === 'INVALID_RECORD' || batch.error.code === 'UNKNOWN_SERVER_ERROR';
 }

@@ -68,18 +68,28 @@ describe('produced records', () => {
     );
   });
 
-  it('tell their request of the time that the compressor took', async () => {
+  it('tell their request of the time that the compressor took for each, and whether it was wasted', async () => {
     const timed: Compressor['timed'] = (onWork) => ({
       ...memoryCompressor,
       decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
     });
-    const { scene, make } = await sceneWith({}, { ...memoryCompressor, timed });
-    const entries = [{ topicPartition: PARTITION, batches: await compressed(make({ records: [{ value: LONG }] })) }];
-    const heard: unknown[] = [];
-    const request = { acks: 1, timeoutMs: 1000, entries, onWork: (ms: number) => heard.push(ms) } as const;
-    scene.broker(1).server.context.replicaManager.append(request, ([outcome]) => heard.push(outcome?.error));
+    const config = { 'cleanup.policy': 'compact', 'max.decompressed.message.bytes': '2000' };
+    const { scene, make } = await sceneWith(config, { ...memoryCompressor, timed });
+    const key = Buffer.from('k');
+    const sound = make({ records: [{ key, value: LONG }] });
+    const batches = [
+      await compressed(sound),
+      await compressed(make({ records: [{ value: LONG }] })),
+      await compressed(make({ records: [{ key, value: Buffer.alloc(3000) }] })),
+      replaceRecords(sound, 'gzip', LONG),
+      sound,
+    ];
+    const entries = batches.map((each) => ({ topicPartition: PARTITION, batches: each }));
+    const heard: string[] = [];
+    const onWork = (ms: number, isWasted: boolean) => heard.push(`${ms} ${isWasted ? 'wasted' : 'spent'}`);
+    scene.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
     await scene.time.advance(100);
-    expect(heard).toEqual([7, 'NONE']);
+    expect(heard).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
   });
 
   it('of one request, however many, keep those of the next from the compressor for two batches only', async () => {

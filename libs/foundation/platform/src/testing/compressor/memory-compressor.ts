@@ -25,5 +25,7 @@ export const memoryCompressor: Compressor = {
     return Promise.resolve(Buffer.concat([prefix, bytes]));
   },
   // It takes no time.
-  timed: () => memoryCompressor,
+  timed() {
+    return this;
+  },
 };

@@ -45,8 +45,7 @@ export const produceApi: ApiHandler<typeof produce> = {
     const { transactionalId } = request;
     const addsPartitions = apiVersion >= ADDS_PARTITIONS_SINCE;
     const transaction = transactionalId === null ? undefined : { transactionalId, addsPartitions };
-    let workMs = 0;
-    const onWork = (ms: number): void => void (workMs += ms);
+    const onWork = (ms: number, isWasted: boolean): void => throttle.workedElsewhere(context, ms, isWasted);
     const appended =
       appendable.length === 0
         ? []
@@ -56,7 +55,6 @@ export const produceApi: ApiHandler<typeof produce> = {
               resolve,
             ),
           );
-    if (workMs > 0) throttle.workedElsewhere(context, workMs, appended.some(isUnreadable));
     let next = 0;
     const outcomes = entries
       .map((entry) => (entry.ok ? takeOutcome(appended[next++]) : refused(entry)))
@@ -71,11 +69,6 @@ export const produceApi: ApiHandler<typeof produce> = {
     return response(request, outcomes, undefined);
   },
 };
-
-/** Whether a batch was refused for what was in it when it was opened. */
-function isUnreadable({ error }: AppendOutcome): boolean {
-  return error === 'INVALID_RECORD' || error === 'UNKNOWN_SERVER_ERROR';
-}
 
 /** What the coordinator of a transaction said, as producers of the version know it. */
 function forVersion(error: ErrorName, version: number): ErrorName {
