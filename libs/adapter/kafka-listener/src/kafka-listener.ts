@@ -4,6 +4,7 @@ import { endpointText, KeyCounts, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
 import { noHandshake, paced, type Handshake, type Secured } from '@milena/tls';
 import type { AnswerSharing } from './answer-output';
+import { blockList } from './block-list';
 import { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
 import { FrameBuffers } from './frame-buffers';
 import type { FrameHandler, ConnectionInfo } from './kafka-connection';
@@ -20,6 +21,9 @@ const ANONYMOUS = 'User:ANONYMOUS';
 const TRIM_INTERVAL_MS = 3_000;
 /** Connections that wait to be turned away; more are refused at once. */
 const TURNED_AWAY_MAX = 1_000;
+
+/** An address of IPv4 as such, also when a socket of IPv6 has taken it. */
+const unmapped = (address: string): string => address.replace(/^::ffff:/, '');
 
 /** What a listener is made of. */
 export interface KafkaListenerOptions {
@@ -89,7 +93,13 @@ class Listener implements KafkaListener {
     this.#buffers = new FrameBuffers(this.#limits.unfinishedBytesMax);
     this.#unfinished = new UnfinishedRequests(this.#limits);
     this.#refusals = new RefusalLog(options.logger, () => performance.now());
-    this.#server = createServer({ pauseOnConnect: true, allowHalfOpen: true, noDelay: true, keepAlive: true });
+    this.#server = createServer({
+      pauseOnConnect: true,
+      allowHalfOpen: true,
+      noDelay: true,
+      keepAlive: true,
+      blockList: blockList((address) => this.#refuses(unmapped(address))),
+    });
     this.#server.on('connection', (socket) => this.#accept(socket));
     const { meter } = options;
     const labels = { listener: options.name };
@@ -150,13 +160,8 @@ class Listener implements KafkaListener {
   }
 
   #accept(accepted: Socket): void {
-    const address = accepted.remoteAddress?.replace(/^::ffff:/, '');
-    const refusal = address === undefined ? 'gone' : this.#refusal(address);
-    if (address === undefined || refusal !== undefined) {
-      this.#options.logger.debug('refused a connection', { address, reason: refusal });
-      accepted.destroy();
-      return;
-    }
+    const address = accepted.remoteAddress && unmapped(accepted.remoteAddress);
+    if (address === undefined || this.#refuses(address)) return void accepted.destroy();
     const waitMs = this.#options.turnAwayAfterMs?.(address) ?? 0;
     if (waitMs > 0) return this.#turnAway(accepted, waitMs);
     this.#perAddress.add(address);
@@ -217,6 +222,12 @@ class Listener implements KafkaListener {
       onReleased: () => this.#relieve(),
       onRefused: (refused, error) => this.#refusals.refused(refused, error),
     });
+  }
+
+  #refuses(address: string): boolean {
+    const reason = this.#refusal(address);
+    if (reason !== undefined) this.#options.logger.debug('refused a connection', { address, reason });
+    return reason !== undefined;
   }
 
   #refusal(address: string): string | undefined {

@@ -51,6 +51,10 @@ describe('connections that come from one address at once', () => {
     return { served: servedMs.length, lastPauseMs, overMs: nowMs() - beganMs, sockets };
   }
 
+  it('are further apart the more of them have not logged in yet', async () => {
+    expect([(await come(10)).lastPauseMs, (await come(30)).lastPauseMs]).toEqual([4, 14]);
+  });
+
   it('are all served, ten a second, while that is possible in time, though none logs in', async () => {
     expect(await come(75)).toMatchObject({ served: 75, lastPauseMs: 100 });
   });

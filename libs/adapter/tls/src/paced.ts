@@ -3,8 +3,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { KeyCounts } from '@milena/model';
 import type { Handshake } from './handshake';
 
-/** Milliseconds between two handshakes of an address, and behind a connection that is closed instead. */
-const APART_MS = { trusted: 4, distrusted: 100, closed: 1 };
+/**
+ * Milliseconds between two handshakes of an address, and behind a connection that is closed instead. On the way to distrust they
+ * grow with each that is unproven, so that the first of a flood do not fill the event loop.
+ */
+const APART_MS = { trusted: 4, perUnproven: 0.5, distrusted: 100, closed: 1 };
 /** An address is distrusted while it has begun so many lately that have come to nothing yet. */
 const UNPROVEN = { count: 30, withinMs: 5_000 };
 /** What has waited longer at such an address is closed: its client may be gone, which is not seen while nothing is read. */
@@ -57,7 +60,8 @@ export function paced(handshake: Handshake, { pause, nowMs }: PacingTime = syste
   async function pauseBehind(socket: Socket, line: Line, cameMs: number): Promise<void> {
     // Its listener does not count it any more, so nothing would bound the line if it took time.
     if (socket.destroyed) return;
-    if (!line.isFlood && unproven.of(line.address) < UNPROVEN.count) return pause(APART_MS.trusted);
+    const count = unproven.of(line.address);
+    if (!line.isFlood && count < UNPROVEN.count) return pause(Math.max(APART_MS.trusted, count * APART_MS.perUnproven));
     line.isFlood = line.length > FLOOD.length;
     if (nowMs() - cameMs > WAIT_MS_MAX) {
       socket.destroy();
