@@ -1,5 +1,6 @@
 // What strangers at a secured port cost a client that has logged in, and the broker's memory. Needs Linux, chrt and python3.
 //   STRANGERS_ROUNDS (5): of each attack, in turns
+//   STRANGERS_SECONDS (20): of each round, 100 at most
 //   STRANGERS_ONLY: a word that the attacks have in their names, which are wanted
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
@@ -17,7 +18,8 @@ export const title = 'acknowledgements over TLS while strangers try passwords, s
 
 const rounds = Number(process.env.STRANGERS_ROUNDS ?? '5');
 const only = process.env.STRANGERS_ONLY ?? '';
-const [rate, seconds] = [500, 20];
+const seconds = Number(process.env.STRANGERS_SECONDS ?? '20');
+const rate = 500;
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
 /** The login of a user who may write to the topic `own`. */

@@ -8,6 +8,7 @@ import select
 import signal
 import socket
 import ssl
+import struct
 import sys
 import time
 
@@ -27,6 +28,8 @@ class Stranger:
     def __init__(self):
         self.socket, self.unsaid = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK), b""
         self.socket.setsockopt(socket.IPPROTO_IP, 24, 1)  # IP_BIND_ADDRESS_NO_PORT: no search among all ports
+        # It leaves with a reset, as one does whose ClientHello meets a closed socket.
+        self.socket.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
         self.socket.bind(("127.0.0.2", 0))
         self.socket.connect_ex(("127.0.0.1", port))
         self.descriptor, self.speaks_at = self.socket.fileno(), time.monotonic() + SPEAKS_AFTER_SECONDS
