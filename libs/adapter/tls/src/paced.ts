@@ -60,8 +60,9 @@ export function paced(handshake: Handshake, { pause, nowMs }: PacingTime = syste
   async function pauseBehind(socket: Socket, line: Line, cameMs: number): Promise<void> {
     // Its listener does not count it any more, so nothing would bound the line if it took time.
     if (socket.destroyed) return;
-    const count = unproven.of(line.address);
-    if (!line.isFlood && count < UNPROVEN.count) return pause(Math.max(APART_MS.trusted, count * APART_MS.perUnproven));
+    const lately = unproven.of(line.address);
+    if (!line.isFlood && lately < UNPROVEN.count)
+      return pause(Math.max(APART_MS.trusted, lately * APART_MS.perUnproven));
     line.isFlood = line.length > FLOOD.length;
     if (nowMs() - cameMs > WAIT_MS_MAX) {
       socket.destroy();
