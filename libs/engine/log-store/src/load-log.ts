@@ -5,6 +5,7 @@ import type { BatchHeader } from '@milena/record-batch';
 import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { finishSwaps } from './compaction/swap-segments';
 import { LEADER_EPOCH_FILE } from './log-flusher';
+import { mendFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log';
@@ -208,7 +209,7 @@ class LogLoader {
   }
 
   #finish(snapshots: ProducerSnapshots): LoadedLog {
-    const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, folder, logger } = this.options;
+    const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, disk, folder, logger } = this.options;
     // A recovery point on file may be older than a truncation, unless it was written by an orderly stop.
     const isLoss = this.#truncatedBytes > 0 || this.#wasEmptied || cleanShutdown;
     const isShort = maxOffset(this.#end, logStartOffset) < recoveryPoint;
@@ -226,6 +227,11 @@ class LogLoader {
     const producers = new ProducerState();
     snapshots.removeWhere((at) => at > this.#end);
     const unindexed = this.#scanned.filter((segment) => this.#segments.all.includes(segment));
+    mendFailedSync(
+      disk,
+      folder,
+      unindexed.map(({ file }) => file),
+    );
     rebuildProducers({ producers, snapshots, segments: this.#segments, logStartOffset: start, unindexed });
     return {
       segments: this.#segments,

@@ -1,6 +1,7 @@
 import { minOffset, type Offset } from '@milena/model';
 import { DiskError, type Disk, type SyncOptions } from '@milena/platform';
 import type { LeaderEpochCache } from '@milena/replication';
+import { noteFailedSync } from './checkpoints/failed-sync';
 import { formatLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
 import type { LogSegment } from './segments/log-segment';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
@@ -166,8 +167,12 @@ export class LogFlusher {
       if (!(error instanceof DiskError)) throw error;
       // The folder is gone from where the flush looked for it; there is nothing left to lose.
       if (this.#isStopped) return this.#recoveryPoint;
-      if (error.isForWantOfRoom) this.#remember(marks);
-      else this.fail(error);
+      if (error.isForWantOfRoom) {
+        this.#remember(marks);
+      } else {
+        noteFailedSync(this.log.disk, this.log.folder);
+        this.fail(error);
+      }
       throw error;
     }
     return this.#isStopped ? this.#recoveryPoint : this.#reach(end);

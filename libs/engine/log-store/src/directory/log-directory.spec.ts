@@ -218,6 +218,22 @@ describe('log directory', () => {
     });
   });
 
+  it.each([1, 2])('syncs after a later start what %i failed syncs left in the cache', async (times) => {
+    const disk = createMemoryDisk();
+    const open = () => openDirectory(disk, createVirtualTime());
+    fill(valueOf((await open()).getOrCreate(ORDERS, TOPIC_ID)), 2);
+    for (let life = 0; life < times; life += 1) {
+      disk.crash('keep');
+      disk.fail({ operation: 'fdatasync', pathIncludes: '.log', code: 'EIO', times: 1 });
+      await expect((await open()).get(ORDERS)?.flush()).rejects.toThrow('EIO');
+    }
+    disk.crash('keep');
+    await (await open()).get(ORDERS)?.flush();
+    expect(disk.list('/data/orders-0')).not.toContain('sync-failed');
+    disk.crash('lose-unsynced');
+    expect(contents((await open()).get(ORDERS)!)).toEqual(['0..1@0', '2..3@0']);
+  });
+
   it('keeps what was flushed after a killed process over a power cut that follows', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
