@@ -60,6 +60,11 @@ describe('a partition whose records are synced before they are acknowledged', ()
     expect(recovered({ ends: [end(1, 6, 81)], minInsyncReplicas: 3 })).toMatchObject({ leader: 1 });
   });
 
+  it('waits for a last leader that crashed with every record, beyond all patience while the others lost nothing', () => {
+    const failure = { ends: [end(1, 5, 60, true), end(2, 6, 81)], state: { elr: [], lastKnownElr: [3] } };
+    expect(recovered({ ...failure, isPatienceOver: true })).toBeUndefined();
+  });
+
   it('does not count an empty log beside others, but a partition may be empty', () => {
     expect(recovered({ ends: [end(1, 6, 80), end(2, -1, 0)] })).toBeUndefined();
     expect(recovered({ ends: [end(1, -1, 0), end(2, -1, 0)] })).toMatchObject({ leader: 1, isComplete: true });
