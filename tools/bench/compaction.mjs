@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import kafkajs from 'kafkajs';
-import { startApacheKafka } from '../conformance/apache-kafka.mjs';
-import { produceLines } from '../conformance/clients/kcat.mjs';
-import { startCluster } from '../conformance/cluster.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { until } from '../conformance/process.mjs';
+import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';
+import { produceLines } from '../conformance/harness/clients/kcat.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { until } from '../conformance/harness/process.mjs';
 
 export const title = 'a table of a million keys that was written twenty times is compacted by one broker';
 

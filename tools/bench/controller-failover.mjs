@@ -3,8 +3,8 @@
 // The clock runs from the signal, or from the moment its network is cut, to the first create that another controller has
 // committed. Controllers have time to rehearse elections before, as they do when they have followed for some seconds.
 //   CONTROLLER_FAILOVER_ROUNDS (30)      CONTROLLER_FAILOVER_PARTITIONS (0): loaded before
-import { milenaJson, startCluster } from '../conformance/cluster.mjs';
-import { spread, until } from '../conformance/process.mjs';
+import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
+import { spread, until } from '../conformance/harness/process.mjs';
 import { disturbances, failController, sayWhatIsMissing } from './outside/fail-controller.mjs';
 import { Rehearsals } from './outside/rehearsals.mjs';
 import { startOutside } from './outside/start-outside.mjs';

@@ -4,8 +4,8 @@
 //   CONTROLLER_SCALE_PARTITIONS (1000000)      CONTROLLER_SCALE_ROUNDS (3): failovers of each kind
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson, startCluster } from '../conformance/cluster.mjs';
-import { spread, until } from '../conformance/process.mjs';
+import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
+import { spread, until } from '../conformance/harness/process.mjs';
 import { disturbances, endsProcess, failController, sayWhatIsMissing } from './outside/fail-controller.mjs';
 import { liveBytes } from './outside/live-memory.mjs';
 import { Rehearsals } from './outside/rehearsals.mjs';

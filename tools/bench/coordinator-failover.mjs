@@ -9,11 +9,11 @@ import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
-import { startCluster } from '../conformance/cluster.mjs';
-import { footprint } from '../conformance/footprint.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { spread, until } from '../conformance/process.mjs';
-import { AskedBroker } from '../conformance/same-answers/asked-broker.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { footprint } from '../conformance/harness/footprint.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { spread, until } from '../conformance/harness/process.mjs';
+import { AskedBroker } from '../conformance/harness/same-answers/asked-broker.mjs';
 
 const rounds = Number(process.env.COORDINATOR_FAILOVER_ROUNDS ?? '5');
 const groups = Number(process.env.COORDINATOR_FAILOVER_GROUPS ?? '10000');

@@ -1,8 +1,8 @@
 // What a broker could gain from more processors (decision 56): its partitions are shared out among processes that accept their own
 // connections and share nothing. No way to spread one broker over threads has less to do than that.
 import { availableParallelism } from 'node:os';
-import { startCluster } from '../conformance/cluster.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { single } from './compare/loads.mjs';
 import { Peer, settings } from './compare/peers.mjs';
 import { inTurns, printFigures } from './compare/turns.mjs';

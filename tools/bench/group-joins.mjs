@@ -5,10 +5,10 @@
 //   GROUP_JOINS_STARTED_AGAIN (3): members, in the last round
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
-import { startApacheKafka } from '../conformance/apache-kafka.mjs';
-import { startCluster } from '../conformance/cluster.mjs';
-import { kafkaClassPath, unmet } from '../conformance/prerequisites.mjs';
-import { run as runCommand, spread } from '../conformance/process.mjs';
+import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { kafkaClassPath, unmet } from '../conformance/harness/prerequisites.mjs';
+import { run as runCommand, spread } from '../conformance/harness/process.mjs';
 
 const members = Number(process.env.GROUP_JOINS_MEMBERS ?? '100');
 const rounds = Number(process.env.GROUP_JOINS_ROUNDS ?? '4');

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { milenaJson } from '../conformance/cluster.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
+import { milenaJson } from '../conformance/harness/cluster.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
 import { acknowledged } from './compare/loads.mjs';
 import { startMilena } from './compare/peers.mjs';
 

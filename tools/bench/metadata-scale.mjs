@@ -5,7 +5,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
-import { root } from '../conformance/cluster.mjs';
+import { root } from '../conformance/harness/cluster.mjs';
 
 export const title =
   'the image with 1,000,000 partitions, replication factor 3, 10 brokers; times are CPU time of the process';

@@ -2,11 +2,11 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
-import { startApacheKafka } from '../conformance/apache-kafka.mjs';
-import { shareOfMemory } from '../conformance/footprint.mjs';
-import { withPackage } from '../conformance/package/install.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { run as runCommand } from '../conformance/process.mjs';
+import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';
+import { shareOfMemory } from '../conformance/harness/footprint.mjs';
+import { withPackage } from '../conformance/harness/package/install.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { run as runCommand } from '../conformance/harness/process.mjs';
 import { inTurns, printFigures } from './compare/turns.mjs';
 
 export const title = 'from nothing to the first record that kafkajs has written and read';

@@ -1,7 +1,7 @@
-import { measureLatency } from '../conformance/clients/latency.mjs';
-import { milenaJson, startCluster } from '../conformance/cluster.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { median } from '../conformance/process.mjs';
+import { measureLatency } from '../conformance/harness/clients/latency.mjs';
+import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { median } from '../conformance/harness/process.mjs';
 
 export const title =
   'librdkafka with acks=all and linger.ms=0 to three replicas: milliseconds until a record is acknowledged';

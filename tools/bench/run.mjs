@@ -2,8 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { cpus, loadavg, totalmem } from 'node:os';
 import { join } from 'node:path';
-import { run as runCommand } from '../conformance/process.mjs';
-import { root } from '../conformance/cluster.mjs';
+import { run as runCommand } from '../conformance/harness/process.mjs';
+import { root } from '../conformance/harness/cluster.mjs';
 import { enterOwnNetwork } from './outside/network-cut.mjs';
 
 const only = process.argv[2];

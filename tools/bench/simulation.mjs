@@ -4,7 +4,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { root } from '../conformance/cluster.mjs';
+import { root } from '../conformance/harness/cluster.mjs';
 import { bundleSimulation } from '../sim/bundle-simulation.mjs';
 import { WORKER_FLAGS } from '../sim/workers.mjs';
 

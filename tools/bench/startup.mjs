@@ -1,7 +1,7 @@
 // Time from spawning `milena dev --json` on an empty data folder to its ready line, and memory per process then.
 import { readFileSync } from 'node:fs';
-import { startCluster } from '../conformance/cluster.mjs';
-import { median } from '../conformance/process.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { median } from '../conformance/harness/process.mjs';
 
 export const title = 'start-up: spawn of `milena dev --json` to ready, empty data folder';
 

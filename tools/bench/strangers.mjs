@@ -4,12 +4,12 @@
 //   STRANGERS_ONLY: a word that the attacks have in their names, which are wanted
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
-import { kafkaTool } from '../conformance/clients/kafka-tools.mjs';
-import { footprint } from '../conformance/footprint.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { median } from '../conformance/process.mjs';
-import { startSecuredNode } from '../conformance/secured/secured-node.mjs';
-import { makeSecurityFolder } from '../conformance/secured/security-folder.mjs';
+import { kafkaTool } from '../conformance/harness/clients/kafka-tools.mjs';
+import { footprint } from '../conformance/harness/footprint.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { median } from '../conformance/harness/process.mjs';
+import { startSecuredNode } from '../conformance/harness/secured/secured-node.mjs';
+import { makeSecurityFolder } from '../conformance/harness/secured/security-folder.mjs';
 import { produce } from './compare/loads.mjs';
 import { Peer } from './compare/peers.mjs';
 import { attacks } from './strangers/attacks.mjs';

@@ -1,7 +1,7 @@
 // What TLS costs: one broker of each kind with two listeners, the same load through both in turns, by librdkafka and by Java.
-import { unmet } from '../conformance/prerequisites.mjs';
-import { reservePort, withListener } from '../conformance/properties.mjs';
-import { makeSecurityFolder } from '../conformance/secured/security-folder.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { reservePort, withListener } from '../conformance/harness/properties.mjs';
+import { makeSecurityFolder } from '../conformance/harness/secured/security-folder.mjs';
 import { singleByJava } from './compare/java-loads.mjs';
 import { single } from './compare/loads.mjs';
 import { Peer, settings, startKafka, startMilena } from './compare/peers.mjs';

@@ -1,9 +1,9 @@
 import { performance } from 'node:perf_hooks';
 import kafkajs from 'kafkajs';
-import { startApacheKafka } from '../conformance/apache-kafka.mjs';
-import { startCluster } from '../conformance/cluster.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { spread, until } from '../conformance/process.mjs';
+import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';
+import { startCluster } from '../conformance/harness/cluster.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { spread, until } from '../conformance/harness/process.mjs';
 
 export const title = 'topics of 500 partitions with three replicas on three brokers, until each partition has a leader';
 

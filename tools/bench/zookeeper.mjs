@@ -2,9 +2,9 @@
 // asked in turn; their clients take their share of the same processors.
 //   ZOOKEEPER_ROUNDS (5): of each load, and leaders killed
 import { setTimeout as delay } from 'node:timers/promises';
-import { footprint, shareOfMemory } from '../conformance/footprint.mjs';
-import { unmet } from '../conformance/prerequisites.mjs';
-import { median, spread, until } from '../conformance/process.mjs';
+import { footprint, shareOfMemory } from '../conformance/harness/footprint.mjs';
+import { unmet } from '../conformance/harness/prerequisites.mjs';
+import { median, spread, until } from '../conformance/harness/process.mjs';
 import { startMilenaEnsemble, startZookeeperEnsemble } from './zookeeper/ensembles.mjs';
 import { firstPath, Load } from './zookeeper/load.mjs';
 import { Writer } from './zookeeper/writer.mjs';

@@ -11,11 +11,11 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { parseArgs } from 'node:util';
-import { reported, watchedEnvironment } from './canaries/canaries.mjs';
-import { clusterKinds, needsOfKind } from './cluster-kinds.mjs';
-import { root } from './cluster.mjs';
-import { unmet } from './prerequisites.mjs';
-import { run } from './process.mjs';
+import { reported, watchedEnvironment } from './harness/canaries/canaries.mjs';
+import { clusterKinds, needsOfKind } from './harness/cluster-kinds.mjs';
+import { root } from './harness/cluster.mjs';
+import { unmet } from './harness/prerequisites.mjs';
+import { run } from './harness/process.mjs';
 
 const { values: options } = parseArgs({
   options: {

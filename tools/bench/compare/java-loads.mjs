@@ -1,8 +1,8 @@
 // The load of `single` by Apache Kafka's own tools for it, which are what people measure with.
 import { writeFileSync } from 'node:fs';
-import { mainClasses } from '../../conformance/clients/kafka-tools.mjs';
-import { kafkaClassPath } from '../../conformance/prerequisites.mjs';
-import { expect, run } from '../../conformance/process.mjs';
+import { mainClasses } from '../../conformance/harness/clients/kafka-tools.mjs';
+import { kafkaClassPath } from '../../conformance/harness/prerequisites.mjs';
+import { expect, run } from '../../conformance/harness/process.mjs';
 import { withTopic } from './loads.mjs';
 
 /** So many that the time in which Java compiles counts little. */

@@ -1,8 +1,8 @@
 // What both clusters are asked, by one program around librdkafka: each load gives its figures by name.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
-import { recordClient } from '../../conformance/prerequisites.mjs';
-import { run } from '../../conformance/process.mjs';
+import { recordClient } from '../../conformance/harness/prerequisites.mjs';
+import { run } from '../../conformance/harness/process.mjs';
 
 export const partitions = 6;
 const kib = 1024;

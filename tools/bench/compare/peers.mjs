@@ -1,8 +1,8 @@
 // Apache Kafka and Milena, each as one broker or as three with a quorum of three, configured alike and otherwise as they come.
 import { readFileSync } from 'node:fs';
-import { startApacheKafka } from '../../conformance/apache-kafka.mjs';
-import { startCombinedNodes } from '../../conformance/combined-nodes.mjs';
-import { shareOfMemory } from '../../conformance/footprint.mjs';
+import { startApacheKafka } from '../../conformance/harness/apache-kafka.mjs';
+import { startCombinedNodes } from '../../conformance/harness/combined-nodes.mjs';
+import { shareOfMemory } from '../../conformance/harness/footprint.mjs';
 
 /** What Kafka's own script gives a broker. */
 const asShipped = ['-Xms1g', '-Xmx1g'];

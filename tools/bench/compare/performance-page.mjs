@@ -1,5 +1,5 @@
 // docs/performance.md and its picture, from what `npm run bench -- compare` measured.
-import { median } from '../../conformance/process.mjs';
+import { median } from '../../conformance/harness/process.mjs';
 const peers = ['Apache Kafka', 'Milena'];
 /** Of these more is better. */
 const isRate = (name) => /MB\/s$|1\/s$/.test(name);

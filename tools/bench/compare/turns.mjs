@@ -1,5 +1,5 @@
 // Clusters that take turns under a load, and their figures.
-import { median } from '../../conformance/process.mjs';
+import { median } from '../../conformance/harness/process.mjs';
 
 /** Adds what was measured of a peer to the figures: by name, each a list by peer. */
 export function note(figures, peer, measured) {

@@ -1,5 +1,5 @@
 // The active controller fails while administrators outside call all controllers.
-import { expect } from '../../conformance/process.mjs';
+import { expect } from '../../conformance/harness/process.mjs';
 import { canCut } from './network-cut.mjs';
 
 const withinMs = 15_000;

@@ -1,7 +1,7 @@
 // What a running Node process keeps alive: its garbage is collected first, by the inspector that SIGUSR1 turns on in any
 // process, so that two measurements of the same content agree. One process at a time: all of them take the same port.
 import { setTimeout as delay } from 'node:timers/promises';
-import { until } from '../../conformance/process.mjs';
+import { until } from '../../conformance/harness/process.mjs';
 
 const inspector = 'http://127.0.0.1:9229/json/list';
 

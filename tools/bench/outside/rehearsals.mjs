@@ -1,5 +1,5 @@
 // Which controllers have rehearsed elections (docs/decisions/0029), by what they log.
-import { until } from '../../conformance/process.mjs';
+import { until } from '../../conformance/harness/process.mjs';
 
 /** Told of all that a cluster logs, and of each controller that begins anew. */
 export class Rehearsals {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { build } from 'esbuild';
 import { externalPackages } from '../../build/external-packages.mjs';
-import { root } from '../../conformance/cluster.mjs';
+import { root } from '../../conformance/harness/cluster.mjs';
 
 /** Source file of one of our libs, `@milena/proto` or `@milena/proto/descriptor-set`. */
 function sourceOf(specifier) {

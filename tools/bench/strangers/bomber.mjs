@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
-import { kafkajsClient } from '../../conformance/secured/kafka-clients.mjs';
+import { kafkajsClient } from '../../conformance/harness/secured/kafka-clients.mjs';
 
 const { CompressionCodecs, CompressionTypes, Partitioners } = kafkajs;
 const [login, apartMs, anew] = [JSON.parse(process.argv[2]), Number(process.argv[3]), process.argv[4]];

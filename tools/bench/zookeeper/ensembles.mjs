@@ -1,6 +1,6 @@
 // Both sides of the bench, three nodes each on this machine: what clients connect to, its processes, and its leader's end.
-import { startApacheZookeeper } from '../../conformance/apache-zookeeper.mjs';
-import { startCombinedNodes } from '../../conformance/combined-nodes.mjs';
+import { startApacheZookeeper } from '../../conformance/harness/apache-zookeeper.mjs';
+import { startCombinedNodes } from '../../conformance/harness/combined-nodes.mjs';
 
 const nodes = 3;
 const readyWithinMs = 60_000;

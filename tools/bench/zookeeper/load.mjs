@@ -1,7 +1,7 @@
 // Clients that always have requests under way: how many a server answers when nobody waits.
-import { writeRequest } from '../../conformance/clients/zookeeper/operations.mjs';
-import { ZookeeperSession } from '../../conformance/clients/zookeeper/session.mjs';
-import { expect } from '../../conformance/process.mjs';
+import { writeRequest } from '../../conformance/harness/clients/zookeeper/operations.mjs';
+import { ZookeeperSession } from '../../conformance/harness/clients/zookeeper/session.mjs';
+import { expect } from '../../conformance/harness/process.mjs';
 
 const sessionsEach = 4;
 const underWay = 16;

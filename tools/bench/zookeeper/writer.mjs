@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { ZookeeperSession } from '../../conformance/clients/zookeeper/session.mjs';
-import { expect } from '../../conformance/process.mjs';
+import { ZookeeperSession } from '../../conformance/harness/clients/zookeeper/session.mjs';
+import { expect } from '../../conformance/harness/process.mjs';
 
 /** A server that is not there, or has no leader, is not asked without pause. */
 const pauseMs = 5;

@@ -37,7 +37,7 @@ const CALL_MS_MAX = 2;
 
 /**
  * A ZooKeeper as its clients see it: one order of all changes, and servers that have it sooner or later. The servers are
- * Milena's own, which answer as those of Apache ZooKeeper do (conformance case 36), on machines that can crash, be stopped and
+ * Milena's own, which answer as those of Apache ZooKeeper do (conformance case `differential/zookeeper-protocol`), on machines that can crash, be stopped and
  * be cut off; what they agree on is in memory and never lost.
  */
 export class ZookeeperEnsemble {

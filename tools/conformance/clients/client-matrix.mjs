@@ -1,0 +1,80 @@
+import { startCluster } from '../harness/cluster.mjs';
+import { behaviours } from '../harness/client-matrix/behaviours.mjs';
+import { clients } from '../harness/client-matrix/clients.mjs';
+import { startClient } from '../harness/client-matrix/conversation.mjs';
+import { comparePage, startMatrix } from '../harness/client-matrix/matrix.mjs';
+import { readAll } from '../harness/clients/kcat.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title =
+  'eight clients do the same things: topics, codecs, groups, transactions, administration, a dead broker';
+export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
+
+const backWithinMs = 60_000;
+const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
+const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
+
+/** All clients at once; each does one thing after the other. */
+async function perform(matrix, running, group, context) {
+  const all = running.map(async (client) => {
+    for (const [name, behaviour] of Object.entries(group))
+      await matrix.try(client, name, () => behaviour(client, context));
+  });
+  await Promise.all(all);
+}
+
+async function kcatReads(bootstrap, written) {
+  for (const [topic, values] of written) {
+    const found = (await readAll(bootstrap, topic)).map(([, , value]) => value);
+    expect(`${found.sort()}` === `${[...values].sort()}`, `kcat reads ${found.length} of ${values.length} of ${topic}`);
+  }
+}
+
+/** Every client writes when a broker is killed, and goes on until it is back in every ISR. */
+async function whileOneDies(cluster, matrix, running) {
+  const back = Promise.withResolvers();
+  const writing = running.map(() => Promise.withResolvers());
+  const performed = running.map(async (client, index) => {
+    const context = { brokerIsBack: back.promise, atTheKill: writing[index].resolve };
+    await perform(matrix, [client], behaviours.whileOneDies, context);
+    writing[index].resolve(); // it may have failed before
+  });
+  try {
+    await Promise.all(writing.map(({ promise }) => promise));
+    const [victim] = cluster.ids('broker');
+    await cluster.kill9('broker', victim);
+    cluster.restart('broker', victim);
+    // a client that failed before may have left no topic to wait for
+    const wrote = running.filter(({ name }) => !matrix.outcomes.get(name).has(Object.keys(behaviours.whileOneDies)[0]));
+    for (const { name } of wrote) await cluster.inEveryIsr(`${name}.killed`, victim, backWithinMs);
+  } finally {
+    back.resolve();
+    await Promise.all(performed);
+  }
+}
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
+  const { bootstrap } = cluster;
+  const running = clients.map(({ name, command }) => {
+    const [program, args] = command();
+    return startClient({ name, command: program, args }, bootstrap);
+  });
+  const matrix = startMatrix();
+  const written = new Map();
+  try {
+    await perform(matrix, running, behaviours.alone, { written });
+    await perform(matrix, running, behaviours.together, { written });
+    await kcatReads(bootstrap, written);
+    await whileOneDies(cluster, matrix, running);
+    expect(matrix.failures.length === 0, matrix.failures.join('\n---\n'));
+    comparePage(matrix.outcomes);
+    note(`${running.length} clients, as docs/clients.md has it`);
+  } catch (error) {
+    error.message += `\n${matrix.failures.join('\n---\n')}\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await Promise.all(running.map((client) => client.stop()));
+    await cluster.stop();
+  }
+}

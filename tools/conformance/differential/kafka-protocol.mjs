@@ -1,0 +1,21 @@
+import { startApacheKafka } from '../harness/apache-kafka.mjs';
+import { startCombinedNodes } from '../harness/combined-nodes.mjs';
+import { expect } from '../harness/process.mjs';
+import { comparison } from '../harness/same-answers/comparison.mjs';
+
+export const title = 'Apache Kafka and Milena answer the same raw requests alike, but for the differences listed';
+export const needs = ['kcat', 'kafkaTools', 'rawClient'];
+
+const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
+
+export async function run(note) {
+  const [kafka, milena] = await Promise.allSettled([startApacheKafka({ set }), startCombinedNodes({ count: 1, set })]);
+  try {
+    for (const { status, reason } of [kafka, milena]) if (status === 'rejected') throw reason;
+    const { questions, found, complaints } = await comparison.compare([kafka.value.address, milena.value.bootstrap]);
+    expect(complaints.length === 0, complaints.join('\n'));
+    note(`${questions} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
+  } finally {
+    await Promise.all([kafka, milena].map(({ value }) => value?.stop()));
+  }
+}

@@ -1,0 +1,37 @@
+import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
+import { startCluster } from '../harness/cluster.mjs';
+import { expect } from '../harness/process.mjs';
+import { comparison } from '../harness/same-znodes/comparison.mjs';
+
+export const title = 'Apache ZooKeeper and Milena answer the same packets alike, but for the differences listed';
+export const needs = ['zookeeperTools'];
+
+/** What ZooKeeper does only when told to; containers are looked at often, so that nobody waits for them. */
+const javaOptions = [
+  '-XX:TieredStopAtLevel=1',
+  '-Dzookeeper.extendedTypesEnabled=true',
+  '-Dzookeeper.enforceQuota=true',
+  '-Dznode.container.checkIntervalMs=1000',
+];
+
+export async function run(note) {
+  const [zookeeper, milena] = await Promise.allSettled([
+    startApacheZookeeper({ javaOptions }),
+    startCluster({
+      controllers: 1,
+      brokers: 1,
+      shims: 1,
+      set: ['zookeeper.znode.container.check.interval.ms=1000'],
+    }),
+  ]);
+  try {
+    for (const { status, reason } of [zookeeper, milena]) if (status === 'rejected') throw reason;
+    const [shim] = milena.value.ids('zookeeper');
+    const addresses = [zookeeper.value.address, milena.value.listener('zookeeper', shim, 'ZOOKEEPER')];
+    const { questions, found, complaints } = await comparison.compare(addresses);
+    expect(complaints.length === 0, complaints.join('\n'));
+    note(`${questions} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
+  } finally {
+    await Promise.all([zookeeper, milena].map(({ value }) => value?.stop()));
+  }
+}

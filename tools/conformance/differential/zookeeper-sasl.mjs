@@ -1,0 +1,116 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
+import { fourLetters, zookeeperMain } from '../harness/clients/zkcli.mjs';
+import { startCombinedNodes } from '../harness/combined-nodes.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
+import { loginStories, users } from '../harness/secured/zookeeper-logins.mjs';
+
+export const title = "logins by SASL at ZooKeeper's port, offered and required, are answered as Apache ZooKeeper does";
+export const needs = ['zookeeperTools'];
+export const isQuiet = true;
+
+const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
+const userOptions = Object.entries(users).map(([name, password]) => `user_${name}="${password}"`);
+const serverModule = `${module} ${userOptions.join(' ')};`;
+
+/** Options of `java` for a file with this section. */
+function jaas(folder, section, text) {
+  const file = join(folder, `${section}.conf`);
+  writeFileSync(file, `${section} { ${text} };`);
+  return [`-Djava.security.auth.login.config=${file}`, '-Dzookeeper.fips-mode=false'];
+}
+
+const startReference = (folder, isRequired) =>
+  startApacheZookeeper({
+    javaOptions: ['-XX:TieredStopAtLevel=1', ...jaas(folder, 'Server', serverModule)],
+    set: {
+      'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+      sessionRequireClientSASLAuth: `${isRequired}`,
+    },
+  });
+
+const startMilena = (isRequired, more = {}) =>
+  startCombinedNodes({
+    count: 1,
+    roles: ['controller', 'zookeeper'],
+    set: {
+      'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_PLAINTEXT',
+      'listener.name.zookeeper.digest-md5.sasl.jaas.config': serverModule,
+      'zookeeper.session.require.client.sasl.auth': `${isRequired}`,
+      ...more,
+    },
+  });
+
+async function checkZkCli(folder, address, javaOptions = []) {
+  async function told(password, ...command) {
+    const options = jaas(folder, 'Client', `${module} username="ann" password="${password}";`);
+    const args = [...options, ...javaOptions, ...zookeeperMain(), '-server', address, ...command];
+    const { stdout, stderr } = await runCommand('java', args, { anyExit: true });
+    return stdout + stderr;
+  }
+  const created = await told(users.ann, 'create', '/by-cli', 'text', 'sasl:ann:cdrwa');
+  expect(created.includes('Created /by-cli'), `zkCli with the password: ${created}`);
+  const refused = await told('wrong', 'get', '/by-cli');
+  expect(
+    /ConnectionLoss|AuthFailed|Authentication/.test(refused) && !/^text$/m.test(refused),
+    `zkCli without it: ${refused}`,
+  );
+}
+
+async function compare(folder, isRequired) {
+  const started = [];
+  try {
+    started.push(await startReference(folder, isRequired));
+    started.push(await startMilena(isRequired));
+    const [reference, milena] = started;
+    const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
+    const [theirs, ours] = [await loginStories(reference.address), await loginStories(address)];
+    const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));
+    const both = (name) => `${name}:\n  theirs ${JSON.stringify(theirs[name])}\n  ours   ${JSON.stringify(ours[name])}`;
+    expect(differing.length === 0, differing.map(both).join('\n'));
+    for (const each of [reference.address, address]) await checkZkCli(folder, each);
+    const dump = await fourLetters(address, 'dump');
+    expect(dump.includes('not in the whitelist') === isRequired, `a stranger's dump: ${dump}`);
+    return `${Object.keys(theirs).length} stories alike, and zkCli`;
+  } finally {
+    for (const each of started) await each.stop();
+  }
+}
+
+async function checkOverTls(folder) {
+  const secured = await makeSecurityFolder();
+  const protocols = { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_SSL' };
+  const keys = [
+    ...['client.secure=true', 'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty'],
+    ...[`ssl.trustStore.location=${secured.file('ca.crt')}`, 'ssl.trustStore.type=PEM'],
+  ];
+  let milena;
+  try {
+    milena = await startMilena(true, { ...secured.stores, ...protocols });
+    const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
+    await checkZkCli(
+      folder,
+      address,
+      keys.map((each) => `-Dzookeeper.${each}`),
+    );
+  } finally {
+    await milena?.stop();
+    secured.remove();
+  }
+}
+
+export async function run(note) {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-jaas-'));
+  try {
+    note(`offered: ${await compare(folder, false)}`);
+    note(`required: ${await compare(folder, true)}`);
+    await checkOverTls(folder);
+    note('zkCli over SASL_SSL');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}

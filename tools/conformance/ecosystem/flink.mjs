@@ -1,0 +1,73 @@
+import { join } from 'node:path';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { startFlinkCopier } from '../harness/clients/flink-copier.mjs';
+import { produceLines, readAll } from '../harness/clients/kcat.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title = 'Apache Flink copies a topic exactly once while its job and a broker are killed';
+export const needs = ['kcat', 'flink'];
+
+const linesPerRound = 5_000;
+const copiedWithinMs = 90_000;
+
+/**
+ * Lines come in rounds; in the second the job is killed and started again, in the third a broker. `strategy` is how Flink finds the
+ * transactions that a killed job left open: by trying their names, or by asking the brokers to list them.
+ */
+async function copyThrough({ cluster, strategy }) {
+  const { bootstrap, data } = cluster;
+  const [input, output] = [`${strategy}-input`, `${strategy}-output`];
+  for (const topic of [input, output]) {
+    const shape = ['--partitions', '2', '--replication-factor', '3'];
+    await milenaJson('topic', 'create', topic, ...shape, '--bootstrap-server', bootstrap);
+  }
+  const start = () => startFlinkCopier({ bootstrap, input, output, folder: join(data, strategy), strategy });
+  let copier = start();
+  let written = 0;
+  const write = async () => {
+    const lines = Array.from({ length: linesPerRound }, (_, index) => `line ${written + index}`);
+    written += linesPerRound;
+    await produceLines(bootstrap, input, `${lines.join('\n')}\n`, { batchRecords: 50 });
+  };
+  const copied = async () => (await readAll(bootstrap, output)).map(([, , value]) => value);
+  const everythingIsCopied = () =>
+    until(`${written} lines to be copied`, copiedWithinMs, async () => {
+      expect(!copier.hasEnded(), 'Flink has ended');
+      return (await copied()).length >= written;
+    });
+  try {
+    await write();
+    await everythingIsCopied();
+    await write();
+    copier.kill();
+    copier = start();
+    await everythingIsCopied();
+    const [victim] = cluster.ids('broker');
+    const writing = write();
+    await cluster.kill9('broker', victim);
+    await writing;
+    await everythingIsCopied();
+    cluster.restart('broker', victim);
+    const lines = await copied();
+    const different = new Set(lines).size;
+    expect(different === written && lines.length === written, `${lines.length} lines, ${different} different`);
+    return `${strategy}: ${written} lines copied, each once`;
+  } catch (error) {
+    error.message += `\n${copier.said()}`;
+    throw error;
+  } finally {
+    copier.kill();
+  }
+}
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
+  try {
+    for (const strategy of ['INCREMENTING', 'POOLING']) note(await copyThrough({ cluster, strategy }));
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,129 @@
+import { join } from 'node:path';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
+import { produceLines, readAll } from '../harness/clients/kcat.mjs';
+import { startWordCounter } from '../harness/clients/word-counter.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title =
+  'Kafka Streams counts and joins exactly once, in stores that survive its instances, while they and a broker are killed';
+export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
+
+const partitions = 2;
+const linesPerRound = 300;
+const words = ['ash', 'birch', 'cedar', 'elm', 'fir', 'hazel'];
+const countedWithinMs = 120_000;
+const streamsSettings = ['session.timeout.ms=6000', 'heartbeat.interval.ms=1000'].flatMap((each) => [
+  each,
+  `min.${each}`,
+]);
+const settings = [
+  'broker.session.timeout.ms=3000',
+  'group.initial.rebalance.delay.ms=0',
+  'group.streams.initial.rebalance.delay.ms=0',
+  'group.streams.num.standby.replicas=1',
+  ...streamsSettings.map((each) => `group.streams.${each}`),
+];
+
+async function createTopics(bootstrap, application) {
+  const policies = { lines: 'delete', counts: 'delete', centuries: 'delete', described: 'delete' };
+  for (const [topic, policy] of Object.entries({ ...policies, colours: 'compact', shapes: 'compact' })) {
+    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3'];
+    const config = ['--config', `cleanup.policy=${policy}`, '--bootstrap-server', bootstrap];
+    await milenaJson('topic', 'create', `${application}-${topic}`, ...shape, ...config);
+  }
+  for (const table of ['colours', 'shapes']) {
+    const rows = words.map((word) => `${word}:${word}'s\n`).join('');
+    await produceLines(bootstrap, `${application}-${table}`, rows, { isKeyed: true });
+  }
+}
+
+/** Each word has the numbers 1 to `count` in a topic, once each. */
+function judgeCounts(topic, rows, count) {
+  const seen = new Set(rows);
+  expect(seen.size === rows.length, `${topic}: ${rows.length - seen.size} of ${rows.length} numbers stand twice`);
+  const expected = words.flatMap((word) => Array.from({ length: count }, (_, index) => `${word} ${index + 1}`));
+  const missing = expected.filter((row) => !seen.has(row));
+  expect(missing.length === 0, `${topic}: ${missing.length} numbers are missing: ${missing.slice(0, 5)}`);
+  expect(seen.size === expected.length, `${topic}: ${seen.size - expected.length} numbers were never counted`);
+}
+
+/** Two instances come and go, orderly and not, and a broker with them; after each change more lines are counted. */
+async function countThrough(cluster, protocol) {
+  const { bootstrap, data } = cluster;
+  const application = `${protocol}-words`;
+  await createTopics(bootstrap, application);
+  const start = (name) => startWordCounter({ bootstrap, protocol, application, folder: join(data, application, name) });
+  const read = async (topic) => (await readAll(bootstrap, `${application}-${topic}`)).map(([, , value]) => value);
+  let count = 0;
+  const write = async () => {
+    count += linesPerRound;
+    await produceLines(bootstrap, `${application}-lines`, `${words.join(' ')}\n`.repeat(linesPerRound), {
+      batchRecords: 50,
+    });
+  };
+  const everythingIsCounted = () =>
+    until(`${protocol}: ${count} of each word`, countedWithinMs, async () => {
+      for (const topic of ['counts', 'centuries', 'described'])
+        if ((await read(topic)).length < count * words.length) return false;
+      return true;
+    });
+  const instances = [start('first')];
+  const [first] = instances;
+  try {
+    await write();
+    await everythingIsCounted();
+    const second = start('second');
+    instances.push(second);
+    await second.isRunning();
+    const [victim] = cluster.ids('broker');
+    const written = write();
+    await cluster.kill9('broker', victim);
+    await written;
+    await everythingIsCounted();
+    cluster.restart('broker', victim);
+    first.kill();
+    await write();
+    await everythingIsCounted();
+    const third = start('first');
+    instances.push(third);
+    await third.isRunning();
+    await second.stop();
+    await write();
+    await everythingIsCounted();
+    await third.stop();
+    for (const topic of ['counts', 'centuries']) judgeCounts(topic, await read(topic), count);
+    const described = await read('described');
+    const right = described.filter((row) => words.some((word) => row === `${word}'s ${word}'s`));
+    expect(right.length === count * words.length, `${right.length} of ${described.length} joined rows are right`);
+  } catch (error) {
+    error.message += `\n${instances.map((instance) => instance.describe()).join('\n---\n')}`;
+    throw error;
+  } finally {
+    for (const instance of instances) instance.kill();
+  }
+  return `${protocol}: ${count * words.length} words counted in two stores and joined with two tables`;
+}
+
+/** What kafka-streams-groups says of the group of the new protocol when nobody is there any more; then it deletes it. */
+async function tellAndDelete({ bootstrap }) {
+  const group = ['--group', 'streams-words'];
+  const described = await kafkaTool('kafka-streams-groups', bootstrap, '--describe', ...group, '--state');
+  expect(/streams-words .*sticky +Empty +0/.test(described), `kafka-streams-groups describes ${described}`);
+  await kafkaTool('kafka-streams-groups', bootstrap, '--delete', ...group);
+  const left = await kafkaTool('kafka-streams-groups', bootstrap, '--list');
+  expect(!left.includes('streams-words'), `kafka-streams-groups still lists ${left}`);
+}
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, set: settings });
+  try {
+    for (const protocol of ['classic', 'streams']) note(await countThrough(cluster, protocol));
+    await tellAndDelete(cluster);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

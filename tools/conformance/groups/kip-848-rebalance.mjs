@@ -1,0 +1,156 @@
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { watchCommitted } from '../harness/clients/committed-offsets.mjs';
+import { startMember } from '../harness/clients/group-member.mjs';
+import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
+import { startLoad } from '../harness/clients/load.mjs';
+import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title =
+  'groups of the KIP-848 protocol by Java and librdkafka, with a classic member among them, while members and coordinators die';
+export const needs = ['kcat', 'python', 'kafkaTools'];
+
+const partitions = 6;
+const settleMs = 120_000;
+const [topic, group] = ['shared', 'consumers'];
+const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
+const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
+
+/** What kafka-consumer-groups says of each member. */
+async function membersOf({ bootstrap }) {
+  const described = await kafkaTool('kafka-consumer-groups', bootstrap, '--describe', '--group', group, '--members');
+  return table(described, '#PARTITIONS').map((row) => Number(row['#PARTITIONS']));
+}
+
+/** The group has that many members, and they share all partitions evenly. */
+async function sharedBy(cluster, count) {
+  let counts = [];
+  await until(`${count} members to share ${partitions} partitions`, settleMs, async () => {
+    counts = await membersOf(cluster).catch((error) => [error.message]);
+    const sum = counts.reduce((total, each) => total + each, 0);
+    return counts.length === count && sum === partitions && Math.max(...counts) - Math.min(...counts) <= 1;
+  }).catch((error) => {
+    error.message += `\nthey have ${counts}`;
+    throw error;
+  });
+}
+
+/** Every partition has a commit past where it stood when this was called. */
+async function movesOn(watched) {
+  const before = await watched.fresh();
+  const started = performance.now();
+  await until('commits of every partition to move on', settleMs, () =>
+    Array.from({ length: partitions }, (_, partition) => partition).every(
+      (partition) => (watched.now().get(partition) ?? -1) > (before.get(partition) ?? -1),
+    ),
+  );
+  return Math.round(performance.now() - started);
+}
+
+async function state({ bootstrap }) {
+  const listed = await kafkaTool('kafka-consumer-groups', bootstrap, '--list', '--type', '--state');
+  return listed.split('\n').find((line) => line.startsWith(group)) ?? '';
+}
+
+/** Members of both clients come, go and are killed; each time the others share what is left. */
+async function comeAndGo(cluster, join, watched) {
+  const first = join('librdkafka');
+  const java = join('java');
+  await sharedBy(cluster, 2);
+  const third = join('librdkafka');
+  await sharedBy(cluster, 3);
+  await movesOn(watched);
+  first.kill();
+  await sharedBy(cluster, 2);
+  await java.stop();
+  await sharedBy(cluster, 1);
+  join('java');
+  await sharedBy(cluster, 2);
+  expect(/Consumer +Stable/i.test(await state(cluster)), `kafka-consumer-groups lists ${await state(cluster)}`);
+  return third;
+}
+
+async function killCoordinator(cluster, watched) {
+  const broker = await coordinatorOf(cluster, group);
+  await cluster.kill9('broker', broker);
+  const tookMs = await movesOn(watched);
+  cluster.restart('broker', broker);
+  for (const each of [topic, '__consumer_offsets']) await cluster.inEveryIsr(each, broker, 60_000);
+  return tookMs;
+}
+
+/** A classic member joins them, the others leave: the group becomes a classic one, and goes on. */
+async function upgradeAndBack(cluster, { join, everybody, watched }) {
+  const classic = join('kafkajs');
+  await sharedBy(cluster, 3);
+  await movesOn(watched);
+  for (const member of everybody) if (member !== classic && !member.isGone) await member.stop();
+  await until('the classic member to have everything', settleMs, () => classic.assigned.length === partitions);
+  await movesOn(watched);
+  expect(/Classic +Stable/i.test(await state(cluster)), `kafka-consumer-groups lists ${await state(cluster)}`);
+  join('librdkafka');
+  await sharedBy(cluster, 2);
+  expect(/Consumer +Stable/i.test(await state(cluster)), `kafka-consumer-groups lists ${await state(cluster)}`);
+}
+
+/**
+ * No answer went back to an offset committed earlier, unless a member committed it again: librdkafka repeats a commit whose answer it
+ * did not get, though it may have committed more meanwhile. Kafka's own tool reads the log that tells so.
+ */
+async function backwardsOnlyByCommits(cluster, { backwards }) {
+  const commits = await commitsInLog(cluster, { group, topic });
+  expect(commits.length > 0, 'kafka-dump-log finds no commits');
+  for (const { partition, from, to } of backwards) {
+    const offsets = commits.filter((each) => each.partition === partition).map(({ offset }) => offset);
+    const wasCommittedAgain = offsets.includes(from) && offsets.lastIndexOf(to) > offsets.indexOf(from);
+    expect(wasCommittedAgain, `partition ${partition} went from ${from} to ${to}; its log has ${offsets.slice(-200)}`);
+  }
+}
+
+/** Everything acknowledged has reached a member, and Kafka's own tool reads the log that tells of it. */
+async function drain(cluster, { load, watched, everybody }) {
+  const rows = (await load.stop()).filter(({ error }) => error === undefined);
+  const delivered = () => new Set(everybody.flatMap(({ records }) => records.map(({ value }) => value)));
+  await until('every record to reach a member', settleMs, () => {
+    const seen = delivered();
+    return rows.every(({ value }) => seen.has(value));
+  });
+  await backwardsOnlyByCommits(cluster, watched);
+  return `${rows.length} records acknowledged and delivered`;
+}
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
+  const { bootstrap, data } = cluster;
+  const everybody = [];
+  const join = (client) => {
+    const member = startMember(client, { bootstrap, topic, group });
+    everybody.push(member);
+    return member;
+  };
+  let [load, watched] = [];
+  try {
+    const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
+    await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+    load = await startLoad({ bootstrap, topic, partitions, rate: 60, folder: data });
+    watched = watchCommitted({ bootstrap, topic, group });
+    await comeAndGo(cluster, join, watched);
+    note('members came, went and were killed: the others shared the partitions evenly each time');
+    const tookMs = [await killCoordinator(cluster, watched), await killCoordinator(cluster, watched)];
+    note(`every partition committed again ${tookMs.join(' and ')} ms after kill -9 of the coordinator`);
+    await upgradeAndBack(cluster, { join, everybody, watched });
+    note('a classic member joined, stayed alone and was joined again');
+    note(await drain(cluster, { load, watched, everybody }));
+  } catch (error) {
+    const views = everybody.map(
+      ({ client, assigned, records, said }) => `${client} [${assigned}] ${records.length} records\n${said}`,
+    );
+    error.message += `\n${views.join('\n---\n')}\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    load?.kill();
+    for (const member of everybody) member.kill();
+    await watched?.stop();
+    await cluster.stop();
+  }
+}

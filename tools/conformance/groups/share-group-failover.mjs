@@ -1,0 +1,106 @@
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
+import { startLoad } from '../harness/clients/load.mjs';
+import { startShareMember } from '../harness/clients/share-member.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title = 'a share group of Java consumers, while the leader of a partition they share is killed';
+export const needs = ['python', 'kafkaTools'];
+
+const partitions = 2;
+const settleMs = 90_000;
+const [topic, group] = ['shared', 'sharers'];
+const times = ['record.lock.duration.ms=5000', 'heartbeat.interval.ms=1000'];
+const settings = times.flatMap((each) => [`group.share.${each}`, `group.share.min.${each}`]);
+
+/** Values that members accepted and were told so, each with the time of the answer; none may be accepted a second time. */
+function acceptedBy(members) {
+  const accepted = new Map();
+  for (const { what, atMs, value } of members.flatMap(({ events }) => events)) {
+    if (what !== 'accepted') continue;
+    expect(!accepted.has(value), `${value} was accepted twice`);
+    accepted.set(value, atMs);
+  }
+  return accepted;
+}
+
+/** Nobody is given a record after its acknowledgement was answered. */
+function judge(members) {
+  const accepted = acceptedBy(members);
+  const given = members.flatMap(({ events }) => events).filter(({ what }) => what === 'given');
+  for (const { atMs, value } of given) {
+    expect(atMs <= (accepted.get(value) ?? Infinity), `${value} was given to somebody after it was accepted`);
+  }
+  const again = given.filter(({ deliveries }) => deliveries > 1).length;
+  expect(again > 0, 'released records were not given again');
+  return `${accepted.size} records accepted, each once; ${again} were given a second time before`;
+}
+
+async function leaderOf({ bootstrap }, partition) {
+  const described = await kafkaTool('kafka-topics', bootstrap, '--describe', '--topic', topic);
+  return Number(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`).exec(described)[1]);
+}
+
+/** Every record was accepted by somebody; of some the answer was lost with the leader, and then nobody is given them again. */
+async function everythingAccepted(members, rows) {
+  const stored = rows.filter(({ error }) => error === undefined).map(({ value }) => value);
+  const events = () => members.flatMap((member) => member.events);
+  let missing = [];
+  await until('every record to be accepted', settleMs, () => {
+    const said = new Set(events().flatMap(({ what, value }) => (what === 'given' ? [] : [value])));
+    missing = stored.filter((value) => !said.has(value));
+    return missing.length === 0;
+  }).catch((error) => {
+    const shown = events().filter(({ value }) => value === missing[0]);
+    error.message += `\n${missing.length} are not, ${missing[0]} among them: ${JSON.stringify(shown)}`;
+    throw error;
+  });
+}
+
+/** Kafka's own tool says that nothing is left to do. */
+async function nothingLeft({ bootstrap }) {
+  let described = '';
+  await until('no lag to be left', settleMs, async () => {
+    described = await kafkaTool('kafka-share-groups', bootstrap, '--describe', '--group', group);
+    const rows = table(described, 'LAG');
+    return rows.length === partitions && rows.every(({ LAG }) => LAG === '0');
+  }).catch((error) => {
+    error.message += `\n${described}`;
+    throw error;
+  });
+}
+
+export async function run(note) {
+  const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000', ...settings] });
+  const { bootstrap, data } = cluster;
+  const members = [];
+  let load;
+  try {
+    const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
+    await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);
+    const earliest = ['--alter', '--entity-type', 'groups', '--entity-name', group];
+    await kafkaTool('kafka-configs', bootstrap, ...earliest, '--add-config', 'share.auto.offset.reset=earliest');
+    load = await startLoad({ bootstrap, topic, partitions, rate: 60, folder: data });
+    for (let count = 0; count < 3; count += 1) members.push(startShareMember({ bootstrap, topic, group }));
+    const isAtWork = ({ events }) => events.some(({ what }) => what === 'accepted');
+    await until('three members to share two partitions', settleMs, () => members.every(isAtWork));
+    const broker = await leaderOf(cluster, 0);
+    await cluster.kill9('broker', broker);
+    const killedMs = Date.now();
+    const goesOn = ({ events }) => events.some(({ what, atMs }) => what === 'accepted' && atMs > killedMs + 2_000);
+    await until('everybody to go on', settleMs, () => members.every(goesOn));
+    cluster.restart('broker', broker);
+    await everythingAccepted(members, await load.stop());
+    await nothingLeft(cluster);
+    note(judge(members));
+    for (const member of members) await member.stop();
+  } catch (error) {
+    const views = members.map(({ events, said }) => `${events.length} events\n${said}`);
+    error.message += `\n${views.join('\n---\n')}\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    load?.kill();
+    for (const member of members) member.kill();
+    await cluster.stop();
+  }
+}

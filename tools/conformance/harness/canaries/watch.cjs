@@ -1,0 +1,79 @@
+// Loaded by NODE_OPTIONS into every Node process of a conformance run. A program of Milena is given canaries for the secrets that
+// its configuration leaves open, and all that any program of Milena writes is searched for them, before TLS hides it.
+const fs = require('node:fs');
+const { join } = require('node:path');
+const { canaryKeys, MARK } = require('./canary-keys.cjs');
+
+const folder = process.env.CONFORMANCE_CANARIES;
+const mark = Buffer.from(MARK);
+/** Bytes searched, by the way they went. */
+const searched = { 'standard streams': 0, files: 0, sockets: 0, 'HTTP/2': 0 };
+
+function report(file, line) {
+  try {
+    fs.appendFileSync(join(folder, file), `${JSON.stringify(line)}\n`);
+  } catch (error) {
+    // A case has taken all its descriptors: what was found must not pass unseen.
+    if (file === 'found') throw error;
+  }
+}
+
+function search(way, written) {
+  const bytes = ArrayBuffer.isView(written)
+    ? Buffer.from(written.buffer, written.byteOffset, written.byteLength)
+    : Buffer.from(String(written));
+  searched[way] += bytes.length;
+  const at = bytes.indexOf(mark);
+  if (at < 0) return;
+  const around = bytes.toString('latin1', Math.max(0, at - 100), at + 60);
+  // To show it to ZooKeeper is what zookeeper.digest.credentials is for.
+  if (way === 'sockets' && /digest.{4}broker:/s.test(around)) return;
+  report('found', { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') });
+}
+
+/** Has `pieces` say what a call of `owner[name]` writes, and searches that. */
+function watch(owner, name, wayOf, pieces) {
+  const original = owner[name];
+  owner[name] = function (...args) {
+    for (const piece of pieces(...args)) search(wayOf(this, ...args), piece);
+    return original.apply(this, args);
+  };
+}
+
+function watchStream(prototype, wayOf) {
+  watch(prototype, '_write', wayOf, (chunk) => [chunk]);
+  if (prototype._writev) watch(prototype, '_writev', wayOf, (chunks) => chunks.map(({ chunk }) => chunk));
+}
+
+function watchEverything() {
+  const wayOfFile = (_, file) => (file === 1 || file === 2 ? 'standard streams' : 'files');
+  for (const name of ['write', 'writeSync', 'writeFile', 'writeFileSync'])
+    watch(fs, name, wayOfFile, (_, data) => [data]);
+  watchStream(require('node:net').Socket.prototype, ({ fd }) =>
+    fd === 1 || fd === 2 ? 'standard streams' : 'sockets',
+  );
+  // HTTP/2 writes to its socket without JavaScript, and its classes are not exported.
+  for (const side of ['client', 'server'])
+    require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, ({ stream, headers }) => {
+      const [wayOf, asText] = [() => 'HTTP/2', (fields) => [JSON.stringify(fields)]];
+      if (side === 'client') search('HTTP/2', JSON.stringify(headers));
+      watchStream(stream, wayOf);
+      for (const name of ['respond', 'sendTrailers']) if (name in stream) watch(stream, name, wayOf, asText);
+    });
+  process.on('exit', () => report('searched', searched));
+}
+
+function plant() {
+  const file = process.argv.find((_, at) => process.argv[at - 1] === '--config');
+  const configured = [...process.argv, fs.existsSync(file ?? '') && fs.readFileSync(file, 'utf8')].join();
+  // Stores that are in use have passwords of their own: case `security/authentication` plants those.
+  if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
+  // One broker stays nobody at its ZooKeeper, as most are.
+  if (/^(broker|node)\.id=1$/m.test(configured)) canaryKeys.delete('zookeeper.digest.credentials');
+  for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
+}
+
+if (folder !== undefined && /dist[\\/]apps[\\/]|leak\.cjs$/.test(process.argv[1] ?? '')) {
+  plant();
+  watchEverything();
+}

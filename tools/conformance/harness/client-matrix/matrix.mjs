@@ -1,0 +1,62 @@
+// What came of every behaviour with every client, and the page that shows it.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../cluster.mjs';
+import { expect } from '../process.mjs';
+import { behaviours } from './behaviours.mjs';
+import { clients } from './clients.mjs';
+import { Missing } from './conversation.mjs';
+
+const page = join(root, 'docs', 'clients.md');
+const marks = ['<!-- matrix: written by case `clients/client-matrix` with REWRITE=1 -->\n\n', '\n<!-- end of the matrix -->'];
+const names = Object.values(behaviours).flatMap((group) => Object.keys(group));
+
+/** Collects outcomes: a failure is kept, so that one run tells of all. */
+export function startMatrix() {
+  const outcomes = new Map(clients.map(({ name }) => [name, new Map()]));
+  const failures = [];
+  return {
+    failures,
+    outcomes,
+    async try(client, name, perform) {
+      try {
+        outcomes.get(client.name).set(name, { detail: await perform() });
+      } catch (error) {
+        const reason = error instanceof Missing ? error.message : undefined;
+        outcomes.get(client.name).set(name, { missing: reason ?? 'it fails' });
+        if (reason === undefined) failures.push(`${client.name}, ${name}: ${error.message}\n${client.said()}`);
+      }
+    },
+  };
+}
+
+const cell = ({ detail, missing }) => (missing === undefined ? detail || 'yes' : 'no');
+
+function tableOf(outcomes) {
+  const rows = clients.map(({ name, shown, version }) => {
+    const cells = names.map((behaviour) => cell(outcomes.get(name).get(behaviour)));
+    return `| ${[shown, version, ...cells].join(' | ')} |`;
+  });
+  const reasons = new Map();
+  for (const { name, shown } of clients)
+    for (const [behaviour, { missing }] of outcomes.get(name))
+      if (missing !== undefined) {
+        const reason = `${behaviour}: ${missing}`;
+        reasons.set(reason, [...(reasons.get(reason) ?? []), shown]);
+      }
+  const head = ['client', 'version', ...names];
+  const lines = [`| ${head.join(' | ')} |`, `| ${head.map(() => '---').join(' | ')} |`, ...rows, ''];
+  lines.push('What a client has not, it has not anywhere:', '');
+  for (const [reason, whose] of reasons) lines.push(`- ${reason} (${whose.join(', ')})`);
+  return `${lines.join('\n')}\n`;
+}
+
+/** The page says what was seen just now; REWRITE=1 makes it do so. */
+export function comparePage(outcomes) {
+  const text = readFileSync(page, 'utf8');
+  const [start, end] = [text.indexOf(marks[0]) + marks[0].length, text.indexOf(marks[1])];
+  expect(start >= marks[0].length && end >= start, `${page} has no place for the matrix`);
+  const table = tableOf(outcomes);
+  if (process.env.REWRITE === '1') return writeFileSync(page, `${text.slice(0, start)}${table}${text.slice(end)}`);
+  expect(text.slice(start, end) === table, `docs/clients.md is out of date (REWRITE=1 writes it); seen was\n${table}`);
+}

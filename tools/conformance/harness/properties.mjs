@@ -1,0 +1,38 @@
+// Small hand on `server.properties` files and free ports, for cases that start services by themselves.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { loadSource } from '../../generate/load-source.mjs';
+
+/** Reads a file of `key=value` lines as the project's tools write them. */
+export function readProperties(path) {
+  const lines = readFileSync(path, 'utf8')
+    .split('\n')
+    .filter((line) => line.includes('=') && !line.startsWith('#'));
+  return Object.fromEntries(
+    lines.map((line) => [line.slice(0, line.indexOf('=')).trim(), line.slice(line.indexOf('=') + 1).trim()]),
+  );
+}
+
+export function writeProperties(path, properties) {
+  writeFileSync(
+    path,
+    `${Object.entries(properties)
+      .map(([key, value]) => `${key}=${value}`)
+      .join('\n')}\n`,
+  );
+}
+
+/** As `milena dev --any-port` does, so that no two clusters that run side by side are given the same. */
+export const { reservePort } = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
+
+/** `properties` with what `set` says, which is more of them or a function that is given them. */
+export const amended = (properties, set) => ({ ...properties, ...(typeof set === 'function' ? set(properties) : set) });
+
+/** The keys that give a broker with these properties one more listener. */
+export function withListener(properties, { name, protocol, address }) {
+  const map = 'listener.security.protocol.map';
+  return {
+    listeners: `${properties.listeners},${name}://${address}`,
+    'advertised.listeners': `${properties['advertised.listeners']},${name}://${address}`,
+    [map]: `${properties[map] ?? 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT'},${name}:${protocol}`,
+  };
+}

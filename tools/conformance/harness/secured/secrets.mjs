@@ -1,0 +1,81 @@
+// Secrets wherever one can stand, and the search for them afterwards. `scene` is that of case `security/authentication`.
+import { createPrivateKey } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { milena } from '../cluster.mjs';
+import { expect, run, until } from '../process.mjs';
+import { javaTool } from './kafka-clients.mjs';
+import { https } from './other-ports.mjs';
+
+/** Keys of a server: PKCS#12 stores by Java's keytool for the listener MTLS, an encrypted key in the file for HTTP, and users. */
+export async function secretKeys({ folder, canary }) {
+  const [own, trust, passphrase] = [canary(), canary(), canary()];
+  const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(folder.file);
+  await run('openssl', ['pkcs12', '-export', '-in', pem, '-out', keystore, '-passout', `pass:${own}`]);
+  await run('keytool', [
+    '-importcert',
+    '-noprompt',
+    '-file',
+    folder.file('ca.crt'),
+    '-keystore',
+    truststore,
+    '-storepass',
+    trust,
+  ]);
+  const key = createPrivateKey(readFileSync(pem)).export({
+    type: 'pkcs8',
+    format: 'pem',
+    cipher: 'aes-256-cbc',
+    passphrase,
+  });
+  canary(key.split('\n')[5]);
+  const of = (listener, keys) =>
+    Object.entries(keys).map(([name, text]) => [`listener.name.${listener}.${name}`, text.replaceAll('\n', ' ')]);
+  return Object.fromEntries([
+    ...of('mtls.ssl.keystore', { type: 'PKCS12', location: keystore, password: own }),
+    ...of('mtls.ssl.truststore', { type: 'PKCS12', location: truststore, password: trust }),
+    ...of('http.ssl.keystore', {
+      location: '',
+      key,
+      'certificate.chain': /-----BEGIN CERT.*/s.exec(readFileSync(pem, 'utf8'))[0],
+    }),
+    ...of('http.ssl', { 'key.password': passphrase }),
+    ...of('clients.plain', {
+      'sasl.jaas.config': `PlainLoginModule required password="${canary()}" user_bob="${canary()}";`,
+    }),
+    ...['ssl.keystore.password', 'ssl.truststore.password', 'delegation.token.secret.key'].map((name) => [
+      name,
+      canary(),
+    ]),
+  ]);
+}
+
+/** Whether they are taken or refused, they are not to be said again. */
+export async function secretsByRequests({ node, folder, ways, canary, seen }) {
+  const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: folder.admin['sasl.password'] };
+  await javaTool(admin, 'kafka-configs', `--alter --user carol --add-config SCRAM-SHA-256=[password=${canary()}]`);
+  for (const key of ['ssl.key.password', 'listener.name.clients.ssl.key.password', 'sasl.jaas.config', 'plugin.secret'])
+    seen[key] = await node
+      .admin(`config set broker 1 ${key}=${canary()}`)
+      .catch(({ message }) => message.replace(/.*/, ''));
+  seen.configuration = await javaTool(admin, 'kafka-configs', '--describe --broker 1 --all');
+}
+
+export async function nowhereTold(scene) {
+  const { node, folder, issuer, canary, canaries, seen, audit } = scene;
+  const command = async (...args) => (await run(process.execPath, [milena, ...args])).stdout;
+  for (const secret of [folder.admin['sasl.password'], ...issuer.issued.map((token) => token.slice(-40))])
+    canary(secret);
+  await until('traces of the gateway', 20_000, () => seen.traces.includes('CreateAcl'));
+  const places = {
+    ...{ ...seen, log: node.log, audit: audit(), metrics: await https(scene, `${node.at.MONITOR}/metrics`) },
+    dump: await command('metadata', 'dump', folder.file('data'), '-o', 'json'),
+    image: await command('metadata', 'at', new Date().toISOString(), folder.file('data'), '-o', 'json'),
+  };
+  for (const [place, text] of Object.entries(places))
+    for (const secret of [...canaries, 'storedKey', 'stored_key']) {
+      const at = text.indexOf(secret);
+      expect(at < 0, `a secret is in ${place}: ${text.slice(Math.max(0, at - 200), at + 50)}`);
+    }
+  await command('audit', 'verify', folder.file('node-1.audit'));
+  return `${canaries.length} secrets in none of ${Object.values(places).join('').length} characters`;
+}

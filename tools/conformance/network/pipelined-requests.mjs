@@ -1,0 +1,48 @@
+import { connect } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
+import { milenaJson } from '../harness/cluster.mjs';
+import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { answeredIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title = '500 requests behind a fetch that waits, each in a packet of its own, are all answered in order';
+export const needs = [];
+export const clusterKinds = ANY_KIND;
+
+const topic = 'empty';
+const requests = 500;
+const fetchWaitMs = 2_000;
+const answeredWithinMs = 15_000;
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, brokers: 1 });
+  let socket;
+  try {
+    await milenaJson('topic', 'create', topic, '--partitions', '1', '--bootstrap-server', cluster.bootstrap);
+    const [host, port] = cluster.bootstrap.split(',')[0].split(':');
+    socket = connect({ host, port: Number(port), noDelay: true });
+    const received = [];
+    socket.on('data', (chunk) => received.push(chunk));
+    socket.write(fetchRequest(0, topic, fetchWaitMs));
+    for (let id = 1; id <= requests; id += 1) {
+      await delay(1);
+      socket.write(metadataRequest(id));
+    }
+    const answered = () => answeredIds(Buffer.concat(received));
+    await until('every answer', answeredWithinMs, () => answered().length > requests).catch((error) => {
+      error.message += `: ${answered().length} of ${requests + 1} came`;
+      throw error;
+    });
+    expect(
+      answered().every((id, index) => id === index),
+      `answered in the order ${answered()}`,
+    );
+    note(`${answered().length} of ${requests + 1} answered`);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    socket?.destroy();
+    await cluster.stop();
+  }
+}

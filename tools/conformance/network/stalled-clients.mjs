@@ -1,0 +1,81 @@
+import { performance } from 'node:perf_hooks';
+import { setTimeout as delay } from 'node:timers/promises';
+import kafkajs from 'kafkajs';
+import { milenaJson } from '../harness/cluster.mjs';
+import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { produceLines } from '../harness/clients/kcat.mjs';
+import { readersThatDoNotRead, unfinishedRequests } from '../harness/clients/stalled-clients.mjs';
+import { footprint } from '../harness/footprint.mjs';
+import { expect, spread, until } from '../harness/process.mjs';
+
+export const title =
+  '300 readers that do not read and 300 requests that do not end cost little memory, and a producer is served';
+export const needs = ['kcat'];
+export const clusterKinds = ANY_KIND;
+
+const topic = 'large';
+const partitions = 6;
+const clients = 300;
+const answerBytes = 50 * 1024 * 1024;
+const announced = 100 * 1024 * 1024;
+const stalledForMs = 20_000;
+const aboveIdleMib = 300;
+const backWithinMs = 10_000;
+/** Of what the stalled clients may leave behind; a process never shrinks to where it was. */
+const leftMib = 150;
+
+/** 64 MB in lines of 64 KB. */
+function fill(stdin) {
+  const line = `${'x'.repeat(64_000)}\n`;
+  for (let index = 0; index < 1_000; index += 1) stdin.write(line);
+  stdin.end();
+}
+
+/** Milliseconds that each of the records took which were produced one after the other for a while. */
+async function produceFor(producer, durationMs) {
+  const took = [];
+  for (const end = performance.now() + durationMs; performance.now() < end; await delay(20)) {
+    const began = performance.now();
+    await producer.send({ topic, acks: -1, messages: [{ value: 'alive' }] });
+    took.push(performance.now() - began);
+  }
+  return took;
+}
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster({ controllers: 1, brokers: 1 });
+  const { bootstrap } = cluster;
+  const retry = { retries: 10 };
+  const kafka = new kafkajs.Kafka({ brokers: bootstrap.split(','), retry, logLevel: kafkajs.logLevel.NOTHING });
+  const producer = kafka.producer();
+  const stalled = [];
+  try {
+    await milenaJson('topic', 'create', topic, '--partitions', `${partitions}`, '--bootstrap-server', bootstrap);
+    await produceLines(bootstrap, topic, fill, { batchRecords: 10 });
+    await producer.connect();
+    const idleTook = await produceFor(producer, 3_000);
+    const memory = () => footprint(cluster.pid('broker', cluster.ids('broker')[0])).rssMib;
+    const idleMib = memory();
+    let mostMib = 0;
+    const watch = setInterval(() => (mostMib = Math.max(mostMib, memory())), 50);
+    stalled.push(...readersThatDoNotRead({ bootstrap, count: clients, topic, partitions, bytes: answerBytes }));
+    stalled.push(...unfinishedRequests({ bootstrap, count: clients, first: clients, announced, sent: announced / 2 }));
+    const took = await produceFor(producer, stalledForMs);
+    clearInterval(watch);
+    const above = Math.round(mostMib - idleMib);
+    note(`${Math.round(idleMib)} MiB idle, ${above} MiB more with the stalled clients`);
+    note(`a record: ${spread(idleTook)}; beside them: ${spread(took)}`);
+    for (const socket of stalled) socket.destroy();
+    await until('the memory to come back', backWithinMs, () => memory() < idleMib + leftMib).finally(() =>
+      note(`${Math.round(memory() - idleMib)} MiB above idle after they have gone`),
+    );
+    expect(above < aboveIdleMib, `${above} MiB above idle, ${aboveIdleMib} are allowed`);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    for (const socket of stalled) socket.destroy();
+    await producer.disconnect();
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,43 @@
+import { createRequire } from 'node:module';
+import { join } from 'node:path';
+import { clients } from '../harness/client-matrix/clients.mjs';
+import { Missing, startClient } from '../harness/client-matrix/conversation.mjs';
+import { behaviours, sceneOf } from '../harness/package/behaviours.mjs';
+import { withPackage } from '../harness/package/install.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title = 'kafkajs, @platformatic/kafka and librdkafka do the same things with milena-kafka';
+export const needs = ['python'];
+
+const passedMin = 40;
+const all = Object.entries(behaviours).flatMap(([kind, some]) =>
+  Object.entries(some).map(([name, play]) => [`${kind} ${name}`, play]),
+);
+
+async function playAll(startKafka, { name, command }, note) {
+  await using kafka = await startKafka({ brokers: 3 });
+  const [program, args] = command();
+  const client = startClient({ name, command: program, args }, kafka.bootstrapServers);
+  const [failures, missing] = [[], []];
+  try {
+    for (const [index, [what, play]] of all.entries()) {
+      await kafka.createTopics([`t${index}`]);
+      await play(sceneOf(kafka, client, `t${index}`)).catch((error) =>
+        (error instanceof Missing ? missing : failures).push(`${name} ${what}: ${error.message}`),
+      );
+    }
+  } finally {
+    await client.stop();
+  }
+  const passed = all.length - failures.length - missing.length;
+  note(`${name}: ${passed} of ${all.length} behaviours; it has no means for ${missing.length}`);
+  return [...failures, ...(passed < passedMin ? missing : []), ...(failures.length > 0 ? [client.said()] : [])];
+}
+
+export const run = (note) =>
+  withPackage(async ({ project }) => {
+    const { startKafka } = createRequire(join(project, 'package.json'))('milena-kafka');
+    const three = clients.filter(({ name }) => ['kafkajs', 'platformatic', 'librdkafka'].includes(name));
+    const failures = (await Promise.all(three.map((client) => playAll(startKafka, client, note)))).flat();
+    expect(failures.length === 0, failures.join('\n'));
+  });

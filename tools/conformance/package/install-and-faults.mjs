@@ -1,0 +1,43 @@
+import { cpSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { root } from '../harness/cluster.mjs';
+import { npm, withPackage } from '../harness/package/install.mjs';
+import { olderNodes } from '../harness/prerequisites.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+
+export const title =
+  'milena-kafka, packed and installed elsewhere: three versions of Node, every fault, kills, the examples';
+export const needs = ['olderNodes'];
+
+const unpackedBytesMax = 6e6;
+const examples = join(root, 'docs', 'examples');
+
+async function runTests(node, file, options, note) {
+  const args = ['--expose-gc', '--test-reporter=tap', `${file}.test.mjs`];
+  const { code, stdout, stderr } = await runCommand(node, args, { ...options, timeoutMs: 400_000, anyExit: true });
+  const failures = stdout.match(/not ok[^]*?\n *\.\.\./g)?.join('\n') ?? stdout.slice(-1_000);
+  expect(code === 0, `${node} ${file}: exit ${code}\n${failures}\n${stderr}`);
+  for (const [, measured] of stdout.matchAll(/# measured: (.*)/g)) note(measured);
+  return Number(/# pass (\d+)/.exec(stdout)[1]);
+}
+
+export const run = (note, { rounds = 20 }) =>
+  withPackage(async ({ folder, project: cwd, tarball, unpackedSize, added, installMs }) => {
+    note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
+    expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');
+    const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules', '@types')];
+    await runCommand('tsc', ['--strict', '--target', 'es2022', '--module', 'node16', ...types, 'example.ts'], { cwd });
+    for (const node of [...olderNodes(), process.execPath]) {
+      const { stdout } = await runCommand(node, ['example.js'], { cwd });
+      expect(stdout === 'A paid\n', `the example says ${stdout}`);
+      const passed = await Promise.all(['handle', 'faults'].map((file) => runTests(node, file, { cwd }, note)));
+      note(`${(await runCommand(node, ['-v'])).stdout.trim()}: the example, and ${passed.join(' + ')} tests`);
+    }
+    await runTests(process.execPath, 'process', { cwd, env: { STARTS: `${rounds}` } }, note);
+    for (const name of readdirSync(examples)) {
+      const example = join(folder, name);
+      cpSync(join(examples, name), example, { recursive: true });
+      await npm(example, 'install', '--save-dev', tarball);
+      await npm(example, 'test');
+    }
+  });

@@ -1,0 +1,28 @@
+import { milenaJson } from '../harness/cluster.mjs';
+import { ANY_KIND } from '../harness/cluster-kinds.mjs';
+import { measureLatency } from '../harness/clients/latency.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title = 'a producer with acks=all, linger.ms=0 and 1,000 records a second never waits 2 s for an answer';
+export const needs = ['python'];
+export const clusterKinds = ANY_KIND;
+
+const topic = 'steady';
+const oldestMs = 2_000;
+
+export async function run(note, { startCluster }) {
+  const cluster = await startCluster();
+  try {
+    const at = ['--bootstrap-server', cluster.bootstrap];
+    await milenaJson('topic', 'create', topic, '--partitions', '3', '--replication-factor', '3', ...at);
+    const measured = await measureLatency({ bootstrap: cluster.bootstrap, topic, rate: 1_000, seconds: 30 });
+    note(JSON.stringify(measured));
+    expect(measured.failed === 0, `${measured.failed} records were not acknowledged: ${measured.errors}`);
+    expect(measured.max < oldestMs, `a record was acknowledged after ${measured.max} ms`);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,81 @@
+import { performance } from 'node:perf_hooks';
+import { setTimeout as pause } from 'node:timers/promises';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
+import { judge, startLoad } from '../harness/clients/load.mjs';
+import { spread, until } from '../harness/process.mjs';
+
+export const title =
+  'everything is killed at once, or every broker, and one broker stays away: the others lead at once, and nothing is lost';
+export const needs = ['kcat', 'python'];
+
+const topic = 'outages';
+const partitions = 12;
+/** How long the missing broker stays away: briefly unless the number of rounds is asked for. */
+const awayMs = { brief: 8_000, long: 60_000 };
+const briefRounds = 4;
+const leadersWithinMs = 5_000;
+
+/** Time until every partition has a leader that is there. */
+async function untilLed(cluster, awayId) {
+  const started = performance.now();
+  await until('a leader for every partition', leadersWithinMs, async () => {
+    const metadata = await metadataOf(cluster.bootstrap, topic).catch(() => undefined);
+    const found = metadata?.topics.find((each) => each.topic === topic)?.partitions ?? [];
+    return found.length === partitions && found.every(({ leader }) => leader >= 0 && leader !== awayId);
+  });
+  return performance.now() - started;
+}
+
+async function isReady(cluster, id) {
+  const answer = await fetch(`http://${cluster.monitor('broker', id)}/readyz`).catch(() => undefined);
+  return answer?.status === 200;
+}
+
+/** One outage: the controllers die too, or live on. */
+async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
+  const roles = killsControllers ? ['controller', 'broker'] : ['broker'];
+  const victims = roles.flatMap((role) => cluster.ids(role).map((id) => ({ role, id })));
+  for (const { role, id } of victims) if (cluster.isAlive(role, id)) cluster.signal(role, id, 'SIGKILL');
+  for (const { role, id } of victims) await cluster.exited(role, id, 5_000);
+  const returnsAt = performance.now() + staysAwayMs;
+  const others = victims.filter(({ role, id }) => role !== 'broker' || id !== awayId);
+  for (const { role, id } of others) cluster.restart(role, id);
+  for (const { role, id } of others) {
+    if (role === 'broker') await until(`broker ${id} to be ready`, 60_000, () => isReady(cluster, id));
+  }
+  const ledAfterMs = await untilLed(cluster, awayId);
+  await pause(Math.max(0, returnsAt - performance.now()));
+  cluster.restart('broker', awayId);
+  return ledAfterMs;
+}
+
+export async function run(note, { rounds: asked }) {
+  const rounds = asked ?? briefRounds;
+  const staysAwayMs = asked === undefined ? awayMs.brief : awayMs.long;
+  const cluster = await startCluster();
+  let load;
+  try {
+    const address = ['--bootstrap-server', cluster.bootstrap];
+    const shape = ['--partitions', `${partitions}`, '--replication-factor', '3', '--config', 'min.insync.replicas=2'];
+    await milenaJson('topic', 'create', topic, ...shape, ...address);
+    load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, folder: cluster.data });
+    const brokers = cluster.ids('broker');
+    const led = [];
+    for (let round = 0; round < rounds; round += 1) {
+      await pause(500 + Math.random() * 5_000);
+      const awayId = brokers[Math.floor(Math.random() * brokers.length)];
+      led.push(await outage(cluster, { awayId, killsControllers: round % 2 === 0, staysAwayMs }));
+    }
+    for (const id of brokers) await cluster.inEveryIsr(topic, id, 60_000);
+    const rows = await load.stop();
+    note(judge(rows, await readAll(cluster.bootstrap, topic)));
+    note(`${rounds} outages; every partition led after the others were ready: ${spread(led)}`);
+  } catch (error) {
+    error.message += `\n${load?.describe() ?? ''}\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    load?.kill();
+    await cluster.stop();
+  }
+}

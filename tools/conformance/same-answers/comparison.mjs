@@ -1,9 +1,0 @@
-import { Comparison } from '../side-by-side/comparison.mjs';
-import { AskedBroker } from './asked-broker.mjs';
-
-/** The questions of case 32, for Apache Kafka and Milena. */
-export const comparison = new Comparison({
-  folder: import.meta.dirname,
-  reference: 'Kafka',
-  open: (address, run) => new AskedBroker(address, run),
-});

@@ -1,9 +1,0 @@
-// `node tools/conformance/same-output/compare.mjs KAFKA MILENA [AREA...]`: the comparison of case 48 against two brokers that are
-// already running, given as HOST:PORT; for whoever writes questions.
-import { unmet } from '../prerequisites.mjs';
-import { compareRunning } from '../side-by-side/comparison.mjs';
-import { comparison } from './comparison.mjs';
-
-const missing = await unmet(['kafkaTools']);
-if (missing !== undefined) throw new Error(missing);
-await compareRunning(comparison, process.argv.slice(2));

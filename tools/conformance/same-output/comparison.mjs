@@ -1,9 +1,0 @@
-import { Comparison } from '../side-by-side/comparison.mjs';
-import { AskedTools } from './asked-tools.mjs';
-
-/** What Apache Kafka's tools print and how they exit, of Apache Kafka and of Milena: case 48. */
-export const comparison = new Comparison({
-  folder: import.meta.dirname,
-  reference: 'Kafka',
-  open: (address) => new AskedTools(address),
-});

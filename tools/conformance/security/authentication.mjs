@@ -1,0 +1,75 @@
+import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { startIssuer } from '../harness/secured/issuer.mjs';
+import {
+  aclsByBothTools,
+  everyClient,
+  revoked,
+  waysIn,
+  wrongCertificates,
+  wrongSecrets,
+} from '../harness/secured/kafka-port.mjs';
+import { betweenServices, gateway, zookeeper } from '../harness/secured/other-ports.mjs';
+import { nowhereTold, secretKeys, secretsByRequests } from '../harness/secured/secrets.mjs';
+import { startSecuredNode } from '../harness/secured/secured-node.mjs';
+import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
+
+export const title = 'every way to log in, on every port; who is refused is told why, and no secret is told to anybody';
+export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
+
+const loginMs = 3_000;
+const steps = [
+  everyClient,
+  wrongSecrets,
+  wrongCertificates,
+  aclsByBothTools,
+  secretsByRequests,
+  gateway,
+  betweenServices,
+  zookeeper,
+  revoked,
+  nowhereTold,
+];
+
+async function start(scene, collector) {
+  const { folder, issuer, password } = scene;
+  const set = {
+    ...issuer.keys,
+    ...(await secretKeys(scene)),
+    'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
+    'listener.name.clients.scram-sha-256.connections.max.reauth.ms': loginMs,
+  };
+  const env = {
+    OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${collector.address().port}`,
+    MILENA_LOG_LEVEL: 'debug',
+  };
+  const { admin } = (scene.node = await startSecuredNode(folder, { set, env }));
+  await admin('topic create orders');
+  await admin('topic create salaries --config retention.ms=86400000');
+  await admin('user set alice --password-stdin', { input: password });
+  await admin('acl allow alice READ,WRITE topic orders');
+  await admin('acl allow alice READ group *');
+  scene.ways = await waysIn(scene);
+}
+
+export async function run(note) {
+  const [folder, issuer, canaries, seen] = [await makeSecurityFolder(), await startIssuer(), [], { traces: '' }];
+  const canary = (secret = randomUUID()) => (canaries.push(secret), secret);
+  const audit = () => readFileSync(folder.file('node-1.audit'), 'utf8');
+  const scene = { folder, issuer, canaries, canary, seen, audit, loginMs, password: canary() };
+  const collector = createServer((request, response) =>
+    request.on('data', (chunk) => (seen.traces += chunk)).on('end', () => response.end()),
+  );
+  try {
+    await once(collector.listen(0, '127.0.0.1'), 'listening');
+    await start(scene, collector);
+    for (const step of steps) note(`${step.name}: ${(await step(scene)) ?? 'as expected'}`);
+  } finally {
+    await scene.node?.stop();
+    collector.close();
+    issuer.stop();
+    folder.remove();
+  }
+}

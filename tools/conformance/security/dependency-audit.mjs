@@ -1,0 +1,73 @@
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { gunzipSync } from 'node:zlib';
+import { root } from '../harness/cluster.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+
+export const title =
+  'the audit fails on an advisory about what Milena runs with, and the bill of materials names all that';
+export const needs = [];
+
+/** Comes with @grpc/grpc-js; nothing of ours names it. */
+const indirect = 'lodash.camelcase';
+
+/** Runs the gate against a registry that answers `advisories`, or 405 when there are none to be had. */
+async function audit(advisories, ...args) {
+  let asked = [];
+  const registry = createServer(async (request, response) => {
+    if (!request.url.endsWith('/advisories/bulk')) return response.writeHead(404).end('{}');
+    asked = Object.keys(JSON.parse(gunzipSync(await buffer(request))));
+    response.writeHead(advisories === undefined ? 405 : 200).end(JSON.stringify(advisories ?? {}));
+  });
+  await once(registry.listen(0, '127.0.0.1'), 'listening');
+  // npm remembers advisories.
+  const cache = mkdtempSync(join(tmpdir(), 'milena-audit-'));
+  const env = {
+    npm_config_cache: cache,
+    npm_config_registry: `http://127.0.0.1:${registry.address().port}/`,
+    npm_config_noproxy: '127.0.0.1',
+  };
+  const outcome = await runCommand(process.execPath, ['tools/check/audit.mjs', ...args], {
+    cwd: root,
+    env,
+    anyExit: true,
+  }).finally(() => {
+    registry.close();
+    rmSync(cache, { recursive: true });
+  });
+  return { ...outcome, asked };
+}
+
+const advisory = (severity) => ({
+  [indirect]: [{ id: 1, title: 'planted', url: 'https://example.org/1', severity, vulnerable_versions: '*' }],
+});
+
+function expectOutcome({ code, stdout, stderr }, expectedCode, said) {
+  expect(
+    code === expectedCode && stdout.includes(said),
+    `not ${expectedCode} and «${said}»: ${code}, ${stdout}${stderr}`,
+  );
+}
+
+export async function run(note) {
+  const clean = await audit({});
+  expectOutcome(clean, 0, 'audit: 0 advisories');
+  expect(clean.asked.includes(indirect), `the registry was asked about ${clean.asked}`);
+  expectOutcome(await audit(advisory('low')), 0, `low: ${indirect}: planted`);
+  expectOutcome(await audit(advisory('moderate'), '--if-served'), 1, `moderate: ${indirect}: planted`);
+  expectOutcome(await audit(undefined), 1, 'NOT AUDITED');
+  expectOutcome(await audit(undefined, '--if-served'), 0, 'NOT AUDITED');
+
+  const { components } = JSON.parse(
+    (await runCommand(process.execPath, ['tools/check/sbom.mjs'], { cwd: root })).stdout,
+  );
+  const listed = new Set(components.map(({ purl }) => decodeURIComponent(/^pkg:npm\/(.+)@/.exec(purl)[1])));
+  const missing = clean.asked.filter((name) => !listed.has(name));
+  expect(missing.length === 0, `the bill of materials lacks ${missing}`);
+  expect(!listed.has('jest'), 'the bill of materials has tools of development');
+  note(`${clean.asked.length} packages asked about`);
+}

@@ -1,0 +1,117 @@
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect } from 'node:tls';
+import { readAll } from '../harness/clients/kcat.mjs';
+import { judge, startLoad } from '../harness/clients/load.mjs';
+import { milena } from '../harness/cluster.mjs';
+import { startCombinedNodes } from '../harness/combined-nodes.mjs';
+import { expect, run as runCommand, until } from '../harness/process.mjs';
+import { amended, readProperties, reservePort, withListener, writeProperties } from '../harness/properties.mjs';
+import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
+
+export const title =
+  'a cluster under load is secured as docs/security.md says, and gets new certificates: no record fails';
+export const needs = ['kcat', 'python'];
+
+const [topic, partitions] = ['steady', 6];
+const command = async (words, options) =>
+  (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
+const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
+
+/** One node after the other, each back in every ISR before the next. */
+async function roll({ cluster, folder, addresses }, set) {
+  for (const id of cluster.ids('broker')) {
+    const config = cluster.process('broker', id).argv.at(-1);
+    writeProperties(config, amended(readProperties(config), set));
+    cluster.signal('broker', id, 'SIGTERM');
+    await cluster.exited('broker', id, 60_000);
+    cluster.restart('broker', id);
+    await cluster.isReady('broker', id, 60_000);
+    await until(`broker ${id} in every ISR`, 60_000, async () => {
+      const { stdout } = await runCommand('kcat', [
+        '-F',
+        folder.file('admin.kcat.conf'),
+        '-b',
+        addresses[id - 1],
+        '-LJ',
+        '-t',
+        topic,
+      ]);
+      return JSON.parse(stdout).topics[0].partitions.every(({ isrs }) => isrs.length === addresses.length);
+    });
+  }
+}
+
+async function rotate({ folder, addresses }, load) {
+  const acknowledges = (count, from = load.rows().length) =>
+    until('records', 30_000, () => load.rows().length > from + count);
+  await acknowledges(400);
+  const said = load.output().length;
+  const renewed = await folder.certificate('node-1', '--role', 'broker', '--role', 'controller');
+  for (const address of addresses)
+    await until(`the new certificate at ${address}`, 10_000, async () => {
+      const socket = connect({
+        host: '127.0.0.1',
+        port: address.split(':')[1],
+        ca: readFileSync(folder.file('ca.crt')),
+      });
+      await once(socket, 'secureConnect');
+      const { serialNumber } = socket.getPeerX509Certificate();
+      socket.end();
+      return serialNumber === new X509Certificate(readFileSync(renewed)).serialNumber;
+    });
+  await acknowledges(400);
+  expect(load.output().length === said, `the client has noticed: ${load.output().slice(said)}`);
+}
+
+async function secure(scene, begin) {
+  const { cluster, folder, addresses } = scene;
+  await command(`topic create ${topic} --partitions ${partitions} --replication-factor 3 -b ${cluster.bootstrap}`);
+  const before = await begin({ bootstrap: cluster.bootstrap, producer: 'before' });
+  await command(`user set admin --password-stdin -b ${cluster.bootstrap}`, { input: folder.admin['sasl.password'] });
+  const password = await command(`user set shop -b ${cluster.bootstrap}`);
+  await roll(scene, (keys) => ({
+    ...withListener(keys, { name: 'CLIENTS', protocol: 'SASL_SSL', address: addresses[keys['node.id'] - 1] }),
+    ...folder.stores,
+    'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CLIENTS:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL',
+    'inter.service.plaintext': 'spoken',
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-512',
+    'authorizer.class.name': folder.keys['authorizer.class.name'],
+    'super.users': 'User:admin;User:ANONYMOUS',
+  }));
+  await command(`acl allow shop WRITE topic ${topic} -b ${cluster.bootstrap}`);
+  const set = { ...folder.admin, 'sasl.username': 'shop', 'sasl.password': password };
+  const after = await begin({ bootstrap: addresses.join(), producer: 'after', set });
+  const rows = await before.stop();
+  await rotate(scene, after);
+  await roll(scene, { 'inter.service.plaintext': 'accepted' });
+  await roll(scene, (keys) => ({
+    listeners: withoutPlaintext(keys.listeners),
+    'advertised.listeners': withoutPlaintext(keys['advertised.listeners']),
+    'inter.service.plaintext': 'refused',
+    'super.users': 'User:admin',
+  }));
+  return [...rows, ...(await after.stop())];
+}
+
+export async function run(note) {
+  const [folder, cluster, addresses, loads] = [await makeSecurityFolder(), await startCombinedNodes(), [], []];
+  try {
+    while (addresses.length < 3) addresses.push(`127.0.0.1:${await reservePort()}`);
+    const rows = await secure({ cluster, folder, addresses }, async (options) => {
+      loads.push(await startLoad({ topic, partitions, rate: 200, folder: cluster.data, ...options }));
+      return loads.at(-1);
+    });
+    const failed = rows.filter(({ error }) => error !== undefined);
+    expect(failed.length === 0, `${failed.length} records failed, as ${JSON.stringify(failed[0])}`);
+    note(judge(rows, await readAll(addresses.join(), topic, { configFile: folder.file('admin.kcat.conf') })));
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    for (const load of loads) load.kill();
+    await cluster.stop();
+    folder.remove();
+  }
+}

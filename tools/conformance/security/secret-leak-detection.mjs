@@ -1,0 +1,46 @@
+import { join } from 'node:path';
+import { reported, watchedEnvironment } from '../harness/canaries/canaries.mjs';
+import { canaryKeys } from '../harness/canaries/canary-keys.cjs';
+import { milenaJson, startCluster } from '../harness/cluster.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+
+export const title = 'servers are given canaries for secrets, and whichever way one is told it is found';
+export const needs = [];
+export const isAlone = true;
+
+const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'];
+
+async function plantedLeaksAreFound() {
+  const env = watchedEnvironment();
+  await runCommand(process.execPath, [join(import.meta.dirname, '..', 'harness', 'canaries', 'leak.cjs')], { env });
+  const found = JSON.stringify(reported(env, 'found'));
+  for (const leak of leaks) expect(found.includes(`<canary> ${leak}`), `a canary in a ${leak} is not found: ${found}`);
+}
+
+async function serversHaveThem() {
+  const cluster = await startCluster({ controllers: 1, brokers: 1 });
+  try {
+    const lines = await milenaJson(
+      'config',
+      'get',
+      'broker',
+      '1',
+      '--changed',
+      '--bootstrap-server',
+      cluster.bootstrap,
+    );
+    const isThere = lines.some(({ key }) => key === 'ssl.key.password');
+    expect(isThere, 'a broker has no canaries');
+  } finally {
+    await cluster.stop();
+  }
+}
+
+export async function run(note) {
+  await plantedLeaksAreFound();
+  await serversHaveThem();
+  const searched = reported(process.env, 'searched');
+  const megabytes = (way) => `${way} ${(searched.reduce((sum, each) => sum + each[way], 0) / 1e6).toFixed(1)}`;
+  note(`${canaryKeys.size} canaries; MB searched in the ${searched.length} processes that were not killed:`);
+  note(Object.keys(searched[0]).map(megabytes).join(', '));
+}

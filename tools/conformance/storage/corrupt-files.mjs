@@ -1,0 +1,86 @@
+import { randomBytes } from 'node:crypto';
+import { cpSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createRecords } from '../harness/clients/every-partition.mjs';
+import { startCombinedNodes } from '../harness/combined-nodes.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title =
+  "every file in a node's folder, one at a time, removed, emptied, cut in half and filled with noise: it serves all records, or names the file or its folder";
+export const needs = ['kcat'];
+export const isQuiet = true;
+
+const partitions = 1;
+const rounds = 3;
+const startWithinMs = 60_000;
+/** A partition that is offline is waited for. */
+const readWithinMs = 8_000;
+
+const damages = {
+  removed: (path) => rmSync(path),
+  emptied: (path) => truncateSync(path, 0),
+  'cut in half': (path) => truncateSync(path, statSync(path).size >>> 1),
+  'filled with noise': (path) => writeFileSync(path, randomBytes(statSync(path).size)),
+};
+
+const filesBelow = (folder) =>
+  readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map((entry) => join(entry.parentPath, entry.name));
+
+/** Every damage to every file when rounds are asked for; else one to each, a different one from file to file. */
+function damagesTo(file, index, isThorough) {
+  const possible = Object.entries(damages).filter(([what]) => what === 'removed' || statSync(file).size > 0);
+  return isThorough ? possible : [possible[index % possible.length]];
+}
+
+/** The node starts again: what is read then, `undefined` when it ends instead, and what it says meanwhile. */
+async function startAgain(cluster, records) {
+  const said = [];
+  const child = cluster.restart('broker', 1);
+  child.stderr.on('data', (chunk) => said.push(chunk));
+  const ended = () => child.exitCode !== null;
+  const serves = () =>
+    cluster.seesBrokers(1, 0).then(
+      () => true,
+      () => false,
+    );
+  await until('the node to serve or to end', startWithinMs, async () => ended() || (await serves()));
+  const count = ended() ? undefined : await records.read({ withinMs: readWithinMs }).catch(() => 0);
+  if (!ended()) await cluster.kill9('broker', 1);
+  return { count, said: Buffer.concat(said).toString() };
+}
+
+export async function run(note, { rounds: asked }) {
+  const cluster = await startCombinedNodes({ count: 1 });
+  const data = join(cluster.data, 'node-1', 'data');
+  const intact = `${data}-intact`;
+  const outcomes = { 'all records': 0, 'some records, and says so': 0, 'no start, and says why': 0 };
+  const wrong = [];
+  try {
+    const records = await createRecords(cluster.bootstrap, { topics: 1, partitionsPerTopic: partitions });
+    for (let round = 0; round < rounds; round += 1) await records.writeOneEach();
+    cluster.signal('broker', 1, 'SIGTERM');
+    await cluster.exited('broker', 1, 20_000);
+    cpSync(data, intact, { recursive: true });
+    for (const [index, file] of filesBelow(intact).entries()) {
+      for (const [what, damage] of damagesTo(file, index, asked !== undefined)) {
+        rmSync(data, { recursive: true });
+        cpSync(intact, data, { recursive: true });
+        const path = file.replace(intact, data);
+        damage(path);
+        const { count, said } = await startAgain(cluster, records);
+        const names = said
+          .split('\n')
+          .some((line) => !line.includes('"level":"info"') && line.includes(join(path, '..')));
+        if (count === partitions * rounds) outcomes['all records'] += 1;
+        else if (names) outcomes[count === undefined ? 'no start, and says why' : 'some records, and says so'] += 1;
+        else wrong.push(`${path} ${what}: ${count ?? 'no start'}\n${said.slice(-1500)}`);
+      }
+    }
+    note(JSON.stringify(outcomes));
+    expect(wrong.length === 0, `${wrong.length} damages are not dealt with:\n${wrong.join('\n')}`);
+  } finally {
+    await cluster.stop();
+  }
+}

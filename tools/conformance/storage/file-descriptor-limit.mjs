@@ -1,0 +1,38 @@
+import { readdirSync } from 'node:fs';
+import { createRecords } from '../harness/clients/every-partition.mjs';
+import { startCombinedNodes } from '../harness/combined-nodes.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title =
+  'a node that may open 1,024 files holds 3,000 partitions: written, read, killed, and started again with all of them';
+export const needs = ['kcat'];
+
+const topics = 6;
+const partitionsPerTopic = 500;
+const descriptors = 1024;
+
+export async function run(note) {
+  const limited = ['sh', '-c', `ulimit -n ${descriptors} && exec "$@"`, 'sh'];
+  const cluster = await startCombinedNodes({ count: 1, startedBy: limited });
+  const open = () => readdirSync(`/proc/${cluster.pid('broker', 1)}/fd`).length;
+  try {
+    const records = await createRecords(cluster.bootstrap, { topics, partitionsPerTopic });
+    await records.writeOneEach();
+    await records.writeOneEach();
+    expect((await records.read()) === 2 * topics * partitionsPerTopic, 'not every record is read');
+    note(`${topics * partitionsPerTopic} partitions with ${open()} descriptors`);
+    await cluster.kill9('broker', 1);
+    const started = performance.now();
+    cluster.restart('broker', 1);
+    await cluster.seesBrokers(1, 120_000);
+    note(`starts again in ${Math.round(performance.now() - started)} ms`);
+    await records.writeOneEach();
+    expect((await records.read()) === 3 * topics * partitionsPerTopic, 'not every record is read after the kill');
+    expect(open() < descriptors, 'the limit is used up');
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,115 @@
+import { inspect, isDeepStrictEqual } from 'node:util';
+import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
+import { loadMilenaClient } from '../harness/clients/milena-zookeeper.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title =
+  "Milena's ZooKeeper client at an Apache ensemble: its session outlives every server, no watch is missed, 50,000 znodes are read";
+export const needs = ['zookeeperTools'];
+
+const partitions = 50_000;
+const steps = 500;
+const state = (partition) => `/partitions/${partition}/state`;
+const stateData = Buffer.from(
+  JSON.stringify({ controller_epoch: 1, leader: 1, version: 1, leader_epoch: 0, isr: [1, 2, 3] }),
+);
+
+function same(what, found, expected) {
+  expect(isDeepStrictEqual(found, expected), `${what}: ${inspect(found)}, not ${inspect(expected)}`);
+}
+
+async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
+  const [ann, eve] = [open(address, { digest: 'ann:secret' }), open(address)];
+  const { value: made } = await ann.ask(
+    callTo.create('/n-', Buffer.from('x'), { acl: CREATOR_ACL, isSequential: true }),
+  );
+  same('a sequential znode', made.path, '/n-0000000000');
+  same('a stranger reads', await eve.ask(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
+  const { value: read } = await ann.ask(callTo.getData(made.path));
+  same('its maker reads', read, { data: Buffer.from('x'), stat: made.stat });
+  const multi = (version) => callTo.multi([callTo.create('/both'), callTo.setData(made.path, undefined, version)]);
+  same('half a multi', await ann.ask(multi(3)), { ok: false, error: 'BadVersion', step: 1 });
+  const both = await ann.ask(multi(0));
+  same('a whole one', [both.value[0].path, both.value[1].version], ['/both', 1]);
+  same('a missing znode', await eve.ask(callTo.exists('/none')), { ok: true, value: undefined });
+  same('its children', await eve.ask(callTo.getChildren('/none')), { ok: false, error: 'NoNode' });
+  same('too long', await eve.ask(callTo.create('/long', Buffer.alloc(1 << 20))), { ok: false, error: 'BadArguments' });
+  for (const path of ['/both', made.path]) expect((await ann.ask(callTo.delete(path))).ok, `${path} stays`);
+  await Promise.all([ann, eve].map(({ session }) => session.close()));
+}
+
+async function fill({ callTo }, { ask }) {
+  await ask(callTo.create('/partitions'));
+  const written = [];
+  for (let first = 0; first < partitions; first += steps / 2) {
+    const each = Array.from({ length: steps / 2 }, (_, index) => first + index);
+    const pairs = each.flatMap((id) => [callTo.create(`/partitions/${id}`), callTo.create(state(id), stateData)]);
+    written.push(ask(callTo.multi(pairs)));
+  }
+  for (const { ok, error } of await Promise.all(written)) expect(ok, `creating partitions: ${error}`);
+}
+
+async function readAll({ open, callTo, answersTo }, address, inFlightMax) {
+  const { session } = open(address, { inFlightMax });
+  const { value } = await session.ask(callTo.getChildren('/partitions'));
+  same('partitions', value.names.length, partitions);
+  const started = performance.now();
+  for await (const { value: read } of answersTo(
+    session,
+    value.names.map((id) => callTo.getData(state(id))),
+  ))
+    expect(read?.data.equals(stateData), 'a state is not what was written');
+  const seconds = (performance.now() - started) / 1_000;
+  await session.close();
+  return `${seconds.toFixed(1)} s with ${inFlightMax} in flight`;
+}
+
+/** Kills each server in turn; whatever is written meanwhile is told to a session that watches. */
+async function outliveServers({ callTo }, { servers }, [watching, writing]) {
+  for (const [index, server] of servers.entries()) {
+    const path = `/news-${index}`;
+    await watching.ask(callTo.exists(path, { watch: true }));
+    await server.kill();
+    // Whether a write was carried out that got no answer, the next one tells.
+    const isThere = ({ ok, error }) => ok || error === 'NodeExists';
+    await until('a write', 60_000, async () => isThere(await writing.ask(callTo.create(path))));
+    await until('its event', 60_000, () => watching.told.includes(`NodeCreated ${path}`));
+    server.start();
+    await server.isReady();
+  }
+  same(
+    'told',
+    watching.told,
+    servers.map((_, index) => `NodeCreated /news-${index}`),
+  );
+}
+
+export async function run(note) {
+  const client = await loadMilenaClient();
+  const { callTo } = client;
+  const ensemble = await startApacheZookeeper({ servers: 3 });
+  const sessions = [client.open(ensemble.address)];
+  try {
+    await sessions[0].ask(callTo.create('/kafka'));
+    const address = `${ensemble.address}/kafka`;
+    await checkRequests(client, address);
+    sessions.push(client.open(address), client.open(address));
+    const [, controller, other] = sessions;
+    await fill(client, controller);
+    const times = [];
+    for (const inFlightMax of [10, 100]) times.push(await readAll(client, address, inFlightMax));
+    note(`${partitions} znodes read in ${times.join(', ')}`);
+    await controller.ask(callTo.create('/controller', undefined, { isEphemeral: true }));
+    await outliveServers(client, ensemble, [controller, other]);
+    const { value } = await other.ask(callTo.exists('/controller'));
+    same('the owner of /controller', `${value?.ephemeralOwner}`, `${controller.session.id}`);
+    await controller.session.close();
+    same('/controller of a closed session', await other.ask(callTo.exists('/controller')), {
+      ok: true,
+      value: undefined,
+    });
+  } finally {
+    await Promise.all(sessions.map(({ session }) => session.close()));
+    await ensemble.stop();
+  }
+}

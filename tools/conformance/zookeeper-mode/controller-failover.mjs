@@ -1,0 +1,71 @@
+import { kafkaTool } from '../harness/clients/kafka-tools.mjs';
+import { produceLines, readAll } from '../harness/clients/kcat.mjs';
+import { judge, startLoad } from '../harness/clients/load.mjs';
+import { zkCli } from '../harness/clients/zkcli.mjs';
+import { milenaJson } from '../harness/cluster.mjs';
+import { killsUnderLoad } from '../harness/kills-under-load.mjs';
+import { expect, until } from '../harness/process.mjs';
+
+export const title =
+  'three brokers in ZooKeeper mode lose, repeat and reorder nothing when brokers and controllers are killed; each controller has one successor';
+export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
+export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
+
+const topic = 'events';
+const lines = ['a', 'b', 'c'];
+
+/** Apache Kafka's own tools make, extend and delete a topic; ZooKeeper shows it as Kafka 3.x would. */
+async function checkTopics({ bootstrap, address }) {
+  const topics = (...args) => kafkaTool('kafka-topics', bootstrap, ...args);
+  await topics('--create', '--topic', topic, '--partitions', '2', '--replication-factor', '3');
+  await produceLines(bootstrap, topic, (input) => input.end(lines.join('\n')));
+  const read = await readAll(bootstrap, topic);
+  expect(
+    read
+      .map(([, , value]) => value)
+      .sort()
+      .join() === lines.join(),
+    `kcat read ${JSON.stringify(read)}`,
+  );
+  await topics('--alter', '--topic', topic, '--partitions', '3');
+  const { text } = await zkCli(address, 'get', `/brokers/topics/${topic}`);
+  expect(/"partitions":\{"0":\[.+\],"1":\[.+\],"2":\[.+\]\}.*"version":3/.test(text), `the topic's znode: ${text}`);
+  await topics('--delete', '--topic', topic);
+  const isThere = async () =>
+    / \[.*\bevents\b.*\]|^\[.*\bevents\b.*\]$/m.test((await zkCli(address, 'ls', '/brokers/topics')).text);
+  await until('the topic to go', 30_000, async () => !(await isThere()));
+}
+
+/** A controller whose process stood still for longer than its session wakes up under load, and has nothing to say any more. */
+async function checkSleeper(cluster) {
+  const { bootstrap, data: folder } = cluster;
+  const name = 'sleeper';
+  const address = ['--bootstrap-server', bootstrap];
+  await milenaJson('topic', 'create', name, '--partitions', '3', '--replication-factor', '3', ...address);
+  const load = await startLoad({ bootstrap, topic: name, partitions: 3, producer: name, folder });
+  try {
+    const sleeper = await cluster.activeController();
+    cluster.signal('controller', sleeper, 'SIGSTOP');
+    const isOther = async () => (await cluster.activeController()) !== sleeper;
+    await until('another controller', 30_000, isOther).finally(() => cluster.signal('controller', sleeper, 'SIGCONT'));
+    await cluster.inEveryIsr(name, sleeper, 30_000);
+    expect(await isOther(), 'the controller that slept leads again');
+    return judge(await load.stop(), await readAll(bootstrap, name));
+  } finally {
+    load.kill();
+  }
+}
+
+export async function run(note, { startCluster, rounds = 4 }) {
+  const cluster = await startCluster();
+  try {
+    await checkTopics(cluster);
+    note(`a controller slept: ${await checkSleeper(cluster)}`);
+    await killsUnderLoad(cluster, rounds, note);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

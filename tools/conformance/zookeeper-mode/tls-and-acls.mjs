@@ -1,0 +1,98 @@
+import { join } from 'node:path';
+import { startApacheZookeeper } from '../harness/apache-zookeeper.mjs';
+import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
+import { zkCli } from '../harness/clients/zkcli.mjs';
+import { milenaJson, root } from '../harness/cluster.mjs';
+import { expect, run as runCommand } from '../harness/process.mjs';
+import { readProperties, reservePort, writeProperties } from '../harness/properties.mjs';
+import { startZookeeperMode } from '../harness/zookeeper-mode.mjs';
+
+export const title =
+  'brokers get their ids from an Apache ZooKeeper, over TLS, and leave strangers nothing to change in their znodes';
+export const needs = ['kcat', 'zookeeperTools'];
+
+/** Key and certificate of localhost, signed by itself: everybody's here. */
+const pem = join(root, 'libs', 'adapter', 'zookeeper-client', 'testdata', 'localhost.pem');
+
+/** Apache ZooKeeper that serves TLS on `securePort`, to clients with a certificate, and anybody on its other port. */
+const startSecured = (securePort) => () =>
+  startApacheZookeeper({
+    set: {
+      secureClientPort: `${securePort}`,
+      serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+      'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
+      'ssl.keyStore.location': pem,
+      'ssl.trustStore.location': pem,
+      'ssl.clientAuth': 'need',
+    },
+  });
+
+const settings = (connect) => ({
+  'zookeeper.connect': connect,
+  'zookeeper.ssl.client.enable': 'true',
+  'zookeeper.clientCnxnSocket': 'org.apache.zookeeper.ClientCnxnSocketNetty',
+  'zookeeper.ssl.truststore.location': pem,
+  'zookeeper.ssl.keystore.location': pem,
+  'zookeeper.set.acl': 'true',
+  'broker.id': '-1',
+});
+
+const idsOf = async ({ bootstrap }) =>
+  (await metadataOf(bootstrap)).brokers
+    .map(({ id }) => id)
+    .sort()
+    .join();
+
+/** What somebody without a certificate may do. */
+async function checkStranger({ address }) {
+  const told = async (...command) => (await zkCli(address, ...command)).text;
+  const read = await told('get', '/controller');
+  expect(/"brokerid":100[12]/.test(read), `a stranger reads of the controller: ${read}`);
+  for (const command of [
+    ['delete', '/controller'],
+    ['create', '/brokers/topics/mine'],
+    ['get', '/config/brokers'],
+  ]) {
+    const answer = await told(...command);
+    expect(/Insufficient permission|NoAuth/.test(answer), `a stranger's ${command.join(' ')} is answered: ${answer}`);
+  }
+}
+
+/** A folder of one cluster is refused by another, as Kafka refuses it. */
+async function checkOtherCluster(cluster, connect) {
+  const { argv, cwd } = cluster.process('broker', 1);
+  const config = argv[argv.indexOf('--config') + 1];
+  writeProperties(config, { ...readProperties(config), 'zookeeper.connect': `${connect}/other` });
+  const { code, stderr } = await runCommand(argv[0], argv.slice(1), { cwd, anyExit: true });
+  const line = stderr.trim().split('\n').at(-1);
+  expect(
+    code === 1 && /belongs to cluster \S+, but this node is configured for cluster/.test(line),
+    `${code}: ${line}`,
+  );
+}
+
+export async function run(note) {
+  const securePort = await reservePort();
+  const connect = `127.0.0.1:${securePort}`;
+  const set = Object.entries(settings(`${connect}/clusters/kafka`)).map((setting) => setting.join('='));
+  const cluster = await startZookeeperMode({ startZookeeper: startSecured(securePort), brokers: 2, set });
+  try {
+    expect((await idsOf(cluster)) === '1001,1002', `the brokers have ids ${await idsOf(cluster)}`);
+    const at = ['--bootstrap-server', cluster.bootstrap];
+    await milenaJson('topic', 'create', 'safe', '--partitions', '2', '--replication-factor', '2', ...at);
+    await produceLines(cluster.bootstrap, 'safe', (stdin) => stdin.end('record\n'.repeat(10)));
+    expect((await readAll(cluster.bootstrap, 'safe')).length === 10, 'not all records are there');
+    await checkStranger(cluster);
+    await cluster.restartAll('SIGTERM');
+    expect((await idsOf(cluster)) === '1001,1002', `after a restart the brokers have ids ${await idsOf(cluster)}`);
+    note('ids 1001 and 1002, also after a restart');
+    cluster.signal('broker', 1, 'SIGTERM');
+    await cluster.exited('broker', 1, 20_000);
+    await checkOtherCluster(cluster, connect);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    await cluster.stop();
+  }
+}

@@ -1,0 +1,60 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { startCluster } from '../harness/cluster.mjs';
+import { startCuratorRecipes, startKazooRecipes } from '../harness/clients/zookeeper-recipes.mjs';
+import { expect } from '../harness/process.mjs';
+
+export const title =
+  "kazoo's and Curator's recipes while shims and controllers are killed: no exclusion violated, nobody stuck, nothing lost";
+export const needs = ['python', 'zookeeperTools'];
+
+const minuteMs = 60_000;
+/** How long a killed process stays away, and how long all are there again. */
+const awayMs = 1_500;
+const togetherMs = 4_000;
+/** Longest that anybody may wait for a step: others wait too, and every wait outlives several kills. */
+const stepWithinMs = 30_000;
+
+/** Kills in turn each shim and whichever controller is active, one at a time, until the time is over; how many it killed. */
+async function tearAt(cluster, minutes) {
+  const endsAt = performance.now() + minutes * minuteMs;
+  const shims = cluster.ids('zookeeper');
+  let kills = 0;
+  while (performance.now() < endsAt) {
+    const isController = kills % 2 === 1;
+    const role = isController ? 'controller' : 'zookeeper';
+    const id = isController ? await cluster.activeController() : shims[(kills / 2) % shims.length];
+    await cluster.kill9(role, id);
+    await delay(awayMs);
+    cluster.restart(role, id);
+    kills += 1;
+    await delay(togetherMs);
+  }
+  return kills;
+}
+
+function judge(name, { done, complaints, longestMs }, note) {
+  expect(complaints.length === 0, `${name}: ${complaints.join(', ')}`);
+  for (const [recipe, times] of Object.entries(done)) {
+    expect(longestMs[recipe] < stepWithinMs, `${name}: somebody waited ${longestMs[recipe]} ms in ${recipe}`);
+    note(`${name}: ${recipe} ${times} times, the slowest took ${longestMs[recipe]} ms`);
+  }
+}
+
+export async function run(note, { rounds: minutes = 1 } = {}) {
+  const cluster = await startCluster({ controllers: 3, brokers: 1, shims: 3 });
+  const hosts = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
+  const programs = { kazoo: startKazooRecipes(hosts.join()), Curator: startCuratorRecipes(hosts.join()) };
+  try {
+    note(`${await tearAt(cluster, minutes)} processes killed and started again`);
+    const outcomes = await Promise.all(
+      Object.entries(programs).map(async ([name, program]) => [name, await program.finish()]),
+    );
+    for (const [name, outcome] of outcomes) judge(name, outcome, note);
+  } catch (error) {
+    error.message += `\n${cluster.recentLog()}`;
+    throw error;
+  } finally {
+    for (const program of Object.values(programs)) program.kill();
+    await cluster.stop();
+  }
+}
