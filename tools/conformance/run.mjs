@@ -1,101 +1,176 @@
-// `npm run conformance`: unmodified clients and Apache Kafka's own tools against real processes.
-//   --only 04          cases whose file name begins so     --results FILE   counts as JSON
-//   --rounds 50        for the cases that can do more: 28 (all damages to all files), 31, 37 (minutes), 39, 42, 43, 52
-//   --cluster KIND     what is about clients over another kind of cluster: apache-zookeeper, milena-zookeeper
-//   --all-needs        a case whose needs cannot be met fails instead of being skipped
-// Cases that hardly need the processor (`isQuiet`) run one after the other beside the rest; those that fill the machine
-// and still bound what clients notice (`isAlone`) come last, with nothing beside them.
-// Milena's processes have canaries for secrets, and the run fails when one tells any (canaries/watch.cjs).
-// A case listed in known-failures.txt must fail; when it passes, the list is wrong and the run fails.
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { performance } from 'node:perf_hooks';
+// `npm run conformance`: runs unmodified clients and Apache Kafka's own tools against real Milena processes.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { reported, watchedEnvironment } from './harness/canaries/canaries.mjs';
-import { clusterKinds, needsOfKind } from './harness/cluster-kinds.mjs';
-import { root } from './harness/cluster.mjs';
+import { buildIfChanged } from '../build/if-changed.mjs';
+import { changedPaths, commitNumber } from '../ci/commit.mjs';
 import { unmet } from './harness/prerequisites.mjs';
-import { run } from './harness/process.mjs';
+import { findCases, TIERS } from './runner/find-cases.mjs';
+import { junitReport } from './runner/junit-report.mjs';
+import { abortCases, runCase } from './runner/run-case.mjs';
+import { expectedSeconds, plannedSeconds, selectRotation, selectShard } from './runner/select-cases.mjs';
 
-const { values: options } = parseArgs({
-  options: {
-    only: { type: 'string' },
-    results: { type: 'string' },
-    rounds: { type: 'string' },
-    cluster: { type: 'string' },
-    'all-needs': { type: 'boolean', default: false },
-  },
-});
-const folder = join(import.meta.dirname, 'cases');
-const known = readFileSync(join(import.meta.dirname, 'known-failures.txt'), 'utf8')
-  .split('\n')
-  .filter((line) => line !== '' && !line.startsWith('#'))
-  .map((line) => line.split(/\s/)[0]);
-const counts = { passed: 0, failed: 0, skipped: 0 };
-/** A line for each case that failed, told again at the end, where the reader of a long log looks. */
-const failures = [];
+const USAGE = `Usage: npm run conformance -- [options]
 
-async function runCase({ name, test, kind }) {
-  const missing = await unmet([...test.needs, ...needsOfKind[kind]]);
-  if (missing !== undefined) {
-    counts[options['all-needs'] ? 'failed' : 'skipped'] += 1;
-    if (options['all-needs']) failures.push(`${name}: ${missing}`);
-    return console.log(`${options['all-needs'] ? 'FAILED ' : 'SKIPPED'} ${name}: ${missing}`);
-  }
-  const started = performance.now();
-  const seconds = () => ((performance.now() - started) / 1000).toFixed(0);
-  const notes = [];
-  const note = (text) => notes.push(`        ${text}`);
-  let error;
+Runs every case, or those that the options select.
+
+  --list           print the selected cases instead of running them
+  --only TEXT      cases whose name contains TEXT; may be repeated
+  --tier TIER      cases of one tier: ${TIERS.join(', ')}
+  --shard I/N      part I of N parts of about equal duration
+  --seconds N      as many cases as fit into N seconds: those that cover changed paths, then a rotation by commit
+  --rounds N       the long version of the cases that have one, without a timeout
+  --all-needs      fail a case whose prerequisites cannot be installed, instead of skipping it
+  --junit FILE     write a JUnit XML report
+  --record         write the durations of the cases that pass to tools/conformance/durations.json
+
+Example: npm run conformance -- --only groups/`;
+
+/** A plan that fills --seconds exactly must not lose its last case to a little noise. */
+const OVERRUN_MAX = 1.1;
+
+const durationsFile = join(import.meta.dirname, 'durations.json');
+const durations = JSON.parse(readFileSync(durationsFile, 'utf8'));
+const options = readOptions();
+/** @type {import('./runner/junit-report.mjs').CaseResult[]} */
+const results = [];
+
+/** @returns {never} */
+function exitWithUsageError(message) {
+  console.error(`conformance: ${message}\nRun \`npm run conformance -- --help\` for the options.`);
+  process.exit(2);
+}
+
+function readOptions() {
   try {
-    const rounds = options.rounds === undefined ? {} : { rounds: Number(options.rounds) };
-    await test.run(note, { startCluster: clusterKinds[kind], ...rounds });
-  } catch (thrown) {
-    error = thrown;
+    const { values } = parseArgs({
+      options: {
+        help: { type: 'boolean', short: 'h' },
+        list: { type: 'boolean' },
+        only: { type: 'string', multiple: true },
+        tier: { type: 'string' },
+        shard: { type: 'string', default: '1/1' },
+        seconds: { type: 'string' },
+        rounds: { type: 'string' },
+        'all-needs': { type: 'boolean' },
+        junit: { type: 'string' },
+        record: { type: 'boolean' },
+      },
+    });
+    const [, index = 0, count = 0] = (/^(\d+)\/(\d+)$/.exec(values.shard) ?? []).map(Number);
+    if (index < 1 || index > count) throw new Error(`--shard must look like 1/3, but is ${values.shard}`);
+    if (values.tier !== undefined && !TIERS.includes(values.tier))
+      throw new Error(`--tier must be one of ${TIERS.join(', ')}, but is ${values.tier}`);
+    if (values.record && values.rounds !== undefined) throw new Error('--record cannot be combined with --rounds');
+    const [seconds, rounds] = [integer('seconds', values.seconds, 0), integer('rounds', values.rounds, 1)];
+    return { ...values, shard: { index, count }, seconds, rounds };
+  } catch (error) {
+    exitWithUsageError(error instanceof Error ? error.message : error);
   }
-  if (notes.length > 0) console.log(notes.join('\n'));
-  const expected = known.includes(name) ? 'fail' : 'pass';
-  const actual = error === undefined ? 'pass' : 'fail';
-  counts[expected === actual ? 'passed' : 'failed'] += 1;
-  if (expected === actual)
-    return console.log(
-      `ok      ${name}: ${test.title} (${seconds()} s${expected === 'fail' ? ', known failure' : ''})`,
-    );
-  const why = error?.stack ?? 'listed in known-failures.txt, but it passes';
-  failures.push(`${name}: ${why.replaceAll(/\s+/g, ' ').slice(0, 600)}`);
-  console.log(`FAILED  ${name}: ${test.title} (${seconds()} s)\n${why}`);
 }
 
-await run('nx', ['run-many', '-t', 'build'], { cwd: root, timeoutMs: 300_000, env: { NX_DAEMON: 'false' } });
-Object.assign(process.env, watchedEnvironment());
-const files = readdirSync(folder).filter((each) => each.endsWith('.mjs') && each.startsWith(options.only ?? ''));
-const found = await Promise.all(
-  files.map(async (file) => ({ name: file.replace('.mjs', ''), test: await import(join(folder, file)) })),
-);
-const cases = found.flatMap(({ name, test }) =>
-  kindsOf(test).map((kind) => ({ name: kind === 'quorum' ? name : `${name}-${kind}`, test, kind })),
-);
-
-/** The kinds of cluster a case runs over now: those it always has to, or the one that was asked for. */
-function kindsOf({ clusterKinds: possible = ['quorum'], always = possible.slice(0, 1) }) {
-  if (options.cluster === undefined) return always;
-  return possible.includes(options.cluster) ? [options.cluster] : [];
+function integer(name, text, min) {
+  if (text === undefined) return undefined;
+  if (/^\d+$/.test(text) && Number(text) >= min) return Number(text);
+  throw new Error(`--${name} must be an integer of at least ${min}, but is ${text}`);
 }
 
-async function runAll(lane) {
-  for (const each of lane) await runCase(each);
+/** @param {import('./runner/find-cases.mjs').Case[]} all */
+function select(all) {
+  const { only = [''], tier, shard, seconds } = options;
+  const unknown = only.find((text) => !all.some(({ name }) => name.includes(text)));
+  if (unknown !== undefined) exitWithUsageError(`no case has "${unknown}" in its name; --list shows the names`);
+  const matching = all.filter(
+    (each) => only.some((text) => each.name.includes(text)) && each.tier === (tier ?? each.tier),
+  );
+  if (matching.length === 0) exitWithUsageError(`no case matches both --only and --tier ${tier}`);
+  const cases = selectShard(matching, { ...shard, durations });
+  if (seconds === undefined) return { selected: cases, omitted: [] };
+  // The gate runs the core tier first, which installs its prerequisites.
+  const installed = all.filter((each) => each.tier === 'core').flatMap(({ needs }) => needs);
+  const [changed, seed] = [changedPaths(), commitNumber()];
+  return selectRotation(cases, { changed, seed, budgetSeconds: seconds, durations, installed });
 }
 
-const laneOf = ({ test }) => (test.isQuiet ? 'quiet' : test.isAlone ? 'alone' : 'busy');
-const { quiet = [], busy = [], alone = [] } = Object.groupBy(cases, laneOf);
-await Promise.all([runAll(quiet), runAll(busy)]);
-await runAll(alone);
-const told = reported(process.env, 'found');
-if (told.length > 0) {
-  counts.failed += 1;
-  failures.push(`canaries: ${told.length} times a secret was told, first: ${JSON.stringify(told[0])}`);
+function list(cases) {
+  const width = Math.max(0, ...cases.map(({ name }) => name.length));
+  for (const each of cases) {
+    const seconds = `${durations.cases[each.name] ?? '?'} s`.padStart(5);
+    console.log(`${each.name.padEnd(width)}  ${each.tier.padEnd(8)}  ${seconds}  ${each.title}`);
+  }
+  const minutes = Math.ceil(plannedSeconds(cases, durations) / 60);
+  console.log(`${cases.length} cases, about ${minutes} min with the installation of their prerequisites`);
 }
-if (options.results !== undefined) writeFileSync(options.results, JSON.stringify(counts));
-for (const failure of failures) console.log(`FAILED  ${failure}`);
-console.log(`conformance: ${counts.passed} passed, ${counts.failed} failed, ${counts.skipped} skipped`);
-process.exit(counts.failed === 0 ? 0 : 1);
+
+/** @param {import('./runner/junit-report.mjs').CaseResult} result */
+function report(result) {
+  const { name, outcome, seconds, reason, notes } = result;
+  results.push(result);
+  console.log(
+    `${{ passed: 'ok     ', failed: 'FAILED ', skipped: 'SKIPPED' }[outcome]} ${name} (${seconds.toFixed(0)} s)`,
+  );
+  for (const text of [notes, reason]) if (text) console.log(text.replaceAll(/^/gm, '        '));
+}
+
+/** Installs everything before the first case starts, because a compiler would distort the latencies that cases check. */
+async function installPrerequisites(cases) {
+  for (const need of new Set(cases.flatMap(({ needs }) => needs))) {
+    const started = process.uptime();
+    const problem = await unmet([need]);
+    const seconds = Math.round(process.uptime() - started);
+    // Less than that means that an earlier run has installed it.
+    if (problem !== undefined || seconds < 2) continue;
+    console.log(`installed ${need} (${seconds} s)`);
+    durations.prerequisites[need] = seconds;
+  }
+}
+
+async function runLane(cases) {
+  for (const each of cases) {
+    const { name } = each;
+    const missing = await unmet(each.needs);
+    if (missing !== undefined) {
+      report({ name, outcome: options['all-needs'] ? 'failed' : 'skipped', seconds: 0, reason: missing });
+    } else if (process.uptime() + expectedSeconds(each, durations) > (options.seconds ?? Infinity) * OVERRUN_MAX) {
+      report({ name, outcome: 'skipped', seconds: 0, reason: 'earlier cases took longer than their recorded time' });
+    } else {
+      const { seconds, notes, error } = await runCase(each, options.rounds);
+      report({ name, outcome: error === undefined ? 'passed' : 'failed', seconds, notes, reason: error });
+    }
+  }
+}
+
+function recordDurations(all) {
+  for (const { name, outcome, seconds } of results)
+    if (outcome === 'passed') durations.cases[name] = Math.ceil(seconds);
+  const recorded = all.filter(({ name }) => name in durations.cases).map(({ name }) => [name, durations.cases[name]]);
+  writeFileSync(durationsFile, `${JSON.stringify({ ...durations, cases: Object.fromEntries(recorded) }, null, 2)}\n`);
+}
+
+async function main() {
+  if (options.help) return console.log(USAGE);
+  const all = await findCases();
+  const { selected, omitted } = select(all);
+  if (options.list) return list(selected);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => (abortCases(), process.exit(130)));
+  buildIfChanged();
+  await installPrerequisites(selected);
+  const { quiet = [], busy = [], alone = [] } = Object.groupBy(selected, ({ lane }) => lane);
+  await Promise.all([runLane(quiet), runLane(busy)]);
+  await runLane(alone);
+  for (const { name } of omitted)
+    report({ name, outcome: 'skipped', seconds: 0, reason: 'it covers a changed path, but no time is left' });
+  if (options.record) recordDurations(all);
+  if (options.junit !== undefined) {
+    mkdirSync(dirname(options.junit), { recursive: true });
+    writeFileSync(options.junit, junitReport(results));
+  }
+  const { passed = [], failed = [], skipped = [] } = Object.groupBy(results, ({ outcome }) => outcome);
+  // The reader of a long log looks at its end.
+  for (const { name, reason = '' } of failed)
+    console.log(`FAILED  ${name}: ${reason.replaceAll(/\s+/g, ' ').slice(0, 600)}`);
+  console.log(`conformance: ${passed.length} passed, ${failed.length} failed, ${skipped.length} skipped`);
+  process.exitCode = failed.length === 0 ? 0 : 1;
+}
+
+await main();

@@ -8,6 +8,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'grpcurl, buf curl and JSON over HTTP: list, describe, every method called, errors with reasons, writes seen everywhere';
 export const needs = ['kcat', 'python', 'grpcurl'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/gateway-server/', 'proto/milena/admin/', 'libs/process/gateway-process/'];
 
 const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;

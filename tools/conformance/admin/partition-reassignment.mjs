@@ -9,6 +9,9 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = "Kafka's own tools move replicas, elect leaders and change features under load; nothing is lost";
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/controller/src/partitions/', 'libs/server/broker-server/src/replication/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'moving';

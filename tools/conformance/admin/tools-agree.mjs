@@ -8,6 +8,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, healthy and with a broker dead';
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/gateway-server/', 'apps/milena/src/commands/', 'libs/core/zookeeper/'];
 export const isQuiet = true;
 
 const agreeWithinMs = 15_000;

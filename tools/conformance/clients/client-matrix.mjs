@@ -9,6 +9,13 @@ import { expect } from '../harness/process.mjs';
 export const title =
   'eight clients do the same things: topics, codecs, groups, transactions, administration, a dead broker';
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/server/broker-server/src/api/',
+  'tools/conformance/harness/client-matrix/',
+  'docs/clients.md',
+];
 
 const backWithinMs = 60_000;
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];

@@ -8,6 +8,13 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'controllers restarted twice and replaced by others, brokers restarted, while topics are created, changed and deleted: no write fails or is lost';
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/server/controller-server/',
+  'libs/server/broker-server/src/cluster/',
+  'libs/server/metadata-follower/',
+];
 
 /** The quorum as its leader describes it, asked through the gateway. */
 function quorumOf(cluster) {

@@ -11,6 +11,9 @@ import { reservePort, writeProperties } from '../harness/properties.mjs';
 export const title =
   'each service starts alone, waits NOT_SERVING for a quorum, stops with code 0, and names a bad key with code 2';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/process/', 'libs/adapter/config/', 'tools/build/'];
 
 const aloneForMs = 5_000;
 const stopWithinMs = 10_000;

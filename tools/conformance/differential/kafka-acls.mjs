@@ -7,6 +7,13 @@ import { comparison } from '../harness/same-permissions/comparison.mjs';
 export const title =
   'with the same ACLs Apache Kafka and Milena allow and refuse alike, but for the differences listed';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/security/',
+  'libs/server/broker-server/src/api/permissions/',
+  'tools/conformance/harness/same-permissions/',
+];
 
 const guardedAt = (address) => (properties) => ({
   ...withListener(properties, { name: 'USERS', protocol: 'SASL_PLAINTEXT', address }),

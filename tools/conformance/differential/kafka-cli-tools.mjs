@@ -6,6 +6,9 @@ import { comparison } from '../harness/same-output/comparison.mjs';
 export const title =
   'every command-line tool of Apache Kafka exits alike and prints the same of Milena, but for the differences listed';
 export const needs = ['kcat', 'kafkaTools'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/api/', 'tools/conformance/harness/same-output/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

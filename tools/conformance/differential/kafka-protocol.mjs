@@ -5,6 +5,13 @@ import { comparison } from '../harness/same-answers/comparison.mjs';
 
 export const title = 'Apache Kafka and Milena answer the same raw requests alike, but for the differences listed';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/server/broker-server/src/api/',
+  'libs/format/kafka-protocol/',
+  'tools/conformance/harness/same-answers/',
+];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

@@ -5,6 +5,14 @@ import { comparison } from '../harness/same-znodes/comparison.mjs';
 
 export const title = 'Apache ZooKeeper and Milena answer the same packets alike, but for the differences listed';
 export const needs = ['zookeeperTools'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/zookeeper/',
+  'libs/server/zookeeper-server/',
+  'libs/adapter/zookeeper-listener/',
+  'tools/conformance/harness/same-znodes/',
+];
 
 /** What ZooKeeper does only when told to; containers are looked at often, so that nobody waits for them. */
 const javaOptions = [

@@ -11,6 +11,9 @@ import { loginStories, users } from '../harness/secured/zookeeper-logins.mjs';
 
 export const title = "logins by SASL at ZooKeeper's port, offered and required, are answered as Apache ZooKeeper does";
 export const needs = ['zookeeperTools'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/security/', 'libs/adapter/zookeeper-listener/'];
 export const isQuiet = true;
 
 const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';

@@ -6,6 +6,9 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'Apache Flink copies a topic exactly once while its job and a broker are killed';
 export const needs = ['kcat', 'flink'];
+export const tier = 'full';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/coordinator/src/transactions/', 'libs/server/broker-server/src/transactions/'];
 
 const linesPerRound = 5_000;
 const copiedWithinMs = 90_000;

@@ -8,6 +8,13 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'Kafka Streams counts and joins exactly once, in stores that survive its instances, while they and a broker are killed';
 export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/coordinator/src/streams-groups/',
+  'libs/core/coordinator/src/transactions/',
+  'libs/server/broker-server/src/transactions/',
+];
 
 const partitions = 2;
 const linesPerRound = 300;

@@ -11,8 +11,15 @@ import { expect, run as runCommand, spread, until } from '../harness/process.mjs
 export const title =
   'groups by kafkajs, @platformatic/kafka and kcat: shared, rebalanced, resumed after kills and restarts; Kafka tools agree';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/coordinator/src/classic-groups/',
+  'libs/core/coordinator/src/offsets/',
+  'libs/server/broker-server/src/coordinator/',
+];
 export const clusterKinds = ANY_KIND;
-export const always = ['quorum', 'milena-zookeeper'];
+export const gateClusterKinds = ['quorum', 'milena-zookeeper'];
 export const isQuiet = true;
 
 const partitions = 6;

@@ -9,6 +9,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'groups of the KIP-848 protocol by Java and librdkafka, with a classic member among them, while members and coordinators die';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/coordinator/src/consumer-groups/', 'libs/server/broker-server/src/coordinator/'];
 
 const partitions = 6;
 const settleMs = 120_000;

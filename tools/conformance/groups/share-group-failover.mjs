@@ -6,6 +6,14 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'a share group of Java consumers, while the leader of a partition they share is killed';
 export const needs = ['python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/coordinator/src/share-groups/',
+  'libs/core/coordinator/src/share-partitions/',
+  'libs/core/coordinator/src/share-state/',
+  'libs/server/broker-server/src/share/',
+];
 
 const partitions = 2;
 const settleMs = 90_000;

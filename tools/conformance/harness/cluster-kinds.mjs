@@ -11,5 +11,5 @@ export const clusterKinds = {
 /** What the kinds need beside what a case needs. */
 export const needsOfKind = { quorum: [], 'apache-zookeeper': ['zookeeperTools'], 'milena-zookeeper': [] };
 
-/** `clusterKinds` of a case that is about clients: it runs over the first, or those in its `always`, unless it is told. */
+/** `clusterKinds` of a case that runs on every kind. The gate runs the first, or the case's `gateClusterKinds`. */
 export const ANY_KIND = Object.keys(clusterKinds);

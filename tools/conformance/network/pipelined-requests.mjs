@@ -7,6 +7,9 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = '500 requests behind a fetch that waits, each in a packet of its own, are all answered in order';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/adapter/kafka-listener/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'empty';

@@ -11,6 +11,9 @@ import { expect, spread, until } from '../harness/process.mjs';
 export const title =
   '300 readers that do not read and 300 requests that do not end cost little memory, and a producer is served';
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/adapter/kafka-listener/', 'libs/server/broker-server/src/fetch/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'large';

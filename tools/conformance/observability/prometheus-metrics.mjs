@@ -11,6 +11,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   "/metrics of every process passes Prometheus' parser and has the names of docs/metrics.md; /healthz and /readyz say ready";
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/adapter/telemetry/', 'docs/metrics.md'];
 
 const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];
 /** Which processes a heading of docs/metrics.md speaks of. */

@@ -8,6 +8,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'a real Jaeger shows one trace of an admin call through every process it concerned, and one of a produce';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/adapter/telemetry/', 'libs/adapter/rpc/'];
 
 const topic = 'traced';
 const exportedWithinMs = 20_000;

@@ -8,6 +8,9 @@ import { expect } from '../harness/process.mjs';
 
 export const title = 'kafkajs, @platformatic/kafka and librdkafka do the same things with milena-kafka';
 export const needs = ['python'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['apps/milena-kafka/', 'tools/conformance/harness/package/'];
 
 const passedMin = 40;
 const all = Object.entries(behaviours).flatMap(([kind, some]) =>

@@ -8,6 +8,9 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   'milena-kafka, packed and installed elsewhere: three versions of Node, every fault, kills, the examples';
 export const needs = ['olderNodes'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['apps/milena-kafka/', 'tools/package/', 'docs/examples/', 'tools/conformance/harness/package/'];
 
 const unpackedBytesMax = 6e6;
 const examples = join(root, 'docs', 'examples');

@@ -8,6 +8,9 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   "damaged batches in every codec: whatever is accepted, kcat, kafkajs and Java's consumer read on past it";
 export const needs = ['kcat', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/format/record-batch/', 'libs/server/broker-server/src/produce/'];
 
 const topic = 'damaged';
 const batches = 5000;

@@ -5,6 +5,13 @@ import { expect } from '../harness/process.mjs';
 
 export const title = 'a million records by kcat, idempotent, acks=all, plain and in every codec, read back as sent';
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/format/record-batch/',
+  'libs/server/broker-server/src/produce/',
+  'libs/server/broker-server/src/fetch/',
+];
 export const clusterKinds = ANY_KIND;
 
 const producers = 2;

@@ -5,6 +5,9 @@ import { expect } from '../harness/process.mjs';
 
 export const title = 'a producer with acks=all, linger.ms=0 and 1,000 records a second never waits 2 s for an answer';
 export const needs = ['python'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/produce/', 'libs/server/broker-server/src/replication/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'steady';

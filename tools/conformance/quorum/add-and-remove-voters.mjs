@@ -13,6 +13,9 @@ import { expect } from '../harness/process.mjs';
 export const title =
   'controllers are restarted one by one, then all replaced by kafka-metadata-quorum add and remove, and no admin write fails';
 export const needs = ['kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const level = (ids) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);

@@ -6,6 +6,9 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'two minutes without any controller: clients go on, admin writes fail clearly, everything resumes';
 export const needs = ['kcat', 'python'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/cluster/', 'libs/server/metadata-follower/'];
 export const isQuiet = true;
 
 const topic = 'orphaned';

@@ -8,6 +8,9 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 export const title =
   'a damaged file of a stopped controller is repaired from the others or refused by its path, and the quorum goes on';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 
 const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;

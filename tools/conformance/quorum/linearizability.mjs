@@ -7,6 +7,14 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'a minute of admin writes and reads at two gateways while active controllers are killed and stopped is linearizable';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/raft/',
+  'libs/server/raft-driver/',
+  'libs/server/controller-server/',
+  'libs/engine/replicated-state/',
+];
 
 const clientsPerKey = 4;
 const quietMs = 2_500;

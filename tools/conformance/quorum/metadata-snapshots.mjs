@@ -8,6 +8,9 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 export const title =
   "controllers write snapshots of the metadata, start again from them, and Apache Kafka's dump-log reads them";
 export const needs = ['kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/metadata/', 'libs/server/raft-driver/'];
 
 const topics = 40;
 

@@ -6,6 +6,9 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 export const title =
   'two of three controllers gone is never reported ready, and quorum recover brings the cluster back with its topics';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/raft/', 'libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 
 const wedgedWithinMs = 15_000;

@@ -8,6 +8,9 @@ import { readProperties, writeProperties } from '../harness/properties.mjs';
 export const title =
   "Kafka's kafka-features moves a quorum of static voters to kraft.version 1; then a controller is added, and the old setting forgotten";
 export const needs = ['kcat', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const feature = 'kraft.version';
 const boundMs = 60_000;

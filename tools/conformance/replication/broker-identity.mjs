@@ -7,6 +7,9 @@ import { readProperties, reservePort, writeProperties } from '../harness/propert
 
 export const title = 'a live id is refused to other data; an empty disk is refilled and leads nothing before';
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/cluster/', 'libs/core/controller/src/cluster/'];
 
 const topic = 'identity';
 const records = 50_000;

@@ -4,6 +4,9 @@ import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 export const title =
   'three combined nodes (process.roles=broker,controller) lose, repeat and reorder nothing under the same kills';
 export const needs = ['kcat', 'python'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/process/', 'libs/core/replication/'];
 
 const rounds = 6;
 

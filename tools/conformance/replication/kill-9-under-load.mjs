@@ -4,6 +4,14 @@ import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 export const title =
   'ten rounds of kill -9 of the busiest broker and of the active controller lose, repeat and reorder nothing';
 export const needs = ['kcat', 'python'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/replication/',
+  'libs/server/broker-server/src/replication/',
+  'libs/server/broker-server/src/partition/',
+  'libs/core/controller/src/partitions/',
+];
 
 const rounds = 10;
 

@@ -8,6 +8,13 @@ import { expect, spread, until } from '../harness/process.mjs';
 
 export const title = 'kill -9 of a leading broker to the first acknowledged write on the new leader';
 export const needs = ['kcat', 'python'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/controller/src/partitions/',
+  'libs/server/broker-server/src/cluster/',
+  'libs/core/controller/src/cluster/',
+];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'failover';

@@ -8,6 +8,13 @@ import { spread, until } from '../harness/process.mjs';
 export const title =
   'everything is killed at once, or every broker, and one broker stays away: the others lead at once, and nothing is lost';
 export const needs = ['kcat', 'python'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/controller/src/partitions/',
+  'libs/server/broker-server/src/cluster/',
+  'libs/engine/log-store/',
+];
 
 const topic = 'outages';
 const partitions = 12;

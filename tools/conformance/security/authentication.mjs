@@ -18,6 +18,14 @@ import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 
 export const title = 'every way to log in, on every port; who is refused is told why, and no secret is told to anybody';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/security/',
+  'libs/process/node-security/',
+  'libs/adapter/tls/',
+  'tools/conformance/harness/secured/',
+];
 
 const loginMs = 3_000;
 const steps = [

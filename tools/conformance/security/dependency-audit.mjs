@@ -11,6 +11,9 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 export const title =
   'the audit fails on an advisory about what Milena runs with, and the bill of materials names all that';
 export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['tools/check/audit.mjs', 'tools/check/sbom.mjs', 'package-lock.json'];
 
 /** Comes with @grpc/grpc-js; nothing of ours names it. */
 const indirect = 'lodash.camelcase';

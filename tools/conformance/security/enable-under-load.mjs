@@ -13,6 +13,9 @@ import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 export const title =
   'a cluster under load is secured as docs/security.md says, and gets new certificates: no record fails';
 export const needs = ['kcat', 'python'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/security/', 'libs/process/node-security/', 'libs/adapter/tls/'];
 
 const [topic, partitions] = ['steady', 6];
 const command = async (words, options) =>

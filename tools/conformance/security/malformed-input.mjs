@@ -13,6 +13,14 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   '10,000 connections of hostile bytes: everybody lives, other clients notice nothing, memory and descriptors come back';
 export const needs = ['kcat', 'python', 'grpcurl'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/adapter/kafka-listener/',
+  'libs/adapter/rpc/',
+  'libs/adapter/zookeeper-listener/',
+  'libs/format/kafka-protocol/',
+];
 export const isAlone = true;
 
 const topic = 'unbothered';

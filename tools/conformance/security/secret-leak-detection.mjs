@@ -6,7 +6,9 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 
 export const title = 'servers are given canaries for secrets, and whichever way one is told it is found';
 export const needs = [];
-export const isAlone = true;
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['tools/conformance/harness/canaries/'];
 
 const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'];
 

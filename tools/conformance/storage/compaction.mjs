@@ -10,6 +10,9 @@ import { expect, run as runTool, until } from '../harness/process.mjs';
 export const title =
   'a table that eight producers write over and over, compacted while brokers are killed, has the last value of every key';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/engine/log-store/src/compaction/', 'libs/server/broker-server/src/compaction/'];
 
 const topic = 'table';
 const producers = 8;
@@ -21,7 +24,9 @@ function write(bootstrap, producer, keys, rounds) {
   const codec = ['none', 'lz4', 'zstd', 'gzip'][producer % 4];
   const options = { bootstrap, topic, producer, producers, keys, rounds, codec };
   const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
-  return runTool(python(), [join(import.meta.dirname, '../harness/clients/table.py'), ...args], { timeoutMs: 3_600_000 });
+  return runTool(python(), [join(import.meta.dirname, '../harness/clients/table.py'), ...args], {
+    timeoutMs: 3_600_000,
+  });
 }
 
 /** Bytes of the log files of a partition on a broker. */

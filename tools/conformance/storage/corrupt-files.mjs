@@ -8,6 +8,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   "every file in a node's folder, one at a time, removed, emptied, cut in half and filled with noise: it serves all records, or names the file or its folder";
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/engine/log-store/', 'libs/process/broker-process/'];
 export const isQuiet = true;
 
 const partitions = 1;

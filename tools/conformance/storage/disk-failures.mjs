@@ -13,6 +13,14 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'disks of running controllers and brokers that fill up or fail a sync: the process ends naming path and code, the rest goes on, nothing acknowledged is lost';
 export const needs = ['kcat', 'python', 'failingDisk'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/engine/log-store/',
+  'libs/server/broker-server/src/disk/',
+  'libs/adapter/platform-node/',
+  'tools/conformance/harness/failing-disk/',
+];
 
 const topic = 'synced';
 const partitions = 3;

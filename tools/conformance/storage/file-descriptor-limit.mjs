@@ -6,6 +6,9 @@ import { expect } from '../harness/process.mjs';
 export const title =
   'a node that may open 1,024 files holds 3,000 partitions: written, read, killed, and started again with all of them';
 export const needs = ['kcat'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/engine/log-store/', 'libs/adapter/platform-node/'];
 
 const topics = 6;
 const partitionsPerTopic = 500;

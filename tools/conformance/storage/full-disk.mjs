@@ -11,6 +11,9 @@ import { mountSmallDisk } from '../harness/small-disk.mjs';
 export const title =
   'a producer fills the disk of a node: reads, groups and topics go on, writing too once there is room, and nothing acknowledged is lost';
 export const needs = ['kcat', 'python', 'mount'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/disk/', 'libs/engine/log-store/'];
 export const isQuiet = true;
 
 const topic = 'filling';

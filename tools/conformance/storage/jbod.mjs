@@ -10,6 +10,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   "brokers with three log directories each: Kafka's tools show and move replicas under load, a broker killed meanwhile goes on with the move, and one whose disk fails goes on with the other two";
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/broker-server/src/directories/', 'libs/engine/log-store/src/directory/'];
 
 const topic = 'spread';
 const partitions = 6;

@@ -7,6 +7,9 @@ import { expect } from '../harness/process.mjs';
 export const title =
   "Apache Kafka's dump-log reads our segments and indexes, after SIGTERM and after kill -9 with restart";
 export const needs = ['kcat', 'kafkaTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/engine/log-store/', 'libs/format/record-batch/'];
 
 const topic = 'dumped';
 const records = 20_000;

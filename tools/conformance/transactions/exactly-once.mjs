@@ -8,6 +8,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'pipelines of librdkafka and Java write every record exactly once in transactions while brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
+export const tier = 'core';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/coordinator/src/transactions/', 'libs/server/broker-server/src/transactions/'];
 
 const partitions = 4;
 const recordsPerRound = 2_000;

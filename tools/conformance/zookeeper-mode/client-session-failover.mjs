@@ -6,6 +6,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   "Milena's ZooKeeper client at an Apache ensemble: its session outlives every server, no watch is missed, 50,000 znodes are read";
 export const needs = ['zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/adapter/zookeeper-client/'];
 
 const partitions = 50_000;
 const steps = 500;

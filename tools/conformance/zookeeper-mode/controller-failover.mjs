@@ -9,6 +9,13 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'three brokers in ZooKeeper mode lose, repeat and reorder nothing when brokers and controllers are killed; each controller has one successor';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/core/zookeeper-controller/',
+  'libs/server/zookeeper-controller-server/',
+  'libs/server/zookeeper-driver/',
+];
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 
 const topic = 'events';

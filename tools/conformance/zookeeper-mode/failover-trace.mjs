@@ -6,6 +6,13 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'in ZooKeeper mode grpcurl describes what a controller tells brokers, and Jaeger shows one failover as one trace';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = [
+  'libs/server/zookeeper-controller-server/',
+  'libs/server/zookeeper-driver/',
+  'libs/adapter/telemetry/',
+];
 export const clusterKinds = ['apache-zookeeper', 'milena-zookeeper'];
 
 const service = 'milena.replica.v1.ReplicaControlService';

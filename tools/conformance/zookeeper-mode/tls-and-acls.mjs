@@ -10,6 +10,9 @@ import { startZookeeperMode } from '../harness/zookeeper-mode.mjs';
 export const title =
   'brokers get their ids from an Apache ZooKeeper, over TLS, and leave strangers nothing to change in their znodes';
 export const needs = ['kcat', 'zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/zookeeper-client/'];
 
 /** Key and certificate of localhost, signed by itself: everybody's here. */
 const pem = join(root, 'libs', 'adapter', 'zookeeper-client', 'testdata', 'localhost.pem');

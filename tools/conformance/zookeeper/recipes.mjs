@@ -6,6 +6,9 @@ import { expect } from '../harness/process.mjs';
 export const title =
   "kazoo's and Curator's recipes while shims and controllers are killed: no exclusion violated, nobody stuck, nothing lost";
 export const needs = ['python', 'zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-listener/'];
 
 const minuteMs = 60_000;
 /** How long a killed process stays away, and how long all are there again. */

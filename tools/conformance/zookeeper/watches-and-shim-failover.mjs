@@ -6,6 +6,9 @@ import { expect, until } from '../harness/process.mjs';
 export const title =
   'zkCli.sh and kazoo: watches fire once, survive the death of a shim without a missed event, and shims agree';
 export const needs = ['kcat', 'python', 'zookeeperTools'];
+export const tier = 'rotation';
+export const timeoutMs = 600_000;
+export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-listener/'];
 
 /** The brokers' session timeout here, and what a watch may take longer. */
 const sessionTimeoutMs = 9_000;

@@ -8,7 +8,10 @@ import { clients } from './clients.mjs';
 import { Missing } from './conversation.mjs';
 
 const page = join(root, 'docs', 'clients.md');
-const marks = ['<!-- matrix: written by case `clients/client-matrix` with REWRITE=1 -->\n\n', '\n<!-- end of the matrix -->'];
+const marks = [
+  '<!-- matrix: written by case `clients/client-matrix` with REWRITE=1 -->\n\n',
+  '\n<!-- end of the matrix -->',
+];
 const names = Object.values(behaviours).flatMap((group) => Object.keys(group));
 
 /** Collects outcomes: a failure is kept, so that one run tells of all. */

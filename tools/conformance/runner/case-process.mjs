@@ -1,0 +1,21 @@
+// The process that runs one case:  node case-process.mjs FILE CLUSTER-KIND [ROUNDS]
+// It prints the case's notes, then the error if there is one. The exit code is 0 if the case passed.
+import { resolve } from 'node:path';
+import { reported, watchedEnvironment } from '../harness/canaries/canaries.mjs';
+import { clusterKinds } from '../harness/cluster-kinds.mjs';
+
+const [file = '', kind = '', rounds] = process.argv.slice(2);
+
+// Every Milena process that the case starts gets canary secrets, and its output is searched for them.
+Object.assign(process.env, watchedEnvironment());
+try {
+  const { run } = await import(resolve(file));
+  await run(console.log, { startCluster: clusterKinds[kind], ...(rounds && { rounds: Number(rounds) }) });
+  const leaks = reported(process.env, 'found');
+  if (leaks.length > 0) throw new Error(`a secret leaked ${leaks.length} times, first: ${JSON.stringify(leaks[0])}`);
+} catch (error) {
+  console.error(error instanceof Error ? error.stack : error);
+  process.exitCode = 1;
+}
+// A client library may still hold a socket or a timer.
+process.exit();

@@ -1,0 +1,65 @@
+// Finds the conformance cases, tools/conformance/<area>/<behaviour>.mjs, and validates what each one declares.
+import { existsSync, globSync } from 'node:fs';
+import { join } from 'node:path';
+import { needsOfKind } from '../harness/cluster-kinds.mjs';
+import { root } from '../harness/cluster.mjs';
+
+/** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
+export const TIERS = ['core', 'rotation', 'full'];
+
+const folder = join(root, 'tools', 'conformance');
+
+/**
+ * @typedef {object} Case One case on one kind of cluster.
+ * @property {string} name `<area>/<behaviour>`, followed by `@<kind>` unless the cluster runs in KRaft mode.
+ * @property {string} file Path of the module, relative to the repository.
+ * @property {string} kind A key of `clusterKinds` in harness/cluster-kinds.mjs.
+ * @property {string} title
+ * @property {string} tier One of {@link TIERS}.
+ * @property {number} timeoutMs
+ * @property {string[]} covers Files and directories whose changes select the case, its own file included.
+ * @property {string[]} needs Names of prerequisites (harness/prerequisites.mjs).
+ * @property {'busy' | 'quiet' | 'alone'} lane A quiet case mostly waits, so it runs beside a busy one.
+ */
+
+/**
+ * Returns every case, sorted by name. Throws if a declaration is missing or wrong.
+ * @returns {Promise<Case[]>}
+ */
+export async function findCases() {
+  const files = globSync('*/*.mjs', { cwd: folder, exclude: ['harness/*', 'runner/*'] }).sort();
+  const modules = await Promise.all(files.map((file) => import(join(folder, file))));
+  return files.flatMap((file, index) => casesOf(file, modules[index]));
+}
+
+/** @returns {Case[]} */
+function casesOf(path, declared) {
+  const file = `tools/conformance/${path}`;
+  const problem = findProblem(declared);
+  if (problem !== undefined) throw new Error(`${file}: ${problem}`);
+  const { title, tier, timeoutMs, covers, needs, isQuiet, isAlone } = declared;
+  const { clusterKinds = ['quorum'], gateClusterKinds = clusterKinds.slice(0, 1) } = declared;
+  return clusterKinds.map((kind) => ({
+    name: path.replace(/\.mjs$/, kind === 'quorum' ? '' : `@${kind}`),
+    file,
+    kind,
+    title,
+    tier: gateClusterKinds.includes(kind) ? tier : 'full',
+    timeoutMs,
+    covers: [file, ...covers],
+    needs: [...needs, ...needsOfKind[kind]],
+    lane: isQuiet ? 'quiet' : isAlone ? 'alone' : 'busy',
+  }));
+}
+
+function findProblem({ title, tier, timeoutMs, covers, needs, run }) {
+  if (typeof title !== 'string') return 'the case must export a `title`';
+  if (typeof run !== 'function') return 'the case must export a `run` function';
+  if (!Array.isArray(needs)) return '`needs` must be a list of prerequisites';
+  if (!TIERS.includes(tier)) return `\`tier\` must be one of ${TIERS.join(', ')}`;
+  if (!(timeoutMs > 0)) return '`timeoutMs` must be a positive number';
+  if (!Array.isArray(covers) || covers.length === 0) return '`covers` must list at least one path';
+  // After a rename, a stale path would silently stop selecting the case.
+  const stale = covers.find((path) => !existsSync(join(root, path)));
+  return stale === undefined ? undefined : `\`covers\` lists ${stale}, which does not exist`;
+}

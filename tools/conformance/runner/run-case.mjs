@@ -1,0 +1,74 @@
+// Runs one case in a process of its own, so that a hang or a crash fails only that case.
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { performance } from 'node:perf_hooks';
+
+/** Temporary directories of the cases in progress. */
+const inProgress = new Set();
+
+/**
+ * Runs a case and removes every process and temporary file that it leaves behind.
+ * With `rounds` the case runs its long version, to which its timeout does not apply.
+ * @param {Pick<import('./find-cases.mjs').Case, 'file' | 'kind' | 'timeoutMs'>} testCase
+ * @param {number} [rounds]
+ * @returns {Promise<{ seconds: number, notes: string, error: string | undefined }>}
+ */
+export async function runCase({ file, kind, timeoutMs }, rounds) {
+  const started = performance.now();
+  const folder = mkdtempSync(join(tmpdir(), 'milena-case-'));
+  inProgress.add(folder);
+  // Files instead of pipes: a process that exits at once loses what a full pipe has not taken.
+  const [stdout, stderr] = [join(folder, 'stdout'), join(folder, 'stderr')];
+  const outputs = [openSync(stdout, 'a'), openSync(stderr, 'a')];
+  const args = [join(import.meta.dirname, 'case-process.mjs'), file, kind, ...(rounds ? [`${rounds}`] : [])];
+  const child = spawn(process.execPath, args, {
+    stdio: ['ignore', ...outputs],
+    env: { ...process.env, TMPDIR: folder, CONFORMANCE_CASE: folder },
+    timeout: rounds ? undefined : timeoutMs,
+    killSignal: 'SIGKILL',
+  });
+  outputs.forEach(closeSync);
+  const [code, signal] = await once(child, 'exit');
+  const printed = readFileSync(stderr, 'utf8').trim();
+  const notes = readFileSync(stdout, 'utf8').trim();
+  cleanUp(folder);
+  const cause = child.killed ? `timed out after ${timeoutMs / 1000} s` : printed || `exited with ${code ?? signal}`;
+  return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
+}
+
+/** Stops the cases in progress, for a runner that is interrupted. */
+export function abortCases() {
+  inProgress.forEach(cleanUp);
+}
+
+function cleanUp(folder) {
+  for (let pids = processesOf(folder); pids.length > 0; pids = processesOf(folder)) {
+    for (const pid of pids) unlessGone(() => process.kill(pid, 'SIGKILL'));
+  }
+  inProgress.delete(folder);
+  try {
+    rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+  } catch (error) {
+    // A case that was killed may have left a file system mounted there.
+    console.error(`conformance: failed to remove ${folder}: ${error}`);
+  }
+}
+
+/** Services start sessions of their own and outlive their parents, so only the inherited variable identifies them. */
+function processesOf(folder) {
+  const pids = (unlessGone(() => readdirSync('/proc')) ?? []).filter((name) => /^\d+$/.test(name));
+  const environmentOf = (pid) => unlessGone(() => readFileSync(`/proc/${pid}/environ`, 'utf8')) ?? '';
+  return pids.filter((pid) => environmentOf(pid).includes(`CONFORMANCE_CASE=${folder}\0`)).map(Number);
+}
+
+/** A process may exit at any moment, or belong to another user. */
+function unlessGone(action) {
+  try {
+    return action();
+  } catch {
+    return undefined;
+  }
+}
