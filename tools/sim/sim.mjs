@@ -1,31 +1,33 @@
 // `npm run sim`: runs seeds of the simulation in two processes.
-//   --seeds N        N seeds of each profile (100 unless said otherwise), after those that once found a defect
+//   --seeds N        N seeds of each profile (default 100)
 //   --from N         the first of them (1)
+//   --regressions    the seeds and scenarios of regressions.json, each of which once found a bug
 //   --minutes N      no seed begins later than that: a slow machine plays fewer of them, and a fifth at least
 //   --seed N         this one alone; when it fails, what its nodes logged is printed
 //   --profile NAME   quorum, controller, zookeeper, cluster or zookeeper-mode alone
-//   --twice          every seed again in fresh processes: the event hashes must be equal
-//   --determinism    200 seeds of the quorum (--seeds says otherwise), twice in one process and once in a fresh one
-//   --planted        plants each bug alone and runs seeds, at most 1000 of them (--seeds), until it is caught
+//   --determinism    every seed four times (determinism.mjs): the event hashes must be equal
+//   --planted        plants each bug alone and runs its known seed, then up to 1000 others (--seeds) until it is caught
+//   --record         with --planted: writes the seed that caught each bug to planted-seeds.json
 //   --bug TEXT       the bugs whose name contains it: with --planted only those, with --seed plants each of them
 //   --shrink         with --seed, or with --bug for the first seed that catches it: looks for the smallest story that still
 //                    fails, prints it and leaves it in dist/sim-shrunk
 //   --within SECONDS time for --shrink (300)
 //   --replay FILE    plays the story in a file; fails when it breaks a promise, or when it has a planted bug and breaks none
-//   --crash-points N every N-th effect of each scenario of crash-points.ts is a crash, in three disk modes
+//   --crash-points N every N-th effect of each scenario of crash-points.ts is a crash, in three disk modes; --from shifts them
 //   --crash NAME     one of those crashes alone, at effect --at N in disk mode --mode (keep, lose-unsynced, tear); when it
 //                    breaks a promise, what the nodes logged is printed
 //   --workers N      processes to use (2)
 //   --log LEVEL      with --seed or --crash: print what nodes log from this level on (debug, info, warn, error), failing or not
 // Prints each seed that fails with the commands that play it again and shrink it. Exit code 1 when anything failed.
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { performance } from 'node:perf_hooks';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { bundleSimulation } from './bundle-simulation.mjs';
+import { checkDeterminism } from './determinism.mjs';
 import { Reach } from './reach.mjs';
 import { shrinkSeed } from './shrink.mjs';
 import { createWorkers } from './workers.mjs';
@@ -34,6 +36,7 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 // Each run builds its own, because several may run at once.
 const folder = join(root, 'dist', 'sim', String(process.pid));
 const bundle = join(folder, 'simulation.cjs');
+const library = join(root, 'libs', 'harness', 'simulation');
 /** Seeds that a story with a planted bug may try: what is luck in it changes with the code. */
 const LUCKS = 10;
 /** Of its seeds, what a run plays however late it is. */
@@ -47,8 +50,9 @@ const { values: flags } = parseArgs({
     minutes: { type: 'string' },
     seed: { type: 'string' },
     profile: { type: 'string' },
-    twice: { type: 'boolean', default: false },
     planted: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: false },
+    regressions: { type: 'boolean', default: false },
     determinism: { type: 'boolean', default: false },
     bug: { type: 'string' },
     'crash-points': { type: 'string' },
@@ -90,18 +94,21 @@ function printFailure({ profile, seed, plantedBug, script }, { violation }) {
 
 /** What once found a defect: seeds, and stories that were shrunk, some of them with the bug planted that they catch. */
 function readRegressions(profiles) {
-  const known = JSON.parse(readFileSync(join(root, 'libs', 'harness', 'simulation', 'regressions.json'), 'utf8'));
+  const known = JSON.parse(readFileSync(join(library, 'regressions.json'), 'utf8'));
   return known.filter(({ profile }) => profiles.includes(profile)).map(({ found: _found, ...task }) => task);
 }
 
 function seedsToRun(profiles) {
   const [from, count] = [whole('from'), whole('seeds', 100)];
-  const seeds = profiles.flatMap((profile) =>
-    Array.from({ length: count }, (_, index) => ({ profile, seed: from + index })),
-  );
-  // A story that catches a planted bug is one of a quorum that keeps its promises without the bug.
-  const regressions = readRegressions(profiles).map(({ plantedBug: _plantedBug, ...task }) => task);
-  return [...regressions, ...seeds];
+  return profiles.flatMap((profile) => Array.from({ length: count }, (_, index) => ({ profile, seed: from + index })));
+}
+
+/** A scenario with a planted bug must still catch that bug, and must pass without it. */
+async function runRegressions(profiles, rareStates) {
+  const regressions = readRegressions(profiles);
+  const areCaught = await runStories(regressions.filter(({ plantedBug }) => plantedBug !== undefined));
+  const withoutBugs = regressions.map(({ plantedBug: _plantedBug, ...task }) => task);
+  return (await runSeeds(withoutBugs, rareStates)) && areCaught;
 }
 
 /** Plays stories that catch a planted bug: each must still do, whatever luck of a few it takes. */
@@ -126,31 +133,12 @@ async function runStories(stories) {
   return caught.size === stories.length;
 }
 
-const runName = ({ profile, seed, script }) => `${profile} ${seed} ${script === undefined}`;
-
-/** The same seeds again, in fresh processes; how many came out otherwise. */
-async function playAgain(tasks, hashes) {
-  let mismatches = 0;
-  endAll();
-  const take = (task, { hash }) => {
-    const before = hashes.get(runName(task));
-    if (before === hash) return;
-    mismatches += 1;
-    console.log(`DIFFERS ${task.profile} seed ${task.seed}, commit ${commit}: ${before}, then ${hash}`);
-  };
-  await runAll(tasks, take, (task) => hashes.has(runName(task)));
-  console.log(`${hashes.size} seeds twice, in fresh processes: ${mismatches} hashes differ`);
-  return mismatches;
-}
-
 async function runSeeds(tasks, rareStates) {
   const started = performance.now();
   const endsAt = flags.minutes === undefined ? Infinity : started + whole('minutes') * 60_000;
-  const hashes = new Map();
   const reach = new Reach(rareStates);
   const totals = { seeds: 0, simulatedMs: 0, acknowledged: 0, violations: 0 };
   const take = (task, report) => {
-    hashes.set(runName(task), report.hash);
     totals.seeds += 1;
     totals.simulatedMs += report.simulatedMs;
     totals.acknowledged += report.acknowledged;
@@ -163,28 +151,42 @@ async function runSeeds(tasks, rareStates) {
   await runAll(tasks, take, () => performance.now() < endsAt || totals.seeds < tasks.length * SHARE_PLAYED_MIN);
   if (totals.seeds < tasks.length) console.log(`the time was over after ${totals.seeds} of ${tasks.length} seeds`);
   const seconds = (performance.now() - started) / 1000;
-  const mismatches = flags.twice ? await playAgain(tasks, hashes) : 0;
   const isAllReached = reach.tell();
   const speed = Math.round(totals.simulatedMs / 1000 / seconds);
   console.log(
     `${totals.seeds} seeds, ${totals.acknowledged} writes acknowledged, ${speed} simulated seconds per second, ` +
       `${totals.violations} violations`,
   );
-  return totals.violations + mismatches === 0 && isAllReached;
+  return totals.violations === 0 && isAllReached;
 }
 
-/** Seed by seed over all bugs that are still at large, so that no process waits for another or plays a seed in vain. */
-async function runPlanted(bugs) {
+/**
+ * Tries the known seed of each bug first. A change to the code changes what a seed does, so the bugs that their seeds
+ * no longer catch get further seeds, in turns, which keeps every worker busy.
+ */
+async function runPlanted(bugs, allBugs) {
   const cap = whole('seeds', 1000);
-  const tasks = Array.from({ length: cap }, (_, index) =>
-    bugs.map(({ bug, profile }) => ({ profile, seed: index + 1, plantedBug: bug })),
-  ).flat();
+  const file = join(library, 'planted-seeds.json');
+  const known = JSON.parse(readFileSync(file, 'utf8'));
+  const tasksWith = (seedOf) => bugs.map(({ bug, profile }) => ({ profile, seed: seedOf(bug), plantedBug: bug }));
+  const search = Array.from({ length: cap }, (_, index) => tasksWith(() => index + 1)).flat();
   const caught = new Map();
   const take = ({ plantedBug }, report) => {
     if (report.violation !== undefined && report.seed < (caught.get(plantedBug)?.seed ?? Infinity))
       caught.set(plantedBug, report);
   };
-  await runAll(tasks, take, ({ plantedBug }) => !caught.has(plantedBug));
+  await runAll(
+    tasksWith((bug) => known[bug] ?? 1),
+    take,
+  );
+  const stale = bugs.length - caught.size;
+  await runAll(search, take, ({ plantedBug }) => !caught.has(plantedBug));
+  if (flags.record) {
+    const seedOf = ({ bug }) => [bug, caught.get(bug)?.seed ?? known[bug]];
+    writeFileSync(file, `${JSON.stringify(Object.fromEntries(allBugs.map(seedOf)), null, 2)}\n`);
+  } else if (stale > 0) {
+    console.log(`${stale} known seeds no longer catch their bug; update them with: npm run sim -- --planted --record`);
+  }
   for (const { bug, profile } of bugs) {
     const { seed, violation } = caught.get(bug) ?? {};
     const outcome = violation === undefined ? `ESCAPED ${cap} seeds` : `seed ${seed}: ${violation.invariant}`;
@@ -194,34 +196,6 @@ async function runPlanted(bugs) {
   const escaped = bugs.length - caught.size;
   console.log(`${bugs.length} bugs planted, ${escaped} escaped, median ${seeds[seeds.length >> 1] ?? 'none'} seeds`);
   return escaped === 0;
-}
-
-/** Each seed twice in one process, whatever ran before and between, and once in a fresh one: one hash. */
-async function runDeterminism() {
-  const count = whole('seeds', 200);
-  const profile = flags.profile ?? 'quorum';
-  const tasks = Array.from({ length: count }, (_, index) => ({ profile, seed: whole('from') + index }));
-  const hashes = new Map();
-  let differ = 0;
-  const take = ({ seed }, { hash }) => {
-    if (!hashes.has(seed)) hashes.set(seed, hash);
-    if (hashes.get(seed) === hash) return;
-    differ += 1;
-    console.log(`DIFFERS ${profile} seed ${seed}, commit ${commit}: ${hashes.get(seed)}, then ${hash}`);
-  };
-  const processes = Math.min(whole('workers'), count);
-  await Promise.all(
-    Array.from({ length: processes }, async (_, at) => {
-      const own = tasks.filter((_, index) => index % processes === at);
-      const alone = createWorkers(bundle, 1);
-      await alone.runAll([...own, ...own.toReversed()], take);
-      alone.endAll();
-      await alone.runAll(own, take);
-      alone.endAll();
-    }),
-  );
-  console.log(`${count} seeds twice in one process and once in a fresh one: ${differ} hashes differ`);
-  return differ === 0;
 }
 
 function printCrash({ crashPoints: name, at, mode }, { violation }) {
@@ -246,12 +220,13 @@ async function runCrash(scenarios, log) {
 }
 
 async function runCrashPoints(scenarios) {
-  const every = whole('crash-points');
+  const every = Math.max(1, whole('crash-points'));
   let runs = 0;
   let failed = 0;
   for (const name of scenarios) {
     const { effects } = await oneTask({ crashPoints: name });
-    const points = Array.from({ length: Math.ceil(effects / every) }, (_, index) => 1 + index * every);
+    const all = Array.from({ length: effects }, (_, index) => 1 + index);
+    const points = all.filter((at) => at % every === whole('from') % every);
     const tasks = points.flatMap((at) => CRASH_MODES.map((mode) => ({ crashPoints: name, at, mode })));
     await runAll(tasks, (task, report) => {
       runs += 1;
@@ -320,17 +295,19 @@ async function main() {
   }
   if (flags.replay !== undefined) return (await runReplay(simulation)) ? 0 : 1;
   if (flags.shrink) return (await runShrink(simulation, bugs, profiles)) ? 0 : 1;
-  if (flags.planted) return (await runPlanted(bugs)) ? 0 : 1;
-  if (flags.determinism) return (await runDeterminism()) ? 0 : 1;
+  if (flags.planted) return (await runPlanted(bugs, PLANTED_BUGS)) ? 0 : 1;
+  if (flags.determinism) {
+    const options = { bundle, processes: whole('workers'), scriptOf: simulation.scriptOf, commit };
+    return (await checkDeterminism(seedsToRun(profiles), options)) ? 0 : 1;
+  }
   const scenarios = CRASH_SCENARIOS.map(({ name }) => name);
   if (flags['crash-points'] !== undefined) return (await runCrashPoints(scenarios)) ? 0 : 1;
   const log = { log: flags.log ?? 'info', always: flags.log !== undefined };
   if (flags.crash !== undefined) return runCrash(scenarios, log);
   const one = () => kindsToRun(bugs, profiles).map((kind) => ({ ...kind, seed: whole('seed'), ...log }));
   if (flags.seed !== undefined) return (await runSeeds(one(), RARE_STATES)) ? 0 : 1;
-  const stories = readRegressions(profiles).filter(({ plantedBug }) => plantedBug !== undefined);
-  const areCaught = await runStories(stories);
-  return (await runSeeds(seedsToRun(profiles), RARE_STATES)) && areCaught ? 0 : 1;
+  if (flags.regressions) return (await runRegressions(profiles, RARE_STATES)) ? 0 : 1;
+  return (await runSeeds(seedsToRun(profiles), RARE_STATES)) ? 0 : 1;
 }
 
 mkdirSync(folder, { recursive: true });

@@ -9,7 +9,8 @@ it(
   'catches a planted bug, and says with which seed; .ci/run plants them all',
   async () => {
     const { exitCode, lines } = await runSim('--planted', '--seeds', '100', '--bug', 'vote not persisted');
-    expect(lines).toEqual([
+    // A line about a stale known seed may come first.
+    expect(lines.slice(-2)).toEqual([
       expect.stringMatching(/^planted bug vote not persisted \(quorum\): seed \d+: R\d/),
       expect.stringMatching(/^1 bugs planted, 0 escaped, median \d+ seeds$/),
     ]);

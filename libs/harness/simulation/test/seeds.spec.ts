@@ -1,13 +1,13 @@
 import { PROFILES } from '../src/profiles';
 import { runSim, SIM_TIMEOUT_MS } from './run-sim';
 
-/** Few: `.ci/run` plays thousands. Those that once found a defect come first. */
-const SEEDS = { quorum: 30, controller: 10, zookeeper: 10, cluster: 12, 'zookeeper-mode': 20 } as const;
+/** Enough to show that a profile works. `.ci/run` runs hundreds of fresh seeds, and the regression seeds. */
+const SEEDS = 3;
 
 it.each(PROFILES)(
-  'keeps every promise over some seeds and those that once found a defect: $name',
+  'violates no invariant in its first seeds: $name',
   async ({ name }) => {
-    const { exitCode, lines } = await runSim('--profile', name, '--seeds', `${SEEDS[name]}`);
+    const { exitCode, lines } = await runSim('--profile', name, '--seeds', `${SEEDS}`);
     const last = lines.at(-1) ?? '';
     const [seeds = 0, acknowledged = 0] = [...last.matchAll(/\d+/g)].map(Number);
     expect({ exitCode, failures: lines.filter((line) => line.startsWith('FAILED')) }).toEqual({
@@ -15,7 +15,7 @@ it.each(PROFILES)(
       failures: [],
     });
     expect(last).toMatch(/ 0 violations$/);
-    expect(seeds).toBeGreaterThanOrEqual(SEEDS[name]);
+    expect(seeds).toBe(SEEDS);
     expect(acknowledged).toBeGreaterThan(20 * seeds);
   },
   SIM_TIMEOUT_MS,
