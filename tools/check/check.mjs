@@ -1,32 +1,26 @@
-// `npm run check`: format, types, lint with layer boundaries, tidy, generated files, every spec but the long simulation, and a
-// short one. `npm test` has the long one.
-//   --without-tests   everything but the specs and the simulation
-// Two steps run at a time; a failing step's output is printed whole, a passing one says how long it took.
+// `npm run check`: the static checks of the whole repository. `npm test` runs the specs.
+// Two checks run at a time. A failed check prints its output, and no further check starts.
 import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 
-const withoutTests = process.argv.includes('--without-tests');
-const steps = [
-  ['format', ['prettier', '--check', '--log-level', 'warn', '.']],
-  ['types', ['tsc', '-b']],
-  [
-    'lint',
-    ['sh', '-c', 'nx show projects > /dev/null && eslint libs apps --max-warnings 0 && node tools/lint/planted.mjs'],
-  ],
-  ['tidy', ['node', 'tools/tidy/tidy.mjs']],
-  ['generated', ['node', 'tools/generate/generate.mjs', '--check']],
-  ...(withoutTests
-    ? []
-    : [
-        ['specs', ['jest', '--testPathIgnorePatterns', 'libs/harness/simulation/test/']],
-        ['simulation', ['node', 'tools/sim/sim.mjs', '--seeds', '20']],
-      ]),
-];
+const steps = Object.entries({
+  types: 'tsc -b',
+  tidy: 'node tools/tidy/tidy.mjs',
+  'buf breaking': 'node tools/check/proto-breaking.mjs',
+  'generated files': 'node tools/generate/generate.mjs --check',
+  'conformance declarations': 'node tools/conformance/run.mjs --list',
+  'types of tools': 'tsc -p tools',
+  format: 'prettier --check --log-level warn .',
+  // The rule for layer boundaries reads the project graph that Nx has cached.
+  lint: 'nx show projects > /dev/null && eslint libs apps --max-warnings 0 && node tools/lint/planted.mjs',
+  'lint of tools': 'eslint tools --max-warnings 0',
+});
 
-function run([name, [command, ...args]]) {
+function run([name, command]) {
   const started = performance.now();
   // The project graph must be computed in this checkout, not asked of a daemon that another one started.
-  const child = spawn(command, args, {
+  const child = spawn(command, {
+    shell: true,
     stdio: ['ignore', 'pipe', 'pipe'],
     env: { ...process.env, NX_DAEMON: 'false' },
   });
@@ -44,7 +38,7 @@ function run([name, [command, ...args]]) {
 }
 
 async function worker(queue, outcomes) {
-  for (let step = queue.shift(); step !== undefined; step = queue.shift()) outcomes.push(await run(step));
+  while (queue.length > 0 && outcomes.every(Boolean)) outcomes.push(await run(queue.shift()));
 }
 
 const outcomes = [];

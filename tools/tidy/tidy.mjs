@@ -176,12 +176,10 @@ function checkDocstrings() {
   }
 }
 
-/** Whoever looks for a case or a decision finds it in its table. */
-function checkTables() {
-  const [cases, decisions] = [read('docs/testing.md'), read('docs/decisions/README.md')];
+/** Every decision record is listed in the index. */
+function checkDecisionIndex() {
+  const decisions = read('docs/decisions/README.md');
   for (const path of tracked) {
-    const number = /^tools\/conformance\/cases\/(\d+)-/.exec(path)?.[1];
-    if (number !== undefined && !cases.includes(`\n| ${number} |`)) report('docs/testing.md', `does not list ${path}`);
     if (/^docs\/decisions\/\d/.test(path) && !decisions.includes(`(${basename(path)})`))
       report('docs/decisions/README.md', `does not list ${path}`);
   }
@@ -203,7 +201,7 @@ checkDeadFiles();
 checkCircles();
 checkCrowdedFolders();
 checkDocstrings();
-checkTables();
+checkDecisionIndex();
 checkLinks();
 for (const finding of findings) console.error(finding);
 console.error(

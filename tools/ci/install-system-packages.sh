@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# Installs the Debian packages that conformance needs and that are missing. Without root or apt-get it only names them;
+# the cases that need them then fail.
+set -euo pipefail
+
+packages=()
+command -v kcat >/dev/null || packages+=(kcat)
+python3 -c 'import ensurepip' 2>/dev/null || packages+=(python3-venv)
+command -v java >/dev/null || packages+=(openjdk-17-jdk-headless)
+command -v mvn >/dev/null || packages+=(maven)
+command -v go >/dev/null || packages+=(golang)
+{ command -v cc && [ -e /usr/include/dlfcn.h ]; } >/dev/null || packages+=(gcc libc6-dev)
+[ ${#packages[@]} -gt 0 ] || exit 0
+
+if command -v apt-get >/dev/null && [ "$(id -u)" = 0 ]; then
+  apt-get update -qq
+  DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "${packages[@]}" >/dev/null
+else
+  echo "Conformance needs these packages, which only root can install: ${packages[*]}"
+fi

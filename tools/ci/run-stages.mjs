@@ -1,0 +1,88 @@
+// Runs the stages of a CI run and adds up their results. Uses Node 20's built-ins only, because nothing is installed yet.
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { performance } from 'node:perf_hooks';
+
+/** A step that takes this long hangs. */
+const STEP_TIMEOUT_MS = 60 * 60_000;
+
+/**
+ * @typedef {object} Step
+ * @property {string | ((elapsedSeconds: number) => string)} command Words separated by spaces, without quoting.
+ * @property {string} [report] Where the command writes its test counts: Jest's JSON, or JUnit XML.
+ *
+ * @typedef {object} Stage
+ * @property {string} name
+ * @property {Step[]} steps
+ * @property {boolean} [failFast] Whether a failed step ends the whole run.
+ *
+ * @typedef {{ passed: number, failed: number, skipped: number }} Counts
+ */
+
+/**
+ * Runs the stages in order, then prints the time of each stage and step, and last `N passed, N failed, N skipped`.
+ * A step counts as the tests in its report, or as one test if it has no report or is not run.
+ * @param {Stage[]} stages
+ * @param {(line: string) => void} [print]
+ * @returns {boolean} Whether everything passed.
+ */
+export function runStages(stages, print = console.log) {
+  const started = performance.now();
+  const elapsed = () => (performance.now() - started) / 1000;
+  const total = { passed: 0, failed: 0, skipped: 0 };
+  const summary = [];
+  let isAborted = false;
+  for (const { name, steps, failFast = false } of stages) {
+    const stageStart = elapsed();
+    const rows = [];
+    for (const step of steps) {
+      const stepStart = elapsed();
+      const command = typeof step.command === 'string' ? step.command : step.command(stepStart);
+      if (!isAborted) print(`== ${name}: ${command}`);
+      const counts = isAborted ? { passed: 0, failed: 0, skipped: 1 } : runStep(command, step.report, print);
+      const outcome = isAborted ? 'not run' : counts.failed > 0 ? 'FAILED' : 'ok';
+      rows.push(`${clock(elapsed() - stepStart)}    ${outcome.padEnd(7)} ${command}`);
+      for (const key of Object.keys(total)) total[key] += counts[key];
+      if (failFast && counts.failed > 0) isAborted = true;
+    }
+    summary.push(`${clock(elapsed() - stageStart)}  ${name}`, ...rows);
+  }
+  for (const line of ['== summary (minutes:seconds)', ...summary, `${clock(elapsed())}  total`]) print(line);
+  print(`${total.passed} passed, ${total.failed} failed, ${total.skipped} skipped`);
+  return total.failed === 0;
+}
+
+const clock = (seconds) => `${Math.floor(seconds / 60)}:${`${Math.floor(seconds % 60)}`.padStart(2, '0')}`.padStart(6);
+
+/** @returns {Counts} */
+function runStep(command, report, print) {
+  if (report !== undefined) rmSync(report, { force: true });
+  const [program = '', ...args] = command.split(' ');
+  const { status, error } = spawnSync(program, args, { stdio: 'inherit', timeout: STEP_TIMEOUT_MS });
+  if (error !== undefined) print(`failed to run ${command}: ${error.message}`);
+  if (report === undefined) return { passed: status === 0 ? 1 : 0, failed: status === 0 ? 0 : 1, skipped: 0 };
+  const counts = readCounts(report);
+  if (counts === undefined) {
+    print(`${command} wrote no complete report to ${report}`);
+    return { passed: 0, failed: 1, skipped: 0 };
+  }
+  // A command can fail outside of any test, for example when a spec file does not compile.
+  return status === 0 ? counts : { ...counts, failed: Math.max(1, counts.failed) };
+}
+
+/** @returns {Counts | undefined} */
+function readCounts(report) {
+  const text = existsSync(report) ? readFileSync(report, 'utf8') : '';
+  const junit = /<testsuite [^>]*tests="(\d+)" failures="(\d+)" skipped="(\d+)"/.exec(text);
+  if (junit !== null) {
+    const [, tests = 0, failed = 0, skipped = 0] = junit.map(Number);
+    return { passed: tests - failed - skipped, failed, skipped };
+  }
+  try {
+    const jest = JSON.parse(text);
+    const failed = jest.numFailedTests + jest.numRuntimeErrorTestSuites;
+    return { passed: jest.numPassedTests, failed, skipped: jest.numPendingTests + jest.numTodoTests };
+  } catch {
+    return undefined;
+  }
+}

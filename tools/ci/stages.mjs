@@ -1,0 +1,101 @@
+// What the CI gate and the full run consist of (docs/testing.md).
+import { readFileSync } from 'node:fs';
+import { commitNumber } from './commit.mjs';
+
+/** @typedef {import('./run-stages.mjs').Stage} Stage */
+
+/** Where the steps write their reports. */
+export const REPORTS = 'dist/ci';
+
+/** The gate may take 35 minutes. The rotation ends by this time, give or take the 10 % that it may overrun. */
+const GATE_SECONDS = 33.5 * 60;
+const ROTATION_SECONDS = 7.25 * 60;
+/** Recorded time of the cases in one part of the full run; the rest of the hour is for installation and slow machines. */
+const SHARD_SECONDS = 30 * 60;
+const CLUSTER_SEEDS_PER_PART = 5_000;
+
+const sim = (options) => ({ command: `npm run -s sim -- ${options}` });
+const systemPackages = { command: 'bash tools/ci/install-system-packages.sh' };
+
+/** @param {(elapsedSeconds: number) => string} options */
+function conformance(name, options) {
+  const report = `${REPORTS}/conformance-${name}.xml`;
+  return {
+    command: (elapsed) => `npm run -s conformance -- ${options(elapsed)} --all-needs --junit ${report}`,
+    report,
+  };
+}
+
+/** @type {Stage} */
+const quick = {
+  name: 'quick',
+  failFast: true,
+  steps: [
+    { command: 'npm run -s check' },
+    { command: 'npm run -s audit -- --if-served' },
+    { command: `npm test -- --json --outputFile=${REPORTS}/jest.json`, report: `${REPORTS}/jest.json` },
+  ],
+};
+
+/** @returns {Stage[]} */
+export function gateStages() {
+  const from = `--from ${commitNumber()}`;
+  const rotationSeconds = (elapsed) => Math.max(0, Math.floor(Math.min(ROTATION_SECONDS, GATE_SECONDS - elapsed)));
+  return [
+    quick,
+    {
+      name: 'simulation',
+      steps: [
+        sim('--regressions'),
+        sim('--planted'),
+        sim(`--crash-points 12 ${from}`),
+        sim(`--determinism --seeds 3 ${from}`),
+        // The counts decide which seeds run, so a commit gets the same ones everywhere. --minutes is for slow machines.
+        sim(`--profile quorum --seeds 200 ${from} --minutes 1`),
+        sim(`--profile controller --seeds 60 ${from} --minutes 1`),
+        sim(`--profile zookeeper --seeds 60 ${from} --minutes 1`),
+        sim(`--profile zookeeper-mode --seeds 60 ${from} --minutes 1`),
+        sim(`--profile cluster --seeds 300 ${from} --minutes 3`),
+      ],
+    },
+    { name: 'core-conformance', steps: [systemPackages, conformance('core', () => '--tier core')] },
+    {
+      name: 'other-conformance',
+      steps: [conformance('rotation', (elapsed) => `--tier rotation --seconds ${rotationSeconds(elapsed)}`)],
+    },
+  ];
+}
+
+/**
+ * The parts of the full run. Each one runs alone on a clean clone, in less than an hour on two cores.
+ * @returns {Stage[]}
+ */
+export function fullStages() {
+  const first = commitNumber();
+  const { cases } = JSON.parse(readFileSync('tools/conformance/durations.json', 'utf8'));
+  const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);
+  return [
+    quick,
+    {
+      name: 'simulation-faults',
+      steps: [sim('--regressions'), sim('--planted'), sim('--crash-points 1'), sim(`--determinism --from ${first}`)],
+    },
+    {
+      name: 'simulation-metadata',
+      steps: Object.entries({ quorum: 2_000, controller: 1_000, zookeeper: 1_000, 'zookeeper-mode': 1_000 }).map(
+        ([profile, seeds]) => sim(`--profile ${profile} --seeds ${seeds} --from ${first}`),
+      ),
+    },
+    ...[0, 1].map((part) => ({
+      name: `simulation-cluster-${part + 1}`,
+      steps: [
+        sim(`--profile cluster --seeds ${CLUSTER_SEEDS_PER_PART} --from ${first + part * CLUSTER_SEEDS_PER_PART}`),
+      ],
+    })),
+    { name: 'mutation', steps: [{ command: 'npm run -s mutate' }] },
+    ...Array.from({ length: shards }, (_, index) => ({
+      name: `conformance-${index + 1}`,
+      steps: [systemPackages, conformance(index + 1, () => `--shard ${index + 1}/${shards}`)],
+    })),
+  ];
+}

@@ -1,0 +1,38 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { runCase } from './run-case.mjs';
+
+const folder = mkdtempSync(join(tmpdir(), 'milena-runner-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function runBody(body, timeoutMs = 60_000) {
+  const file = join(folder, 'case.mjs');
+  writeFileSync(file, `export async function run(note) { ${body} }`);
+  return runCase({ file, kind: 'quorum', timeoutMs });
+}
+
+/** A killed process stays in /proc as a zombie until its new parent collects it, with an empty command line. */
+const isRunning = (pid) => existsSync(`/proc/${pid}`) && readFileSync(`/proc/${pid}/cmdline`, 'utf8') !== '';
+
+it('returns the notes and the error of a case that fails', async () => {
+  const outcome = await runBody(`note('so far so good'); throw new Error('a record is lost');`);
+  expect(outcome).toMatchObject({ notes: 'so far so good', error: expect.stringContaining('Error: a record is lost') });
+});
+
+it('fails a case that hangs', async () => {
+  expect((await runBody('for (;;);', 500)).error).toBe('timed out after 0.5 s');
+});
+
+it('fails a case that exits before it has finished', async () => {
+  expect((await runBody('await new Promise(() => {});')).error).toContain('unsettled top-level await');
+});
+
+it('removes the detached processes and the temporary files that a case leaves behind', async () => {
+  const { notes, error } = await runBody(`
+    const { spawn } = await import('node:child_process');
+    note(spawn('sleep', ['60'], { detached: true, stdio: 'ignore' }).pid + ' ' + (await import('node:os')).tmpdir());`);
+  const [pid, temporary = ''] = notes.split(' ');
+  expect(notes).toMatch(/^\d+ \//);
+  expect([error, isRunning(pid), existsSync(temporary)]).toEqual([undefined, false, false]);
+});
