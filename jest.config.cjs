@@ -1,13 +1,19 @@
-/** One jest run over every lib and app; a single one: `npx nx test <name>`, or `jest --selectProjects <name>`. */
-const { globSync } = require('node:fs');
-const { basename, dirname, join } = require('node:path');
-
-/** swc transform to CommonJS; workspace libs are read from source through the "@milena/source" export condition. */
-const preset = {
+/**
+ * One Jest project for all libs, apps and tools. Jest keeps a transform cache per project, so a project per lib would
+ * compile every shared source once for each lib that imports it. To run one lib: `npx nx test <name>`.
+ */
+module.exports = {
+  roots: ['<rootDir>/libs', '<rootDir>/apps', '<rootDir>/tools'],
+  testMatch: ['<rootDir>/{libs/*,apps}/*/{src,test}/**/*.spec.ts', '<rootDir>/tools/**/*.spec.mjs'],
   testEnvironment: 'node',
+  // Workspace libs are read from source, through this export condition.
   testEnvironmentOptions: { customExportConditions: ['@milena/source', 'node', 'node-addons'] },
-  testMatch: ['<rootDir>/src/**/*.spec.ts', '<rootDir>/test/**/*.spec.ts'],
   globals: { FUZZ_RUNS: Number(process.env.FUZZ_RUNS ?? 5_000) },
+  // Inside Jest's sandbox, every access to a global goes through a slow interceptor. These become local variables.
+  sandboxInjectedGlobals: [
+    ...['Math', 'Number', 'BigInt', 'String', 'Object', 'Array', 'Map', 'Set', 'Promise', 'JSON'],
+    ...['Uint8Array', 'DataView', 'Buffer'],
+  ],
   transform: {
     '^.+\\.[cm]?[jt]s$': [
       '@swc/jest',
@@ -18,21 +24,12 @@ const preset = {
       },
     ],
   },
-  // What is published as ES modules only is transformed too.
+  // Packages that are published only as ES modules are transformed too.
   transformIgnorePatterns: ['/node_modules/(?!(@milena|jose|commander|d3-[a-z-]+|internmap)/)'],
-  moduleFileExtensions: ['ts', 'js', 'json', 'node'],
-};
-
-const projects = globSync('{libs/*,apps}/*/package.json', { cwd: __dirname })
-  .sort()
-  .map((manifest) => dirname(join(__dirname, manifest)))
-  .map((rootDir) => ({ ...preset, displayName: basename(rootDir), rootDir }));
-
-module.exports = {
-  projects,
+  moduleFileExtensions: ['ts', 'js', 'json', 'node', 'mjs'],
   coverageProvider: 'v8',
-  // Jest leaves one core to itself by default; on two cores that would run everything in one process.
+  // By default Jest leaves one core free; on two cores that would run everything in one process.
   maxWorkers: '100%',
-  // Only what hangs is ended: how fast the machine is, is not what specs are about.
+  // The timeout is for specs that hang. Specs do not measure the speed of the machine.
   testTimeout: 120_000,
 };

@@ -4,7 +4,7 @@ import { playTranscript } from './testing/transcript';
 
 const folder = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 jest --selectProjects coordinator` writes what the coordinator does now; read the difference before you keep it. */
+/** `REWRITE=1 npm test -- libs/core/coordinator/` writes what the coordinator does now; read the difference before you keep it. */
 const rewrite = process.env.REWRITE === '1';
 
 describe('transcripts', () => {

@@ -1,0 +1,20 @@
+// Nx plugin that describes every lib and app: its layer, which is the directory it is in (libs/<layer>/<lib>, with apps
+// above all layers), and the targets that all of them have. `targetDefaults` in nx.json defines those targets.
+const { dirname } = require('node:path');
+
+const tagOf = (folder) => {
+  const [group, layer] = folder.split('/');
+  return `layer:${group === 'apps' ? 'app' : layer}`;
+};
+
+exports.name = 'projects';
+exports.createNodesV2 = [
+  '{libs/*,apps}/*/package.json',
+  (files) =>
+    files.map((file) => {
+      const root = dirname(file);
+      const target = () => ({ executor: 'nx:run-commands' });
+      const targets = { lint: target(), typecheck: target(), test: target() };
+      return [file, { projects: { [root]: { tags: [tagOf(root)], targets } } }];
+    }),
+];
