@@ -66,7 +66,7 @@ function page(names: readonly string[], views: PartitionViews, cursor: Cursor | 
       continue;
     }
     const end = Math.min(topic.partitionCount, first + left);
-    const partitions = [];
+    const partitions: TopicResponse['partitions'][number][] = [];
     for (let index = first; index < end; index++) {
       const state = topic.partition(index);
       if (state === undefined) continue;
