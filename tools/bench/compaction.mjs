@@ -6,7 +6,7 @@ import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';
 import { produceLines } from '../conformance/harness/clients/kcat.mjs';
 import { startCluster } from '../conformance/harness/cluster.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
-import { until } from '../conformance/harness/process.mjs';
+import { capture, until } from '../conformance/harness/process.mjs';
 
 export const title = 'a table of a million keys that was written twenty times is compacted by one broker';
 
@@ -31,8 +31,8 @@ async function writeTable(stdin) {
 
 /** Seconds of processor time and MiB of memory that a process has used. */
 function used(pid) {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1).split(' ');
-  const [, residentKib] = /VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'));
+  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  const residentKib = Number(capture(/VmRSS:\s+(\d+)/, readFileSync(`/proc/${pid}/status`, 'utf8')));
   return { seconds: (Number(fields[11]) + Number(fields[12])) / processorTicksPerSecond, mib: residentKib / 1024 };
 }
 
@@ -58,7 +58,10 @@ async function measure({ bootstrap, data, pid }) {
   let mostMib = before.mib;
   const began = performance.now();
   const configEntries = [{ name: 'cleanup.policy', value: 'compact' }];
-  await admin.alterConfigs({ resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: topic, configEntries }] });
+  await admin.alterConfigs({
+    validateOnly: false,
+    resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: topic, configEntries }],
+  });
   // The newest segment is not compacted; it holds less than a tenth of the records.
   await until('the table to be compacted', 300_000, () => {
     mostMib = Math.max(mostMib, used(pid).mib);

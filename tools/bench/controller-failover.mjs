@@ -17,7 +17,7 @@ export const title = `failover of the active controller, ${rounds} rounds each, 
 const width = 1_000;
 
 /** Waits until every controller follows or leads, level with the log. */
-function allLevel(cluster, listeners) {
+function allLevel(listeners) {
   return until('all controllers to be level', 60_000, async () => {
     const described = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners.join()).catch(
       () => undefined,
@@ -44,7 +44,7 @@ export async function run(print) {
     for (const how of disturbances) {
       const times = [];
       for (let done = 0; done < rounds; done += 1) {
-        const { leaderId } = await allLevel(cluster, listeners);
+        const { leaderId } = await allLevel(listeners);
         times.push(await failController({ cluster, outside, ids, rehearsals }, { leaderId, how }));
       }
       print(`${how}: ${spread(times)}`);

@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
-import { spread, until } from '../conformance/harness/process.mjs';
+import { capture, spread, until } from '../conformance/harness/process.mjs';
 import { disturbances, endsProcess, failController, sayWhatIsMissing } from './outside/fail-controller.mjs';
 import { liveBytes } from './outside/live-memory.mjs';
 import { Rehearsals } from './outside/rehearsals.mjs';
@@ -19,7 +19,7 @@ export const title = `three controllers with ${partitions} partitions (RF 3, 10 
 const width = 5_000;
 const brokers = 10;
 
-const residentMiB = (pid) => Number(/VmRSS:\s+(\d+) kB/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]) / 1024;
+const residentMiB = (pid) => Number(capture(/VmRSS:\s+(\d+) kB/, readFileSync(`/proc/${pid}/status`, 'utf8'))) / 1024;
 
 async function isReady(cluster, role, id) {
   return (await fetch(`http://${cluster.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;

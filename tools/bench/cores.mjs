@@ -19,7 +19,8 @@ async function startShards(brokers) {
 export async function run(print) {
   const problem = await unmet(['recordClient']);
   if (problem !== undefined) return print(`skipped: ${problem}`);
-  const [peers, figures] = [[], {}];
+  const peers = [];
+  const figures = {};
   try {
     for (const shards of [1, Math.min(6, availableParallelism())]) peers.push(await startShards(shards));
     await inTurns(peers, single, 1, {});

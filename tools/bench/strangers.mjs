@@ -67,6 +67,7 @@ export async function run(print) {
   if (missing !== undefined) return print(`skipped: ${missing}`);
   const folder = await makeSecurityFolder();
   const wanted = Object.keys(attacks).filter((name) => name === 'nobody' || name.includes(only));
+  /** @type {Map<string, Awaited<ReturnType<typeof measure>>[]>} */
   const measured = new Map(wanted.map((name) => [name, []]));
   try {
     for (let round = 0; round < rounds; round += 1)
@@ -74,7 +75,7 @@ export async function run(print) {
   } finally {
     folder.remove();
   }
-  const p99Of = (name) => median(measured.get(name).map((each) => each['p99 ms']));
+  const p99Of = (name) => median(measured.get(name)?.map((each) => each['p99 ms']));
   for (const [name, all] of measured) {
     const told = Object.keys(all[0]).map((figure) => `${figure} ${all.map((each) => each[figure]).join(' / ')}`);
     print(`${name}: ${told.join(', ')}; median p99 ${p99Of(name)} ms, ${(p99Of(name) / p99Of('nobody')).toFixed(2)}x`);

@@ -18,7 +18,7 @@ async function bothWays(start, folder) {
     'security.protocol=SSL',
     `ssl.ca.location=${folder.file('ca.crt')}`,
   ];
-  const secured = new Peer(`${plain.name} with TLS`, { ...plain, clientKeys, stop() {} });
+  const secured = new Peer(`${plain.name} with TLS`, { ...plain, clientKeys, async stop() {} });
   const trust = ['ssl.truststore.type=PEM', `ssl.truststore.location=${folder.file('ca.crt')}`];
   const file = folder.file('client.properties');
   plain.java = { address: plain.bootstrap, keys: [], file };
@@ -29,7 +29,9 @@ async function bothWays(start, folder) {
 export async function run(print) {
   const missing = await unmet(['recordClient', 'kafkaTools']);
   if (missing !== undefined) return print(`skipped: ${missing}`);
-  const [folder, peers, figures] = [await makeSecurityFolder(), [], {}];
+  const folder = await makeSecurityFolder();
+  const peers = [];
+  const figures = {};
   try {
     for (const start of [startKafka, startMilena]) peers.push(...(await bothWays(start, folder)));
     await inTurns(peers, single, 2, {});

@@ -70,9 +70,9 @@ export async function run(print) {
     for (const start of [startZookeeperEnsemble, startMilenaEnsemble]) ensembles.push(await start());
     await measureLoad(ensembles, print);
     for (const ensemble of ensembles) measureMemory(ensemble, print);
-    const gaps = new Map(ensembles.map((ensemble) => [ensemble, []]));
+    const gaps = new Map(ensembles.map((ensemble) => [ensemble, /** @type {number[]} */ ([])]));
     for (let round = 0; round < rounds; round += 1)
-      for (const ensemble of ensembles) gaps.get(ensemble).push(await longestGap(ensemble));
+      for (const [ensemble, measured] of gaps) measured.push(await longestGap(ensemble));
     for (const [{ name }, each] of gaps)
       print(`${name}: longest gap in writes after kill -9 of the leader: ${spread(each)}`);
   } finally {

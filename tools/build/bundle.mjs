@@ -51,7 +51,7 @@ function bundleApart(name, folder) {
     platform: 'node',
     target: 'node24',
     format: 'cjs',
-    external: [...externalPackages, ...APART.get(name)],
+    external: [...externalPackages, ...(APART.get(name) ?? [])],
     define: { 'import.meta.url': 'moduleUrl' },
     banner: { js: "const moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
     logLevel: 'warning',

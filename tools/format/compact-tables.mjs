@@ -2,8 +2,13 @@
 import { parsers, printers } from 'prettier/plugins/markdown';
 
 /** Prettier does so itself where prose is never wrapped; here only tables are printed that way. */
-const print = (path, options, ...rest) =>
-  printers.mdast.print(path, path.node.type === 'table' ? { ...options, proseWrap: 'never' } : options, ...rest);
+const print = (path, options, printChild, args) =>
+  printers.mdast.print(
+    path,
+    path.node.type === 'table' ? { ...options, proseWrap: 'never' } : options,
+    printChild,
+    args,
+  );
 
 const withCompactTables = { mdast: { ...printers.mdast, print } };
 

@@ -13,7 +13,10 @@ const apis = 'libs/server/broker-server/src/api';
 const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt';
 const [begin, end] = ['<!-- APIs:', '<!-- end of APIs -->'];
 
-/** The pages as the code is now, by path. */
+/**
+ * The pages as the code is now, by path.
+ * @returns {Promise<[path: string, text: string][]>}
+ */
 export async function renderCoveragePages() {
   const { API_HANDLERS } = await loadSource(`${apis}/api-handlers.ts`);
   const notes = parse(readFileSync(join(root, apis, 'api-notes.yaml'), 'utf8'));

@@ -13,10 +13,9 @@ export async function bundleJudges(outfile) {
   const specs = globSync(SPECS).sort();
   const rules = globSync(RULES).filter((path) => !specs.includes(path));
   const mutants = [];
-  const sources = new Map([
-    ...rules.sort().map((path) => [path, withMutants({ path, text: read(path), bugs }, mutants)]),
-    ...specs.map((path) => [path, read(path).replaceAll('__dirname', JSON.stringify(dirname(path)))]),
-  ]);
+  const sources = new Map();
+  for (const path of rules.sort()) sources.set(path, withMutants({ path, text: read(path), bugs }, mutants));
+  for (const path of specs) sources.set(path, read(path).replaceAll('__dirname', JSON.stringify(dirname(path))));
   const load = ({ path }) => {
     const contents = sources.get(relative('.', path));
     return contents === undefined ? undefined : { contents, loader: 'ts' };

@@ -22,7 +22,12 @@ const OPPOSITES = [
   ['some', 'every'],
   ['find', 'findLast'],
 ];
-const METHODS = new Map(OPPOSITES.flatMap((pair) => [pair, pair.toReversed()]));
+const METHODS = new Map(
+  OPPOSITES.flatMap(([one, other]) => [
+    [one, other],
+    [other, one],
+  ]),
+);
 const FUNCTIONS = new Map([
   ['minOffset', 'Math.max'],
   ['maxOffset', 'Math.min'],
@@ -68,7 +73,7 @@ function isLeftAlone(node, bugs) {
   if (ts.isTypeNode(node) || (ts.isVariableStatement(node) && ts.isSourceFile(node.parent))) return true;
   if (ts.isCallExpression(node)) return /^invariant$|\blogger\.\w+$/.test(node.expression.getText());
   if (ts.isIfStatement(node)) return node.elseStatement === undefined && beginsWithSwitch(node.expression, bugs);
-  return ['===', '!=='].includes(operatorOf(node)) && beginsWithSwitch(node, bugs);
+  return ['===', '!=='].includes(operatorOf(node) ?? '') && beginsWithSwitch(node, bugs);
 }
 
 function beginsWithSwitch(node, bugs) {
@@ -84,7 +89,8 @@ export function withMutants({ path, text, bugs }, mutants) {
 
   function add(node, change) {
     const isNamed = (each) => ts.isFunctionLike(each) && each.name !== undefined;
-    const owner = ts.findAncestor(node, (each) => isNamed(each) || ts.isClassDeclaration(each))?.name.getText();
+    const declaration = ts.findAncestor(node, (each) => isNamed(each) || ts.isClassDeclaration(each));
+    const owner = /** @type {ts.NamedDeclaration | undefined} */ (declaration)?.name?.getText();
     const base = `${path.split('/').at(-1)} ${owner}: ${oneLine(node.getText()).slice(0, 90).trim()} -> ${change}`;
     const namesakes = mutants.filter((each) => each.base === base).length;
     const line = file.getLineAndCharacterOfPosition(node.getStart()).line + 1;

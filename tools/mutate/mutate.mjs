@@ -34,7 +34,7 @@ class Worker {
     const answer = await new Promise((settle) =>
       child
         .once('message', settle)
-        .once('exit', () => settle())
+        .once('exit', () => settle(undefined))
         .send(task),
     );
     clearTimeout(timer);
@@ -63,7 +63,8 @@ function panelOf({ id }, judges) {
 /** The mutants, each with its `fate`. */
 async function judgeAll(mutants, workers) {
   const { judges } = await workers[0].ask({}, 600_000);
-  const [queue, judged] = [mutants.values(), []];
+  const queue = mutants.values();
+  const judged = [];
   const work = async (worker) => {
     for (const mutant of queue) {
       const panel = panelOf(mutant, judges);

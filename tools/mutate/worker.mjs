@@ -10,6 +10,7 @@ const STEPS_FACTOR = 100;
 const STEPS_MIN = 100_000;
 
 const judges = [];
+/** @type {{ mutant: number, steps: number, stepsMax: number, reached?: Set<number>, error?: unknown }} */
 const trial = { mutant: -1, steps: 0, stepsMax: Infinity, reached: undefined, error: undefined };
 
 function withEach(declare) {
@@ -35,7 +36,14 @@ for (const [profile, count] of Object.entries(SEEDS)) {
   }
 }
 
-async function passes(index, { mutant = -1, stepsMax = Infinity, reached } = {}) {
+async function passes(
+  index,
+  /** @type {{ mutant?: number, stepsMax?: number, reached?: Set<number> }} */ {
+    mutant = -1,
+    stepsMax = Infinity,
+    reached,
+  } = {},
+) {
   Object.assign(trial, { mutant, steps: 0, stepsMax, reached, error: undefined });
   try {
     await judges[index].run();
@@ -68,5 +76,9 @@ async function judge({ mutant, panel }) {
   return {};
 }
 
+async function runTask(task) {
+  process.send?.(await (task.panel === undefined ? survey() : judge(task)));
+}
+
 process.on('unhandledRejection', (error) => (trial.error = error));
-process.on('message', async (task) => process.send(await (task.panel === undefined ? survey() : judge(task))));
+process.on('message', (task) => void runTask(task));

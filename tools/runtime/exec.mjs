@@ -15,5 +15,6 @@ if (!existsSync(join(root, script))) {
   process.exit(2);
 }
 const child = spawn(runtimeNode(), [script, ...args], { cwd: root, stdio: 'inherit', env: runtimeEnvironment() });
-for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill(signal));
+for (const signal of /** @type {const} */ (['SIGINT', 'SIGTERM', 'SIGHUP']))
+  process.on(signal, () => child.kill(signal));
 child.on('exit', (code, signal) => process.exit(code ?? (signal === 'SIGINT' ? 130 : 143)));

@@ -198,6 +198,7 @@ async function runPlanted(bugs, allBugs) {
   return escaped === 0;
 }
 
+/** @param {{ crashPoints?: string, at?: number, mode?: string }} task */
 function printCrash({ crashPoints: name, at, mode }, { violation }) {
   console.log(`FAILED ${name}, crash (${mode}) at effect ${at}, commit ${commit}`);
   console.log(`  ${violation.invariant}: ${violation.message}`);
@@ -241,6 +242,7 @@ async function runCrashPoints(scenarios) {
 }
 
 async function oneTask(task) {
+  /** @type {any} The report comes from a worker process; its shape depends on the task. */
   let answer;
   await runAll([task], (_, report) => (answer = report));
   return answer;
@@ -270,7 +272,7 @@ async function runShrink(simulation, bugs, profiles) {
 
 /** Plays the story in a file. */
 async function runReplay({ parseScenario }) {
-  const { invariant, ...task } = parseScenario(readFileSync(flags.replay, 'utf8'));
+  const { invariant, ...task } = parseScenario(readFileSync(String(flags.replay), 'utf8'));
   const report = await oneTask({ ...task, log: flags.log ?? 'info', always: flags.log !== undefined });
   for (const line of report.log ?? []) console.log(`    ${line}`);
   if (report.violation === undefined) console.log(`${task.profile} story, seed ${task.seed}: ${invariant} is kept`);

@@ -13,11 +13,13 @@ function text({ atMs, level, message, facts }) {
   return `${atMs.toFixed(1).padStart(9)} ${level.padEnd(5)} ${host ?? ''} ${message} ${shown === '{}' ? '' : shown}`;
 }
 
-process.on('message', async (task) => {
+async function play(task) {
   const { options, lines } = recorder(task);
   const report = await (task.crashPoints === undefined ? playSeed(task, options) : playScenario(task, options));
-  process.send({ ...report, ...(report.violation && lines.length > 0 && { log: lines }) });
-});
+  process.send?.({ ...report, ...(report.violation && lines.length > 0 && { log: lines }) });
+}
+
+process.on('message', (task) => void play(task));
 
 /** Takes in what nodes log from a level on: prints it, or keeps the last lines. */
 function recorder({ log, always }) {

@@ -38,7 +38,7 @@ export function createWorkers(bundle, count) {
   }
 
   /** Runs all tasks that are still `wanted`, one per worker at a time. */
-  async function runAll(tasks, onReport, wanted = () => true) {
+  async function runAll(tasks, onReport, wanted = (_task) => true) {
     const queue = [...tasks];
     await Promise.all(
       Array.from({ length: Math.min(count, queue.length) }, async () => {

@@ -50,7 +50,7 @@ function checkFiles() {
     const lines = text.split('\n').length;
     if (lines > linesMax) report(path, `${lines} lines; ${linesMax} are the limit`);
     if (path !== 'tools/tidy/tidy.mjs' && unfinished.test(text))
-      report(path, `unfinished: ${unfinished.exec(text)[0]}`);
+      report(path, `unfinished: ${unfinished.exec(text)?.[0]}`);
   }
 }
 

@@ -9,7 +9,7 @@ const count = 300_000;
 
 /** A request with its size: numbers are 32 bits, `[n]` 16, bigints 64, buffers as they are. */
 function request(key, version, ...fields) {
-  const fixed = (bytes, write, value) => {
+  const fixed = (bytes, /** @type {string} */ write, value) => {
     const field = Buffer.alloc(bytes);
     field[write](value);
     return field;

@@ -23,7 +23,7 @@ async function client(peer, ...args) {
   return { ...figures, seconds: figures.us / 1e6, cpu: peer.cpuSeconds - before };
 }
 
-export async function produce(peer, topic, { size = kib, count, set = [] }) {
+export async function produce(peer, topic, { size = kib, count, set = /** @type {string[]} */ ([]) }) {
   const acks = `acks=${peer.pids.length > 1 ? 'all' : '1'}`;
   return client(peer, 'produce', peer.bootstrap, topic, `${size}`, `${count}`, acks, ...set);
 }

@@ -19,9 +19,19 @@ export const settings = (nodes) => ({
 
 /** A cluster under measurement. */
 export class Peer {
+  /**
+   * Connection settings for the Java client, where they differ from plaintext at `bootstrap`.
+   * @type {{ address: string, keys: string[], file: string } | undefined}
+   */
+  java;
+
   /** `clientKeys` are what librdkafka is told beyond a load's own, as `key=value`. */
-  constructor(name, { bootstrap, pids, stop, clientKeys = [] }) {
-    Object.assign(this, { name, bootstrap, pids, stop, clientKeys });
+  constructor(name, { bootstrap, pids, stop = async () => {}, clientKeys = /** @type {string[]} */ ([]) }) {
+    this.name = name;
+    this.bootstrap = bootstrap;
+    this.pids = pids;
+    this.stop = stop;
+    this.clientKeys = clientKeys;
   }
 
   /** Seconds of processor time that its brokers have used. */

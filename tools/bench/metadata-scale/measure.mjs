@@ -72,6 +72,7 @@ function* creation() {
 }
 
 function heapBytes() {
+  if (typeof gc === 'undefined') throw new Error('run with --expose-gc');
   gc();
   gc();
   const { heapUsed, external } = process.memoryUsage();

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { brokerHeartbeatRpc, registerBrokerRpc } from '@milena/cluster-protocol';
@@ -37,9 +38,9 @@ export class LoglessBrokers {
     const { ask, platform, principal, clusterId } = this.options;
     // Whoever refuses connections is fenced at once: somebody must be at home.
     const home = createServer((socket) => socket.on('error', () => {}));
-    await new Promise((resolve) => home.listen(0, '127.0.0.1', resolve));
+    await once(home.listen(0, '127.0.0.1'), 'listening');
     const newId = () => randomUuid((size) => platform.random.bytes(size));
-    const { port } = home.address();
+    const { port } = /** @type {import('node:net').AddressInfo} */ (home.address());
     const listeners = ['PLAINTEXT', 'INTERNAL'].map((name) => ({
       name,
       host: '127.0.0.1',

@@ -20,6 +20,7 @@ export function enterOwnNetwork() {
   if (probe.status !== 0) return;
   const again = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
   const command = ['unshare', '--net', 'sh', '-c', `${loopbackUp} && exec "$@"`, 'sh', ...again];
+  if (process.execve === undefined) throw new Error('process.execve is not available on this platform');
   process.execve('/usr/bin/env', ['env', ...command], { ...process.env, [marker]: 'yes' });
 }
 

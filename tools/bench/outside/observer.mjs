@@ -5,12 +5,14 @@ const nodeId = 999;
 
 /** An observer of the metadata log that counts partitions and who leads them, by what each delta changed. */
 export async function startObserver({ platform, connector, clusterId, folder, endpoints }) {
-  const voters = { kind: 'none' };
+  const voters = /** @type {const} */ ({ kind: 'none' });
   await formatStorage({ platform, logFolders: [folder], metadataLogFolder: folder, clusterId, nodeId, voters });
+  const meta = readMetaProperties(platform.disk, folder);
+  if (meta === undefined) throw new Error(`no meta.properties in ${folder}`);
   const metadataLog = createRaftDriver({
     platform,
     nodeId,
-    directoryId: readMetaProperties(platform.disk, folder).directoryId,
+    directoryId: meta.directoryId,
     clusterId,
     role: 'observer',
     logFolder: folder,
@@ -32,7 +34,7 @@ export async function startObserver({ platform, connector, clusterId, folder, en
           const before = delta.base.partition(topicId, index);
           if (before === undefined) observer.partitions += 1;
           else count(before.leader, -1);
-          count(image.partition(topicId, index).leader, 1);
+          count(image.partition(topicId, index)?.leader, 1);
         }
       }
       observer.appliedOffset = at.lastOffset;

@@ -72,6 +72,7 @@ async function createAtLast(options) {
 }
 
 let isCalling = false;
+/** @type {(index: number) => void} */
 let onCommitted = () => {};
 
 /** Creates topics at one controller: at once the next after one that is committed, after a millisecond when not. */
@@ -95,6 +96,11 @@ function disturb(pid, how) {
   return how === 'SIGSTOP' ? () => process.kill(pid, 'SIGCONT') : undefined;
 }
 
+function requireObserver() {
+  if (observer === undefined) throw new Error('this command needs an observer of the metadata log');
+  return observer;
+}
+
 const commands = {
   async brokers({ count, firstId = 1001 }) {
     await brokers.start(count, firstId);
@@ -105,20 +111,20 @@ const commands = {
     for (let made = 0; made < partitions; made += width) await createAtLast({ width, replicationFactor });
   },
   /** Waits until the observer has seen that many partitions. */
-  seen: async ({ partitions }) => ({ ms: await until(() => observer.partitions >= partitions) }),
+  seen: async ({ partitions }) => ({ ms: await until(() => requireObserver().partitions >= partitions) }),
   /** A broker stops in an orderly way. */
   async shutDown({ brokerId }) {
-    const leaderships = observer.ledBy(brokerId);
+    const leaderships = requireObserver().ledBy(brokerId);
     const mayStop = brokers.shutDown(brokerId);
-    const movedMs = await until(() => observer.ledBy(brokerId) === 0);
+    const movedMs = await until(() => requireObserver().ledBy(brokerId) === 0);
     return { leaderships, movedMs, mayStopMs: movedMs + (await until(mayStop)) };
   },
   /** A broker falls silent; told from the first leadership that moves, because before that only the session timeout counts. */
   async crash({ brokerId }) {
-    const leaderships = observer.ledBy(brokerId);
+    const leaderships = requireObserver().ledBy(brokerId);
     brokers.crash(brokerId);
-    const noticedMs = await until(() => observer.ledBy(brokerId) < leaderships);
-    return { leaderships, noticedMs, movedMs: await until(() => observer.ledBy(brokerId) === 0) };
+    const noticedMs = await until(() => requireObserver().ledBy(brokerId) < leaderships);
+    return { leaderships, noticedMs, movedMs: await until(() => requireObserver().ledBy(brokerId) === 0) };
   },
   /**
    * Sends the process of controller `index` a signal, or cuts it off, while calls go on; the time until another controller
@@ -137,7 +143,7 @@ const commands = {
     const late = zombie === undefined ? undefined : create(channels[index], { name: zombie, timeoutMs: 60_000 });
     const outcome = await Promise.race([committed, delay(withinMs, { ms: Infinity })]);
     isCalling = false;
-    if (zombie === undefined) {
+    if (comeBack === undefined) {
       await Promise.all(loops);
       return outcome;
     }

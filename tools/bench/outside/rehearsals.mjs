@@ -9,7 +9,7 @@ export class Rehearsals {
   /** Takes a piece of the log, which need not end with a line. */
   take(chunk) {
     const lines = (this.#rest + chunk).split('\n');
-    this.#rest = lines.pop();
+    this.#rest = lines.pop() ?? '';
     for (const line of lines.filter((each) => each.includes('"rehearsed elections"'))) {
       this.#done.add(JSON.parse(line).node_id);
     }

@@ -16,6 +16,7 @@ export class Writer {
   #addresses;
   #at;
   #session;
+  /** @type {{ sessionId?: bigint, password?: Buffer }} */
   #identity = {};
   #isStopped = false;
 

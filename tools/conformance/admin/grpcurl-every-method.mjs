@@ -342,7 +342,7 @@ export async function run(note) {
     zookeeper = await startKazoo(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
     const methods = await listAndDescribe(grpc);
     note(`reflection: ${methods.length} methods described`);
-    const plain = adminCallers.grpcurl({ grpc, http });
+    const plain = adminCallers.grpcurl({ grpc });
     await plain('TopicService/CreateTopic', {
       topic: { name: 'topics/warm', partitionCount: 3, replicationFactor: 3 },
     });

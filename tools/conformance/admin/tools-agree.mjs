@@ -127,7 +127,8 @@ async function traffic(cluster) {
 
 export async function run(note) {
   const cluster = await startCluster({ gateways: 1, shims: 1 });
-  let [cli, member] = [];
+  let cli;
+  let member;
   try {
     member = await traffic(cluster);
     await until('the group to read everything', 30_000, () => member.records.length >= 100);

@@ -39,6 +39,7 @@ async function kcatReads(bootstrap, written) {
 
 /** Every client writes when a broker is killed, and goes on until it is back in every ISR. */
 async function whileOneDies(cluster, matrix, running) {
+  /** @type {PromiseWithResolvers<void>} */
   const back = Promise.withResolvers();
   const writing = running.map(() => Promise.withResolvers());
   const performed = running.map(async (client, index) => {

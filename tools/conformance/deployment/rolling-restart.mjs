@@ -25,7 +25,7 @@ function quorumOf(cluster) {
 /** Waits until `accepts` likes the quorum. */
 function untilQuorum(what, cluster, accepts) {
   return until(what, 60_000, async () => {
-    const { quorum } = await quorumOf(cluster).catch(() => ({}));
+    const quorum = (await quorumOf(cluster).catch(() => undefined))?.quorum;
     return quorum !== undefined && accepts(quorum) ? quorum : undefined;
   });
 }

@@ -15,11 +15,12 @@ const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replicatio
 export async function run(note) {
   const [kafka, milena] = await Promise.allSettled([startApacheKafka({ set }), startCombinedNodes({ count: 1, set })]);
   try {
-    for (const { status, reason } of [kafka, milena]) if (status === 'rejected') throw reason;
+    if (kafka.status === 'rejected') throw kafka.reason;
+    if (milena.status === 'rejected') throw milena.reason;
     const { questions, found, complaints } = await comparison.compare([kafka.value.address, milena.value.bootstrap]);
     expect(complaints.length === 0, complaints.join('\n'));
     note(`${questions} commands, ${found.length} known differences`);
   } finally {
-    await Promise.all([kafka, milena].map(({ value }) => value?.stop()));
+    await Promise.all([kafka, milena].map((start) => (start.status === 'fulfilled' ? start.value.stop() : undefined)));
   }
 }

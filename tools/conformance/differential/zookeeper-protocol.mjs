@@ -33,13 +33,16 @@ export async function run(note) {
     }),
   ]);
   try {
-    for (const { status, reason } of [zookeeper, milena]) if (status === 'rejected') throw reason;
+    if (zookeeper.status === 'rejected') throw zookeeper.reason;
+    if (milena.status === 'rejected') throw milena.reason;
     const [shim] = milena.value.ids('zookeeper');
     const addresses = [zookeeper.value.address, milena.value.listener('zookeeper', shim, 'ZOOKEEPER')];
     const { questions, found, complaints } = await comparison.compare(addresses);
     expect(complaints.length === 0, complaints.join('\n'));
     note(`${questions} questions in ${comparison.areas.length} areas, ${found.length} known differences`);
   } finally {
-    await Promise.all([zookeeper, milena].map(({ value }) => value?.stop()));
+    await Promise.all(
+      [zookeeper, milena].map((start) => (start.status === 'fulfilled' ? start.value.stop() : undefined)),
+    );
   }
 }

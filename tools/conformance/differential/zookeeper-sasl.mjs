@@ -67,9 +67,10 @@ async function checkZkCli(folder, address, javaOptions = []) {
 async function compare(folder, isRequired) {
   const started = [];
   try {
-    started.push(await startReference(folder, isRequired));
-    started.push(await startMilena(isRequired));
-    const [reference, milena] = started;
+    const reference = await startReference(folder, isRequired);
+    started.push(reference);
+    const milena = await startMilena(isRequired);
+    started.push(milena);
     const address = milena.listener('zookeeper', 1, 'ZOOKEEPER');
     const [theirs, ours] = [await loginStories(reference.address), await loginStories(address)];
     const differing = Object.keys(theirs).filter((name) => !isDeepStrictEqual(theirs[name], ours[name]));

@@ -131,7 +131,8 @@ export async function run(note) {
     everybody.push(member);
     return member;
   };
-  let [load, watched] = [];
+  let load;
+  let watched;
   try {
     const counts = ['--partitions', `${partitions}`, '--replication-factor', '3'];
     await milenaJson('topic', 'create', topic, ...counts, '--bootstrap-server', bootstrap);

@@ -2,7 +2,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { kafkaTool, table } from '../harness/clients/kafka-tools.mjs';
 import { startLoad } from '../harness/clients/load.mjs';
 import { startShareMember } from '../harness/clients/share-member.mjs';
-import { expect, until } from '../harness/process.mjs';
+import { capture, expect, until } from '../harness/process.mjs';
 
 export const title = 'a share group of Java consumers, while the leader of a partition they share is killed';
 export const needs = ['python', 'kafkaTools'];
@@ -46,7 +46,7 @@ function judge(members) {
 
 async function leaderOf({ bootstrap }, partition) {
   const described = await kafkaTool('kafka-topics', bootstrap, '--describe', '--topic', topic);
-  return Number(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`).exec(described)[1]);
+  return Number(capture(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`), described));
 }
 
 /** Every record was accepted by somebody; of some the answer was lost with the leader, and then nobody is given them again. */

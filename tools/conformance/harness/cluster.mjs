@@ -23,8 +23,21 @@ export async function milenaJson(...args) {
 }
 
 /**
+ * @typedef {object} ClusterOptions
+ * @property {number} [controllers]
+ * @property {number} [brokers]
+ * @property {number} [gateways]
+ * @property {number} [shims]
+ * @property {string[]} [set] Configuration overrides, as `key=value`.
+ * @property {NodeJS.ProcessEnv} [env]
+ * @property {(chunk: Buffer) => void} [log]
+ * @property {number} [readyWithinMs]
+ */
+
+/**
  * Starts that many processes of each kind on free ports and resolves when the ready line has come. `env` is added to what
  * every process sees; `log` is given all they write to stderr.
+ * @param {ClusterOptions} [options]
  */
 export async function startCluster({
   controllers = 3,
@@ -90,8 +103,25 @@ function firstLine(child, timeoutMs) {
 export class Cluster {
   #restarted = new Map();
 
+  /**
+   * @param {object} options
+   * @param {import('node:child_process').ChildProcess} [options.dev]
+   * @param {{ bootstrap: string, processes: any[] }} options.ready
+   * @param {string} options.data
+   * @param {number} [options.readyAfterMs]
+   * @param {Buffer[]} options.errors
+   * @param {NodeJS.ProcessEnv} [options.environment]
+   * @param {(chunk: Buffer) => void} [options.log]
+   */
   constructor({ dev, ready, data, readyAfterMs, errors, environment = process.env, log }) {
-    Object.assign(this, { dev, ready, data, readyAfterMs, errors, environment, log, bootstrap: ready.bootstrap });
+    this.dev = dev;
+    this.ready = ready;
+    this.data = data;
+    this.readyAfterMs = readyAfterMs;
+    this.errors = errors;
+    this.environment = environment;
+    this.log = log;
+    this.bootstrap = ready.bootstrap;
   }
 
   /** Whether the metadata are in a quorum: ZooKeeper knows neither levels of features nor brokers that are away. */
@@ -148,8 +178,11 @@ export class Cluster {
   /** Starts the process again with the argv the ready line gave. */
   restart(role, id, extra = []) {
     const { argv, cwd } = this.process(role, id);
-    const stdio = ['ignore', 'ignore', 'pipe'];
-    const child = spawn(argv[0], [...argv.slice(1), ...extra], { cwd, stdio, env: this.environment });
+    const child = spawn(argv[0], [...argv.slice(1), ...extra], {
+      cwd,
+      stdio: ['ignore', 'ignore', 'pipe'],
+      env: this.environment,
+    });
     child.stderr.on('data', (chunk) => {
       keep(this.errors, chunk);
       this.log?.(chunk);

@@ -28,7 +28,7 @@ export async function startCombinedNodes({
   count = 3,
   roles = ['broker', 'controller'],
   set = {},
-  startedBy = [],
+  startedBy = /** @type {string[]} */ ([]),
 } = {}) {
   const isBroker = roles.includes('broker');
   const data = mkdtempSync(join(tmpdir(), 'milena-combined-'));

@@ -1,12 +1,13 @@
 // What a process holds of the machine, as the kernel counts it.
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { capture } from './process.mjs';
 
 /** Files of partitions, which a process keeps open while it may: whoever reads one that was closed leaves it open. */
 const partitionFile = /-\d+\/\d{20}\.(log|index|timeindex)$/;
 
 /** Resident memory in MiB and number of open descriptors of a process, files of partitions left out. */
 export function footprint(pid) {
-  const kib = Number(/^VmRSS:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))[1]);
+  const kib = Number(capture(/^VmRSS:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/status`, 'utf8')));
   const folder = `/proc/${pid}/fd`;
   const descriptors = readdirSync(folder).filter((each) => !partitionFile.test(target(`${folder}/${each}`)));
   return { rssMib: kib / 1024, descriptors: descriptors.length };
@@ -14,7 +15,7 @@ export function footprint(pid) {
 
 /** MiB of memory that a process takes of the machine: of pages that several have, the program's own code above all, its share. */
 export function shareOfMemory(pid) {
-  const kib = Number(/^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))[1]);
+  const kib = Number(capture(/^Pss:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')));
   return kib / 1024;
 }
 

@@ -10,6 +10,7 @@ export async function loadChecker() {
   const contents = ['check-linearizable', 'topic-model', 'register-model']
     .map((file) => `export * from './${folder}/${file}';`)
     .join('\n');
+  /** @type {import('esbuild').StdinOptions} */
   const stdin = { contents, resolveDir: root, loader: 'ts' };
   const { outputFiles } = await build({ stdin, bundle: true, write: false, format: 'esm', absWorkingDir: join(root) });
   return import(`data:text/javascript;base64,${Buffer.from(outputFiles[0].contents).toString('base64')}`);

@@ -3,7 +3,21 @@ import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Runs a command to its end; rejects when it exits non-zero (unless `anyExit`) or outlives `timeoutMs`. */
+/**
+ * @typedef {object} RunOptions
+ * @property {number} [timeoutMs]
+ * @property {string | ((stdin: import('node:stream').Writable) => unknown)} [input] Standard input, or a function that writes it.
+ * @property {string} [cwd]
+ * @property {NodeJS.ProcessEnv} [env] Added to the environment of this process.
+ * @property {boolean} [anyExit] Resolve on any exit code.
+ */
+
+/**
+ * Runs a command to its end; rejects when it exits non-zero (unless `anyExit`) or outlives `timeoutMs`.
+ * @param {string} command
+ * @param {string[]} args
+ * @param {RunOptions} [options]
+ */
 export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExit = false } = {}) {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
@@ -11,11 +25,12 @@ export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExi
       env: { ...process.env, ...env },
       stdio: [input === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
     });
-    const [out, err] = [[], []];
-    child.stdout.on('data', (chunk) => out.push(chunk));
-    child.stderr.on('data', (chunk) => err.push(chunk));
+    const out = [];
+    const err = [];
+    child.stdout?.on('data', (chunk) => out.push(chunk));
+    child.stderr?.on('data', (chunk) => err.push(chunk));
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
-    if (input !== undefined) {
+    if (input !== undefined && child.stdin !== null) {
       child.stdin.on('error', () => {}); // a client that gives up early closes its input; its exit code tells
       if (typeof input === 'string') child.stdin.end(input);
       else input(child.stdin);
@@ -46,9 +61,25 @@ export async function until(what, timeoutMs, condition) {
   }
 }
 
-/** Throws with `message` unless `condition` holds. */
+/**
+ * Throws with `message` unless `condition` holds.
+ * @param {unknown} condition
+ * @param {string} message
+ * @returns {asserts condition}
+ */
 export function expect(condition, message) {
   if (!condition) throw new Error(message);
+}
+
+/**
+ * Returns the first capture group of `pattern` in `text`; throws when the pattern does not match.
+ * @param {RegExp} pattern
+ * @param {string} text
+ */
+export function capture(pattern, text) {
+  const match = pattern.exec(text);
+  expect(match !== null, `no match for ${pattern} in: ${text.slice(0, 2000)}`);
+  return match[1];
 }
 
 /** Median and worst of some milliseconds, as text. */

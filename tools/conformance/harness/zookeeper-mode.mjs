@@ -23,13 +23,16 @@ class ZookeeperModeCluster extends Cluster {
   #client;
   #session;
 
-  constructor({ zookeeper, address, client, ...options }) {
-    super(options);
-    Object.assign(this, { zookeeper, address });
+  constructor({ zookeeper, address, client, ready, data, errors, environment, log }) {
+    super({ ready, data, errors, environment, log });
+    this.zookeeper = zookeeper;
+    this.address = address;
+
     this.#client = client;
     this.#session = client.open(address);
   }
 
+  /** @override */
   get hasQuorum() {
     return false;
   }
@@ -48,6 +51,7 @@ class ZookeeperModeCluster extends Cluster {
     });
   }
 
+  /** @override */
   async activeController(timeoutMs) {
     return (await this.reign(timeoutMs)).id;
   }
@@ -63,7 +67,10 @@ class ZookeeperModeCluster extends Cluster {
     return alive.filter((_, index) => answers[index]);
   }
 
-  /** Kills the active controller and starts it again; exactly one other broker must succeed it. Gives its id. */
+  /**
+   * Kills the active controller and starts it again; exactly one other broker must succeed it. Gives its id.
+   * @override
+   */
   async killController() {
     const { id, epoch } = await this.reign();
     await this.kill9('controller', id);
@@ -78,7 +85,10 @@ class ZookeeperModeCluster extends Cluster {
     return id;
   }
 
-  /** Until the session of its former life has ended, a broker that was killed is shown as if it lived. */
+  /**
+   * Until the session of its former life has ended, a broker that was killed is shown as if it lived.
+   * @override
+   */
   async inEveryIsr(topic, id, timeoutMs) {
     const started = performance.now();
     const readiness = `http://${this.monitor('broker', id)}/readyz`;
@@ -87,6 +97,7 @@ class ZookeeperModeCluster extends Cluster {
     return performance.now() - started;
   }
 
+  /** @override */
   async stop() {
     await super.stop();
     await this.#session.session.close();
@@ -97,6 +108,9 @@ class ZookeeperModeCluster extends Cluster {
 /**
  * Starts `brokers` brokers, ids from 1, below a chroot of the ZooKeeper that `startZookeeper` starts, and resolves when clients
  * see all of them. Takes the other options of `startCluster` as they are, but for kinds of processes that this mode has not.
+ * @param {Pick<import('./cluster.mjs').ClusterOptions, 'brokers' | 'set' | 'env' | 'log'> & {
+ *   startZookeeper?: () => Promise<{ address: string, stop(): unknown }>,
+ * }} [options]
  */
 export async function startZookeeperMode({
   startZookeeper = startApacheZookeeper,

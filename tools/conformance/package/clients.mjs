@@ -21,7 +21,8 @@ async function playAll(startKafka, { name, command }, note) {
   await using kafka = await startKafka({ brokers: 3 });
   const [program, args] = command();
   const client = startClient({ name, command: program, args }, kafka.bootstrapServers);
-  const [failures, missing] = [[], []];
+  const failures = [];
+  const missing = [];
   try {
     for (const [index, [what, play]] of all.entries()) {
       await kafka.createTopics([`t${index}`]);

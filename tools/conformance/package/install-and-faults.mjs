@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { npm, withPackage } from '../harness/package/install.mjs';
 import { olderNodes } from '../harness/prerequisites.mjs';
-import { expect, run as runCommand } from '../harness/process.mjs';
+import { capture, expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
   'milena-kafka, packed and installed elsewhere: three versions of Node, every fault, kills, the examples';
@@ -21,7 +21,7 @@ async function runTests(node, file, options, note) {
   const failures = stdout.match(/not ok[^]*?\n *\.\.\./g)?.join('\n') ?? stdout.slice(-1_000);
   expect(code === 0, `${node} ${file}: exit ${code}\n${failures}\n${stderr}`);
   for (const [, measured] of stdout.matchAll(/# measured: (.*)/g)) note(measured);
-  return Number(/# pass (\d+)/.exec(stdout)[1]);
+  return Number(capture(/# pass (\d+)/, stdout));
 }
 
 export const run = (note, { rounds = 20 }) =>

@@ -35,7 +35,7 @@ async function duringOutage(cluster, load, note) {
     `creating a topic answered: ${refusal}`,
   );
   note(
-    `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(refusal)[0]} after ${Date.now() - started} ms`,
+    `creating a topic: ${/NOT_CONTROLLER|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE/.exec(refusal)?.[0]} after ${Date.now() - started} ms`,
   );
   const fresh = await readSome(cluster.bootstrap, topic, 100);
   expect(fresh.length === 100, `a new client read ${fresh.length} records`);

@@ -20,12 +20,9 @@ const settledMs = 1_000;
 const logOf = (cluster, id) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
 const inLog = (pick) => (cluster, id) => {
   const folder = logOf(cluster, id);
-  return join(
-    folder,
-    readdirSync(folder)
-      .filter((name) => pick.test(name) && name !== bootstrapCheckpoint)
-      .at(-1),
-  );
+  const file = readdirSync(folder).findLast((name) => pick.test(name) && name !== bootstrapCheckpoint);
+  expect(file !== undefined, `no file matches ${pick} in ${folder}`);
+  return join(folder, file);
 };
 const named = (name) => (cluster, id) => join(logOf(cluster, id), name);
 
@@ -105,7 +102,7 @@ async function refuses(cluster, id, { what, path, original }) {
   const others = cluster.ids('controller').filter((each) => each !== id);
   await until(`${what}: controller ${id} to refuse`, 30_000, () => child.exitCode !== null);
   expect(child.exitCode === 1, `${what}: ended with code ${child.exitCode}\n${said()}`);
-  const last = said().trim().split('\n').at(-1);
+  const last = said().trim().split('\n').at(-1) ?? '';
   expect(last.includes(path), `${what}: the last line does not name ${path}: ${last}`);
   await createTopic(cluster);
   for (const other of others) expect(await isReady(cluster, other), `${what}: controller ${other} is not ready`);

@@ -57,6 +57,7 @@ export async function run(note) {
     expect(names.length === topics + 1, `${names.length} topics after the restarts: ${names}`);
 
     const snapshot = snapshots(cluster, ids[0]).at(-1);
+    expect(snapshot !== undefined, `controller ${ids[0]} has no snapshot`);
     const dumped = await dumpLog([snapshot], '--deep-iteration');
     expect(
       !/invalid|exception|could not/i.test(dumped.replaceAll('isvalid: true', '')),

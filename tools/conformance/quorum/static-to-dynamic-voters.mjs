@@ -31,7 +31,8 @@ const allVote = (ids) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
 /** While a voter is away, it has not told the leader which directory it has: the operator hears its number. */
-async function refusesWithout(cluster, [away, ...others]) {
+async function refusesWithout(cluster, ids) {
+  const [away, ...others] = ids;
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
   for (const id of others) cluster.restart('broker', id);
   const refused = await until('the quorum of two to answer', boundMs, async () => {

@@ -63,10 +63,24 @@ async function start(scene, collector) {
 }
 
 export async function run(note) {
-  const [folder, issuer, canaries, seen] = [await makeSecurityFolder(), await startIssuer(), [], { traces: '' }];
+  const folder = await makeSecurityFolder();
+  const issuer = await startIssuer();
+  const canaries = [];
+  const seen = { traces: '' };
   const canary = (secret = randomUUID()) => (canaries.push(secret), secret);
   const audit = () => readFileSync(folder.file('node-1.audit'), 'utf8');
-  const scene = { folder, issuer, canaries, canary, seen, audit, loginMs, password: canary() };
+  const scene = {
+    folder,
+    issuer,
+    canaries,
+    canary,
+    seen,
+    audit,
+    loginMs,
+    password: canary(),
+    node: /** @type {Awaited<ReturnType<typeof startSecuredNode>> | undefined} */ (undefined),
+    ways: undefined,
+  };
   const collector = createServer((request, response) =>
     request.on('data', (chunk) => (seen.traces += chunk)).on('end', () => response.end()),
   );

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { root } from '../harness/cluster.mjs';
-import { expect, run as runCommand } from '../harness/process.mjs';
+import { capture, expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
   'the audit fails on an advisory about what Milena runs with, and the bill of materials names all that';
@@ -21,17 +21,18 @@ const indirect = 'lodash.camelcase';
 /** Runs the gate against a registry that answers `advisories`, or 405 when there are none to be had. */
 async function audit(advisories, ...args) {
   let asked = [];
-  const registry = createServer(async (request, response) => {
+  async function serve(request, response) {
     if (!request.url.endsWith('/advisories/bulk')) return response.writeHead(404).end('{}');
-    asked = Object.keys(JSON.parse(gunzipSync(await buffer(request))));
+    asked = Object.keys(JSON.parse(gunzipSync(await buffer(request)).toString()));
     response.writeHead(advisories === undefined ? 405 : 200).end(JSON.stringify(advisories ?? {}));
-  });
+  }
+  const registry = createServer((request, response) => void serve(request, response));
   await once(registry.listen(0, '127.0.0.1'), 'listening');
   // npm remembers advisories.
   const cache = mkdtempSync(join(tmpdir(), 'milena-audit-'));
   const env = {
     npm_config_cache: cache,
-    npm_config_registry: `http://127.0.0.1:${registry.address().port}/`,
+    npm_config_registry: `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (registry.address()).port}/`,
     npm_config_noproxy: '127.0.0.1',
   };
   const outcome = await runCommand(process.execPath, ['tools/check/audit.mjs', ...args], {
@@ -68,7 +69,7 @@ export async function run(note) {
   const { components } = JSON.parse(
     (await runCommand(process.execPath, ['tools/check/sbom.mjs'], { cwd: root })).stdout,
   );
-  const listed = new Set(components.map(({ purl }) => decodeURIComponent(/^pkg:npm\/(.+)@/.exec(purl)[1])));
+  const listed = new Set(components.map(({ purl }) => decodeURIComponent(capture(/^pkg:npm\/(.+)@/, purl))));
   const missing = clean.asked.filter((name) => !listed.has(name));
   expect(missing.length === 0, `the bill of materials lacks ${missing}`);
   expect(!listed.has('jest'), 'the bill of materials has tools of development');

@@ -60,7 +60,9 @@ async function rotate({ folder, addresses }, load) {
         ca: readFileSync(folder.file('ca.crt')),
       });
       await once(socket, 'secureConnect');
-      const { serialNumber } = socket.getPeerX509Certificate();
+      const certificate = socket.getPeerX509Certificate();
+      expect(certificate !== undefined, 'the listener presented no certificate');
+      const { serialNumber } = certificate;
       socket.end();
       return serialNumber === new X509Certificate(readFileSync(renewed)).serialNumber;
     });
@@ -99,7 +101,10 @@ async function secure(scene, begin) {
 }
 
 export async function run(note) {
-  const [folder, cluster, addresses, loads] = [await makeSecurityFolder(), await startCombinedNodes(), [], []];
+  const folder = await makeSecurityFolder();
+  const cluster = await startCombinedNodes();
+  const addresses = [];
+  const loads = [];
   try {
     while (addresses.length < 3) addresses.push(`127.0.0.1:${await reservePort()}`);
     const rows = await secure({ cluster, folder, addresses }, async (options) => {

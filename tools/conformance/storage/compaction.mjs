@@ -72,7 +72,7 @@ async function judgeOtherReaders(bootstrap, rows) {
   expect(kafkajs.stdout === rows.map(([offset]) => `${offset}\n`).join(''), 'kafkajs reads other offsets');
 }
 
-export async function run(note, { rounds } = {}) {
+export async function run(note, /** @type {{ rounds?: number }} */ { rounds } = {}) {
   // With --rounds 20 a million keys are written twenty times, and read by kcat and dump-log only.
   const isLarge = rounds !== undefined;
   const [keys, times] = isLarge ? [1_000_000, rounds] : [5_000, 40];

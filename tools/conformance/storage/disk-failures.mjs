@@ -188,11 +188,11 @@ async function oneCell(cluster, { cell, disk, load, said }) {
 }
 
 /** Every cell in turn, each when the last process of its kind is back. */
-async function everyCell(cluster, { note, ...rest }) {
+async function everyCell(cluster, { note, disk, load, said }) {
   const backs = new Map();
   for (const cell of cells) {
     await backs.get(cell.role);
-    const { back, told } = await oneCell(cluster, { cell, ...rest });
+    const { back, told } = await oneCell(cluster, { cell, disk, load, said });
     backs.set(cell.role, back);
     note(`${cell.what}: ${told}`);
     back.then(

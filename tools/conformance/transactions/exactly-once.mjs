@@ -108,7 +108,7 @@ async function javaCopies(cluster, rounds) {
   return `Java: ${records.length} records copied, ${kills} kills`;
 }
 
-export async function run(note, { rounds: asked } = {}) {
+export async function run(note, /** @type {{ rounds?: number }} */ { rounds: asked } = {}) {
   const [rounds, records] = asked === undefined ? [2, recordsPerRound] : [asked, recordsPerLongRound];
   const cluster = await startCluster({ controllers: 1, set: ['broker.session.timeout.ms=3000'] });
   try {

@@ -50,7 +50,8 @@ async function checkTrace(cluster, jaeger, note) {
   const killed = await cluster.killController();
   const successor = await cluster.activeController();
   const others = cluster.ids('broker').filter((id) => id !== killed && id !== successor);
-  let [spans, missing] = [[], ['everything']];
+  let spans = [];
+  let missing = ['everything'];
   await until('the trace of the failover', exportedWithinMs, async () => {
     const traces = await jaeger.find('milena', root);
     spans =

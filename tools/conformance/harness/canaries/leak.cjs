@@ -9,7 +9,7 @@ process.stdout.write(`${MARK} output`);
 writeSync(2, `${MARK} log`);
 writeSync(openSync(devNull, 'w'), Buffer.from(`${MARK} file`));
 const server = http2.createServer().listen(0, '127.0.0.1', () => {
-  const { port } = server.address();
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
   connect(port, '127.0.0.1')
     .on('error', () => {})
     .end(`${MARK} socket`);

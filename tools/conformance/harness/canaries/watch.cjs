@@ -11,7 +11,7 @@ const searched = { 'standard streams': 0, files: 0, sockets: 0, 'HTTP/2': 0 };
 
 function report(file, line) {
   try {
-    fs.appendFileSync(join(folder, file), `${JSON.stringify(line)}\n`);
+    fs.appendFileSync(join(/** @type {string} */ (folder), file), `${JSON.stringify(line)}\n`);
   } catch (error) {
     // A case has taken all its descriptors: what was found must not pass unseen.
     if (file === 'found') throw error;
@@ -54,7 +54,10 @@ function watchEverything() {
   );
   // HTTP/2 writes to its socket without JavaScript, and its classes are not exported.
   for (const side of ['client', 'server'])
-    require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, ({ stream, headers }) => {
+    require('node:diagnostics_channel').subscribe(`http2.${side}.stream.created`, (message) => {
+      const { stream, headers } = /** @type {{ stream: import('node:http2').Http2Stream, headers: object }} */ (
+        message
+      );
       const [wayOf, asText] = [() => 'HTTP/2', (fields) => [JSON.stringify(fields)]];
       if (side === 'client') search('HTTP/2', JSON.stringify(headers));
       watchStream(stream, wayOf);
@@ -65,7 +68,10 @@ function watchEverything() {
 
 function plant() {
   const file = process.argv.find((_, at) => process.argv[at - 1] === '--config');
-  const configured = [...process.argv, fs.existsSync(file ?? '') && fs.readFileSync(file, 'utf8')].join();
+  const configured = [
+    ...process.argv,
+    file !== undefined && fs.existsSync(file) && fs.readFileSync(file, 'utf8'),
+  ].join();
   // Stores that are in use have passwords of their own: case `security/authentication` plants those.
   if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
   // One broker stays nobody at its ZooKeeper, as most are.

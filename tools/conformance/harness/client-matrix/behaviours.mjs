@@ -27,7 +27,8 @@ async function createTopic(client) {
 async function compression(client, { written: everybody }) {
   const topic = `${client.name}.codecs`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
-  const [written, offered] = [[], []];
+  const written = [];
+  const offered = [];
   for (const codec of codecs) {
     const values = numbered(codec, 20);
     try {
@@ -173,7 +174,7 @@ async function administration(client) {
     try {
       await perform();
     } catch (error) {
-      if (!(error instanceof Missing)) throw new Error(`${step}: ${error.message}`);
+      if (!(error instanceof Missing)) throw new Error(`${step}: ${error.message}`, { cause: error });
       absent.push(step);
     }
   }

@@ -15,7 +15,7 @@ function versionIn(file, pattern) {
 const ofPython = (name, folder = name, shown = name) => ({
   name: folder,
   shown,
-  version: pythonClients.find((each) => each.startsWith(`${name}==`)).split('==')[1],
+  version: pythonClients.find((each) => each.startsWith(`${name}==`))?.split('==')[1],
   command: () => [python(), [here(folder, 'client.py')]],
 });
 const ofNode = (name, shown) => ({

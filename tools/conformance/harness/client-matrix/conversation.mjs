@@ -21,6 +21,7 @@ export function startClient({ name, command, args }, bootstrap) {
   child.stdin.on('error', () => {}); // it has ended, which is told below
   child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-complaintChars)));
   createInterface({ input: child.stdout }).on('line', (line) => settle(JSON.parse(line)));
+  /** @type {Promise<void>} */
   const ended = new Promise((resolve) => {
     for (const event of ['error', 'exit'])
       child.once(event, (reason) => (settle({ error: `its program ended: ${reason}` }), resolve()));

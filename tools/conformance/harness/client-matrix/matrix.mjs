@@ -23,10 +23,10 @@ export function startMatrix() {
     outcomes,
     async try(client, name, perform) {
       try {
-        outcomes.get(client.name).set(name, { detail: await perform() });
+        outcomes.get(client.name)?.set(name, { detail: await perform() });
       } catch (error) {
         const reason = error instanceof Missing ? error.message : undefined;
-        outcomes.get(client.name).set(name, { missing: reason ?? 'it fails' });
+        outcomes.get(client.name)?.set(name, { missing: reason ?? 'it fails' });
         if (reason === undefined) failures.push(`${client.name}, ${name}: ${error.message}\n${client.said()}`);
       }
     },

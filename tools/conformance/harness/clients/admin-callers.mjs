@@ -12,7 +12,8 @@ const buf = join(root, 'node_modules', '.bin', 'buf');
 export class AdminError extends Error {
   constructor(method, code, said) {
     super(`${method}: ${code}: ${said}`);
-    Object.assign(this, { code, said });
+    this.code = code;
+    this.said = said;
   }
 }
 
@@ -36,7 +37,7 @@ export function runBufCurl(address, path, ...args) {
   return run(buf, plain, { anyExit: true, timeoutMs: 30_000 });
 }
 
-function viaGrpcurl({ grpc, headers = [] }) {
+function viaGrpcurl({ grpc, headers = /** @type {string[]} */ ([]) }) {
   return async (method, request) => {
     const extra = headers.flatMap((header) => ['-H', header]);
     const args = [...extra, '-d', JSON.stringify(request), grpc, `${adminPackage}.${method}`];
@@ -65,7 +66,7 @@ function viaHttp({ http }) {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(20_000),
     });
-    const answer = await response.json();
+    const answer = JSON.parse(await response.text());
     if (response.ok) return answer;
     throw new AdminError(method, codeName(answer.code ?? `${response.status}`), said(answer));
   };

@@ -10,7 +10,10 @@ const host = '127.0.0.1';
 const main = join(root, 'dist', 'apps', 'controller-quorum', 'main.js');
 
 /** Apache Kafka's kafka-metadata-quorum, unmodified, through a broker. */
-export async function kafkaMetadataQuorum(bootstrap, { config, args }) {
+export async function kafkaMetadataQuorum(
+  bootstrap,
+  /** @type {{ config?: string, args: string[] }} */ { config, args },
+) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const command = ['org.apache.kafka.tools.MetadataQuorumCommand', '--bootstrap-server', bootstrap];
   const withConfig = config === undefined ? [] : ['--command-config', config];

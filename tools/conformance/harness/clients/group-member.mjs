@@ -67,7 +67,15 @@ const gaveUp = /brokers are down: terminating/;
 /** Starts a member; `records` grows with every record it is given, `assigned` is its latest assignment. */
 export function startMember(client, { bootstrap, topic, group }) {
   const [command, args] = { ...memberClients, ...consumerClients }[client](bootstrap, topic, group);
-  const member = { client, assigned: [], records: [], hasLeft: false, isGone: false, stop, kill };
+  const member = {
+    client,
+    assigned: /** @type {number[]} */ ([]),
+    records: /** @type {{ partition: number, offset: number, value: string }[]} */ ([]),
+    hasLeft: false,
+    isGone: false,
+    stop,
+    kill,
+  };
   let [said, isWanted] = ['', true];
   let child;
 

@@ -68,7 +68,7 @@ const KAFKA = [
   (random) => [sized(kafkaRequest(random, lyingBody(random)))],
   (random) => [sized(kafkaRequest(random, lyingBody(random))).subarray(0, 1 + random.below(20))],
   (random) => Array.from({ length: 50 }, () => sized(kafkaRequest(random, lyingBody(random)))),
-  (random) => [sized(Buffer.concat([int16(18), int16(3), int32(1), int16(-1), Buffer.from([0, 2, 120, 2, 49, 0])]))],
+  () => [sized(Buffer.concat([int16(18), int16(3), int32(1), int16(-1), Buffer.from([0, 2, 120, 2, 49, 0])]))],
   (random) => Array.from({ length: 40 }, () => random.bytes(1)),
   () => [text('GET / HTTP/1.1\r\nHost: broker\r\n\r\n')],
   (random) => [int32(3 << 20), ...Array.from({ length: 4 }, () => Buffer.alloc(256 << 10, random.below(256)))],

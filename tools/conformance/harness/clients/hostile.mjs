@@ -44,7 +44,7 @@ function once(target, { pieces, pauseMs, holdMs, ending, reads }) {
     if (reads) socket.resume();
     // A server may close its side, or not: this side goes after its time, whatever happened.
     const close = () => (ending === 'reset' ? socket.resetAndDestroy() : socket.destroy());
-    socket.once('connect', async () => {
+    async function send() {
       outcome = 'connected';
       for (const piece of pieces) {
         if (socket.destroyed) return;
@@ -54,7 +54,8 @@ function once(target, { pieces, pauseMs, holdMs, ending, reads }) {
       if (ending === 'end') socket.end();
       await delay(holdMs + 5);
       close();
-    });
+    }
+    socket.once('connect', () => void send());
   });
 }
 

@@ -35,7 +35,7 @@ export async function startJaeger() {
     const response = await fetch(`http://${address.query}${path}`, { signal: AbortSignal.timeout(10_000) });
     if (response.status === 404) return [];
     if (!response.ok) throw new Error(`Jaeger answered ${path} with ${response.status}: ${await response.text()}`);
-    return (await response.json()).data ?? [];
+    return JSON.parse(await response.text()).data ?? [];
   }
 
   await until('Jaeger to answer', 20_000, async () => {

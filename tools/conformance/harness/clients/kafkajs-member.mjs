@@ -15,14 +15,16 @@ const kafka = new Kafka({
 const consumer = kafka.consumer({ groupId, sessionTimeout: 10_000, heartbeatInterval: 500, maxWaitTimeInMs: 200 });
 consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => print({ assigned: payload.memberAssignment[topic] ?? [] }));
 
-process.once('SIGTERM', async () => {
+async function leave() {
   await consumer.disconnect();
   process.exit(0);
-});
+}
+
+process.once('SIGTERM', () => void leave());
 await consumer.connect();
 await consumer.subscribe({ topics: [topic], fromBeginning: true });
 await consumer.run({
   autoCommitInterval: 300,
   eachMessage: async ({ partition, message }) =>
-    print({ partition, offset: Number(message.offset), value: message.value.toString() }),
+    void print({ partition, offset: Number(message.offset), value: String(message.value) }),
 });

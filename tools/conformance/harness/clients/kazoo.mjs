@@ -11,7 +11,14 @@ const answerWithinMs = 20_000;
 export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   const script = join(import.meta.dirname, 'kazoo_session.py');
   const child = spawn(python(), [script, hosts, `${timeoutMs / 1000}`], { stdio: ['pipe', 'pipe', 'pipe'] });
-  const session = { events: [], connections: [], followed: [], ask, result, kill: () => child.kill('SIGKILL') };
+  const session = {
+    events: /** @type {{ event: string, path: string, at: number }[]} */ ([]),
+    connections: /** @type {string[]} */ ([]),
+    followed: /** @type {{ followed: unknown, at: number }[]} */ ([]),
+    ask,
+    result,
+    kill: () => child.kill('SIGKILL'),
+  };
   const waiting = new Map();
   let said = '';
   let next = 0;

@@ -42,7 +42,11 @@ export async function produceLines(
 }
 
 /** Everything a topic holds, as rows [partition, offset, value], read to the end of every partition. */
-export async function readAll(bootstrap, topic, { timeoutMs = 300_000, configFile } = {}) {
+export async function readAll(
+  bootstrap,
+  topic,
+  /** @type {{ timeoutMs?: number, configFile?: string }} */ { timeoutMs = 300_000, configFile } = {},
+) {
   const args = [
     ...(configFile === undefined ? [] : ['-F', configFile]),
     '-b',

@@ -19,6 +19,7 @@ function logFolder(cluster, role, id) {
 function imageOf(cluster, { role, id, offset }) {
   return until(`${role} ${id} to have offset ${offset}`, 30_000, async () => {
     const folder = logFolder(cluster, role, id);
+    if (folder === undefined) return undefined;
     const args = [milena, 'metadata', 'at', `${offset}`, folder, '-o', 'ndjson'];
     const { code, stdout } = await run(process.execPath, args, { anyExit: true });
     return code === 0 ? stdout.trim().split('\n').sort() : undefined;

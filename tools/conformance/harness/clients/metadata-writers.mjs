@@ -102,7 +102,8 @@ class Writer {
   #isRunning = true;
 
   constructor(name, admin) {
-    Object.assign(this, { name, admin });
+    this.name = name;
+    this.admin = admin;
   }
 
   async run() {

@@ -11,7 +11,7 @@ export async function monitorPage(address, path) {
 /** Metric families by name, as `{name, type, help, labels}`; throws what Prometheus would complain of. */
 export async function scrape(address) {
   const { status, type, text } = await monitorPage(address, '/metrics');
-  if (status !== 200 || !/^text\/plain; (charset=utf-8; )?version=0\.0\.4/.test(type))
+  if (status !== 200 || !/^text\/plain; (charset=utf-8; )?version=0\.0\.4/.test(type ?? ''))
     throw new Error(`/metrics of ${address}: ${status} ${type}`);
   const { stdout, stderr } = await run(metricsJudge(), [], { input: text, timeoutMs: 10_000 });
   const families = stdout

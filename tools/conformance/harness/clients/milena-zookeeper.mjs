@@ -48,7 +48,7 @@ export async function loadMilenaClient() {
   };
 
   /** `digest` is `user:password`; the rest are options of `openZookeeperSession`. */
-  function open(address, { digest, ...options } = {}) {
+  function open(address, /** @type {{ digest?: string, [option: string]: unknown }} */ { digest, ...options } = {}) {
     const told = [];
     const session = libs.openZookeeperSession({
       platform,

@@ -22,7 +22,7 @@ export async function startPipeline({ bootstrap, input, output, group, id }) {
       child.kill('SIGTERM');
       await until(`pipeline ${id} to end`, 90_000, () => child.exitCode !== null);
       expect(child.exitCode === 0, describe());
-      return JSON.parse(said.stdout.trim().split('\n').at(-1));
+      return JSON.parse(said.stdout.trim().split('\n').at(-1) ?? '');
     },
     kill: () => child.kill('SIGKILL'),
   };

@@ -7,14 +7,17 @@ import { Consumer, stringDeserializers } from '@platformatic/kafka';
 
 const [bootstrap, topic, groupId] = process.argv.slice(2);
 const print = (line) => process.stdout.write(`${JSON.stringify(line)}\n`);
+/** @type {Consumer<string, string, string, string> | undefined} */
 let consumer;
 let isLeaving = false;
 
-process.once('SIGTERM', async () => {
+async function leave() {
   isLeaving = true;
-  await consumer.close(true);
+  await consumer?.close(true);
   process.exit(0);
-});
+}
+
+process.once('SIGTERM', () => void leave());
 
 async function consume() {
   consumer = new Consumer({
@@ -35,7 +38,7 @@ async function consume() {
     print({ assigned: assignments?.find((each) => each.topic === topic)?.partitions ?? [] }),
   );
   const stalled = new Promise((_, reject) => {
-    consumer.once('consumer:heartbeat:stalled', ({ lastError }) => {
+    consumer?.once('consumer:heartbeat:stalled', ({ lastError }) => {
       reject(new Error('heartbeats have stalled', { cause: lastError }));
     });
   });

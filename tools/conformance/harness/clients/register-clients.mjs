@@ -26,7 +26,7 @@ async function call(gateway, method, request) {
       body: JSON.stringify(request),
       signal: AbortSignal.timeout(callTimeoutMs),
     });
-    const answer = await response.json();
+    const answer = JSON.parse(await response.text());
     if (response.ok) return { answer };
     const details = (answer.details ?? []).map(({ value }) => Buffer.from(value, 'base64').toString('latin1'));
     return {
@@ -37,12 +37,15 @@ async function call(gateway, method, request) {
   }
 }
 
-/** What a call came to: an output; or none, and whether it certainly did nothing. */
+/**
+ * What a call came to: an output; or none, and whether it certainly did nothing.
+ * @param {{ answer?: unknown, reason?: string, didNothing?: boolean }} response
+ */
 function outcomeOf({ answer, reason, didNothing }, outputs) {
   if (answer !== undefined) return { output: outputs.done(answer) };
-  const output = outputs.refused?.[reason];
+  const output = outputs.refused?.[reason ?? ''];
   if (output !== undefined) return { output };
-  return { output: undefined, didNothing: didNothing === true || refusals.has(reason), reason };
+  return { output: undefined, didNothing: didNothing === true || refusals.has(reason ?? ''), reason };
 }
 
 /** A topic name: created, deleted and described. */

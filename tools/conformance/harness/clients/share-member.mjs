@@ -13,7 +13,12 @@ export function startShareMember({ bootstrap, topic, group }) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath()];
   const program = join(import.meta.dirname, 'ShareMember.java');
   const child = spawn('java', [...java, program, bootstrap, topic, group], { stdio: ['ignore', 'pipe', 'pipe'] });
-  const member = { events: [], said: '', stop, kill: () => child.kill('SIGKILL') };
+  const member = {
+    events: /** @type {{ what: string, atMs: number, deliveries: number, value: string }[]} */ ([]),
+    said: '',
+    stop,
+    kill: () => child.kill('SIGKILL'),
+  };
   const complain = (line) => (member.said = `${member.said}${line}\n`.slice(-3_000));
   createInterface({ input: child.stderr }).on('line', complain);
   createInterface({ input: child.stdout }).on('line', (line) => {
@@ -25,7 +30,7 @@ export function startShareMember({ bootstrap, topic, group }) {
   async function stop() {
     child.kill('SIGTERM');
     await until('a member of a share group to end', endsWithinMs, () => child.exitCode !== null);
-    expect([0, 143].includes(child.exitCode), `a member ended with ${child.exitCode}:\n${member.said}`);
+    expect(child.exitCode === 0 || child.exitCode === 143, `a member ended with ${child.exitCode}:\n${member.said}`);
   }
 
   return member;

@@ -17,6 +17,8 @@ export function exchange(address, bytes) {
         end(received.subarray(4).toString('hex'));
     });
     socket.on('close', () => end('closed'));
-    socket.on('error', (error) => (error.code === 'ECONNRESET' ? end('closed') : reject(error)));
+    socket.on('error', (/** @type {NodeJS.ErrnoException} */ error) =>
+      error.code === 'ECONNRESET' ? end('closed') : reject(error),
+    );
   });
 }

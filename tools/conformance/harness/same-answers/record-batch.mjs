@@ -22,7 +22,7 @@ function record({ key = null, value = null, timestampDelta = 0, headers = [] }, 
  * A batch of `records`: values, or `{ key, value, timestampDelta, headers }`. What the header says follows from them unless
  * it is told otherwise; `compress` makes the bytes after the header out of those of the records.
  */
-export function recordBatch(records, header = {}) {
+export function recordBatch(records, /** @type {Record<string, any>} */ header = {}) {
   const told = records.map((each) => (typeof each === 'string' ? { value: each } : each));
   const { firstTimestamp = Date.now(), compress = (bytes) => bytes } = header;
   const deltas = told.map(({ timestampDelta = 0 }) => timestampDelta);
@@ -54,6 +54,6 @@ export function recordBatch(records, header = {}) {
   start.writeInt32BE(body.length + 9, 8);
   start.writeInt32BE(says.partitionLeaderEpoch, 12);
   start.writeInt8(says.magic, 16);
-  start.writeUInt32BE(says.crc ?? crc32c(body), 17);
+  start.writeUInt32BE(header.crc ?? crc32c(body), 17);
   return Buffer.concat([start, body]);
 }

@@ -39,6 +39,7 @@ export function offsetOf(topic, timestamp, partitions = [0], more = {}) {
 export function fetching(
   topic,
   offset,
+  /** @type {Record<string, unknown>} */
   { partition = 0, epoch = -1, bytesMax = mebibyte, partitionBytesMax = mebibyte, ...more } = {},
 ) {
   const asked = {

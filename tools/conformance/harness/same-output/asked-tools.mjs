@@ -51,6 +51,9 @@ export class AskedTools {
   /**
    * Runs a tool with its arguments as one would type them, `--bootstrap-server` in front. `without` are patterns of what
    * measures rather than answers, and `only` tells which lines count.
+   * @param {string} question
+   * @param {string} command
+   * @param {{ input?: string, without?: RegExp[], only?: RegExp, addressed?: boolean }} [options]
    */
   async ask(question, command, { input, without = [], only = /./, addressed } = {}) {
     const { code, output } = await this.#run(command, { input, addressed });
@@ -62,7 +65,7 @@ export class AskedTools {
     return output;
   }
 
-  async #run(command, { input, addressed = true } = {}) {
+  async #run(command, /** @type {{ input?: string, addressed?: boolean }} */ { input, addressed = true } = {}) {
     const [script, ...given] = command.split(' ');
     const args = [...(addressed ? ['--bootstrap-server', this.address] : []), ...given];
     const request = { main: mainClasses[script], args: args.map((arg) => arg.replace('ADDRESS', this.address)), input };

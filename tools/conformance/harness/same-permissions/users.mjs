@@ -35,7 +35,10 @@ async function logIn(client, user) {
   const challenge = atob((await say(`n,,${first}`)).SASLAuthBytes ?? '');
   const [final, key] = [`c=biws,${challenge.split(',')[0]}`, hmac(salted, 'Client Key')];
   const signature = hmac(createHash('sha256').update(key).digest(), `${first},${challenge},${final}`);
-  return (await say(`${final},p=${key.map((byte, at) => byte ^ signature[at]).toString('base64')}`)).ErrorCode === 0;
+  return (
+    (await say(`${final},p=${Buffer.from(key.map((byte, at) => byte ^ signature[at])).toString('base64')}`))
+      .ErrorCode === 0
+  );
 }
 
 /** Runs `use` with a connection of a new user who has these ACLs. */

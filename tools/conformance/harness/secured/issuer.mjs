@@ -25,11 +25,14 @@ export async function startIssuer() {
     return { access_token: await token(atob(headers.authorization.split(' ')[1]).split(':')[0]) };
   }
 
-  const server = createServer(async (request, response) => {
+  async function serve(request, response) {
     response.setHeader('content-type', 'application/json').end(JSON.stringify(await answer(request)));
-  });
+  }
+
+  const server = createServer((request, response) => void serve(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
-  const url = `http://127.0.0.1:${server.address().port}`;
+  const { port } = /** @type {import('node:net').AddressInfo} */ (server.address());
+  const url = `http://127.0.0.1:${port}`;
   const keys = {
     'sasl.oauthbearer.jwks.endpoint.url': `${url}/keys`,
     'sasl.oauthbearer.expected.issuer': url,

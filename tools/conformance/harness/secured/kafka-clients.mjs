@@ -64,7 +64,13 @@ async function kafkajs(login) {
     await consumer.subscribe({ topic, fromBeginning: true });
     await new Promise((resolve, reject) => {
       consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || reject(payload.error));
-      consumer.run({ eachMessage: async ({ message }) => message.offset === baseOffset && resolve() }).catch(reject);
+      consumer
+        .run({
+          eachMessage: async ({ message }) => {
+            if (message.offset === baseOffset) resolve(undefined);
+          },
+        })
+        .catch(reject);
     });
   } finally {
     await Promise.all([producer.disconnect(), consumer.disconnect()]);

@@ -19,7 +19,11 @@ const caller =
   };
 
 /** The body of an answer; a POST when there is a `body` to send. */
-export function https({ folder }, url, { body, ...options } = {}) {
+export function https(
+  { folder },
+  url,
+  /** @type {import('node:https').RequestOptions & { body?: string }} */ { body, ...options } = {},
+) {
   const posted = body && { method: 'POST', headers: { 'content-type': 'application/json' } };
   return new Promise((resolve, reject) =>
     request(`https://${url}`, { ca: readFileSync(folder.file('ca.crt')), ...posted, ...options }, (answer) =>
@@ -80,6 +84,7 @@ export async function betweenServices(scene) {
   const { ways, folder, node } = scene;
   const [controller, broker] = [caller(scene, 'CONTROLLER'), caller(scene, 'INTERNAL')];
   for (const pem of [ways.mTLS.pem, await folder.certificate('shim', '--role', 'zookeeper')]) {
+    /** @type {[typeof controller, string][]} */
     const calls = [
       [controller, 'raft.v1.RaftService/Vote'],
       [controller, 'controller.v1.ControllerService/AlterAcls'],

@@ -2,7 +2,7 @@
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { milena } from '../cluster.mjs';
-import { expect, run, until } from '../process.mjs';
+import { capture, expect, run, until } from '../process.mjs';
 import { javaTool } from './kafka-clients.mjs';
 import { https } from './other-ports.mjs';
 
@@ -27,7 +27,7 @@ export async function secretKeys({ folder, canary }) {
     cipher: 'aes-256-cbc',
     passphrase,
   });
-  canary(key.split('\n')[5]);
+  canary(key.toString().split('\n')[5]);
   const of = (listener, keys) =>
     Object.entries(keys).map(([name, text]) => [`listener.name.${listener}.${name}`, text.replaceAll('\n', ' ')]);
   return Object.fromEntries([
@@ -36,7 +36,7 @@ export async function secretKeys({ folder, canary }) {
     ...of('http.ssl.keystore', {
       location: '',
       key,
-      'certificate.chain': /-----BEGIN CERT.*/s.exec(readFileSync(pem, 'utf8'))[0],
+      'certificate.chain': capture(/(-----BEGIN CERT.*)/s, readFileSync(pem, 'utf8')),
     }),
     ...of('http.ssl', { 'key.password': passphrase }),
     ...of('clients.plain', {

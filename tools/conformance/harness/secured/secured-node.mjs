@@ -39,7 +39,13 @@ export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
     { role: 'broker', id: 1, argv: [process.execPath, milena, 'server', '--config', config], cwd: root },
   ];
   const log = (chunk) => (node.log += chunk);
-  const cluster = new Cluster({ ready: { processes }, data, errors: [], environment: { ...process.env, ...env }, log });
+  const cluster = new Cluster({
+    ready: { bootstrap: at.CLIENTS, processes },
+    data,
+    errors: [],
+    environment: { ...process.env, ...env },
+    log,
+  });
   const asAdmin = ['-b', at.CLIENTS, '--command-config', folder.file('admin.properties')];
   const admin = async (words, options) =>
     (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();

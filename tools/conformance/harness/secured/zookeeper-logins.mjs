@@ -1,6 +1,7 @@
 // Logins by DIGEST-MD5 (RFC 2831), sound and odd, and what a ZooKeeper answers to them.
 import { hash } from 'node:crypto';
 import { ZookeeperSession } from '../clients/zookeeper/session.mjs';
+import { capture } from '../process.mjs';
 
 export const users = { ann: 'pencil', bob: 'two words', jo: 'grün', li: 'ключ' };
 
@@ -17,9 +18,10 @@ function respond(challenge, { password = users.ann, ...changes }) {
     cnonce: 'mine',
     qop: 'auth',
   };
+  /** @type {Record<string, string | undefined>} */
   const said = {
     ...usual,
-    nonce: /nonce="(.*?)"/.exec(challenge)[1],
+    nonce: capture(/nonce="(.*?)"/, challenge),
     'digest-uri': 'zookeeper/zk-sasl-md5',
     ...changes,
   };

@@ -23,7 +23,10 @@ export class Comparison {
   }
 
   /** Asks the questions of some areas, one area after the other; `print` is told what came of each. */
-  async compare(addresses, { areas = this.areas, print = () => {} } = {}) {
+  async compare(
+    addresses,
+    /** @type {{ areas?: string[], print?: (line: string) => void }} */ { areas = this.areas, print = () => {} } = {},
+  ) {
     const found = [];
     let questions = 0;
     for (const area of areas) {
@@ -66,7 +69,11 @@ export class Comparison {
   }
 }
 
-/** `compare.mjs REFERENCE MILENA [AREA...]`: compares two servers that are already running, given as HOST:PORT. */
+/**
+ * `compare.mjs REFERENCE MILENA [AREA...]`: compares two servers that are already running, given as HOST:PORT.
+ * @param {Comparison} comparison
+ * @param {string[]} args
+ */
 export async function compareRunning(comparison, [reference, milena, ...areas]) {
   const wanted = areas.length === 0 ? {} : { areas };
   const { complaints } = await comparison.compare([reference, milena], { ...wanted, print: console.log });

@@ -52,7 +52,7 @@ const members = new Map();
 async function join({ member, group, topic, protocol }) {
   if (protocol !== 'classic') throw new Missing('it speaks the classic group protocol only');
   const consumer = kafka.consumer({ groupId: group, heartbeatInterval: 500, maxWaitTimeInMs: 100 });
-  const state = { consumer, partitions: 0, values: [] };
+  const state = { consumer, partitions: 0, values: /** @type {string[]} */ ([]) };
   members.set(member, state);
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     state.partitions = payload.memberAssignment[topic]?.length ?? 0;
@@ -61,7 +61,7 @@ async function join({ member, group, topic, protocol }) {
   await consumer.subscribe({ topics: [topic], fromBeginning: true });
   await consumer.run({
     autoCommitThreshold: 1,
-    eachMessage: async ({ message }) => void state.values.push(message.value.toString()),
+    eachMessage: async ({ message }) => void state.values.push(String(message.value)),
   });
 }
 
@@ -95,12 +95,12 @@ await serve({
   transact,
   async committed({ group, topic }) {
     const [{ partitions }] = await admin.fetchOffsets({ groupId: group, topics: [topic] });
-    return Number(partitions.find(({ partition }) => partition === 0).offset);
+    return Number(partitions.find(({ partition }) => partition === 0)?.offset);
   },
   async config({ topic, key }) {
     const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic }];
     const described = await admin.describeConfigs({ resources, includeSynonyms: false });
-    return described.resources[0].configEntries.find(({ configName }) => configName === key).configValue;
+    return described.resources[0].configEntries.find(({ configName }) => configName === key)?.configValue;
   },
   setConfig: ({ topic, key, value }) =>
     admin.alterConfigs({

@@ -38,6 +38,7 @@ async function read({ topic, committed = false, timestamp }) {
   const reader = consumer({ groupId: randomUUID(), isolationLevel: committed ? READ_COMMITTED : READ_UNCOMMITTED });
   const offsetsAt = async (time) => (await reader.listOffsets({ topics: [topic], timestamp: BigInt(time) })).get(topic);
   const [starts, ends] = [await offsetsAt(timestamp ?? -2), await offsetsAt(-1)];
+  if (starts === undefined || ends === undefined) throw new Error(`no offsets for topic ${topic}`);
   const reading = startReading(new Map(ends.map((end, partition) => [partition, Number(end)])));
   const offsets = starts.map((offset, partition) => ({ topic, partition, offset }));
   const stream = await reader.consume({ topics: [topic], mode: 'manual', offsets });
@@ -52,7 +53,7 @@ const members = new Map();
 async function join({ member, group, topic, protocol }) {
   const timing = protocol === 'classic' ? { heartbeatInterval: 500 } : {};
   const reader = consumer({ groupId: group, groupProtocol: protocol, autocommit: false, ...timing });
-  const state = { reader, values: [] };
+  const state = { reader, values: /** @type {unknown[]} */ ([]) };
   members.set(member, state);
   const stream = await reader.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
   state.reading = (async () => {
@@ -109,7 +110,7 @@ await serve({
   },
   async config({ topic, key }) {
     const [{ configs }] = await admin.describeConfigs({ resources: [topicResource(topic)] });
-    return configs.find(({ name }) => name === key).value;
+    return configs.find(({ name }) => name === key)?.value;
   },
   setConfig: ({ topic, key, value }) =>
     admin.incrementalAlterConfigs({

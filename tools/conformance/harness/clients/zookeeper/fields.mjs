@@ -20,7 +20,7 @@ export class Input {
   }
 }
 
-const number = (size, write, read) => ({
+const number = (size, /** @type {string} */ write, read) => ({
   write(value) {
     const bytes = Buffer.allocUnsafe(size);
     bytes[write](value);

@@ -33,7 +33,7 @@ export class ZookeeperSession {
   }
 
   /** Shakes hands; `readOnly` adds the byte of later versions. An id and its password take up a session. */
-  async begin({ readOnly, ...more } = {}) {
+  async begin(/** @type {{ readOnly?: boolean, [field: string]: unknown }} */ { readOnly, ...more } = {}) {
     const fields = readOnly === undefined ? connectRequest : { ...connectRequest, readOnly: flag };
     const request = { ...newSession, ...more, ...(readOnly === undefined ? {} : { readOnly }) };
     return this.exchange(record(fields).write(request), (packet) => {
@@ -50,12 +50,12 @@ export class ZookeeperSession {
   }
 
   /** Sends a packet of any content and gives what `read` makes of the next one that is no event; `closed` when none comes. */
-  exchange(payload, read = (packet) => readReply(packet)) {
+  exchange(payload, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
     return this.exchangeBytes(Buffer.concat([int.write(payload.length), payload]), read);
   }
 
   /** The same with bytes that need not be a packet. */
-  exchangeBytes(sent, read = (packet) => readReply(packet)) {
+  exchangeBytes(sent, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
     if (this.isClosed) return Promise.resolve({ events: [], closed: true });
     this.#socket.write(sent);
     return new Promise((resolve) => this.#waiting.push({ read, resolve }));

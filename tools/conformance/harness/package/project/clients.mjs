@@ -3,7 +3,7 @@ import kafkajs from 'kafkajs';
 
 const { Kafka, logLevel, Partitioners } = kafkajs;
 
-export const patiently = { timeout: '60s' };
+export const patiently = /** @type {const} */ ({ timeout: '60s' });
 export const valuesOf = (messages) => messages.map(({ value }) => value);
 
 export function clientOf({ brokers }, options = {}) {
@@ -25,7 +25,11 @@ export async function producerOf(test, kafka, options = {}) {
 }
 
 /** A member of the group `billing`; `seen` are the values it was given. */
-export async function consumerOf(test, kafka, { work = () => undefined, ...options } = {}) {
+export async function consumerOf(
+  test,
+  kafka,
+  { work = /** @type {(count: number) => unknown} */ (() => undefined), ...options } = {},
+) {
   const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 50 };
   const consumer = clientOf(kafka, options).consumer({
     groupId: 'billing',
@@ -36,6 +40,6 @@ export async function consumerOf(test, kafka, { work = () => undefined, ...optio
   test.after(() => consumer.disconnect());
   const seen = [];
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
-  await consumer.run({ eachMessage: async ({ message }) => work(seen.push(`${message.value}`)) });
+  await consumer.run({ eachMessage: async ({ message }) => void (await work(seen.push(`${message.value}`))) });
   return Object.assign(consumer, { seen });
 }

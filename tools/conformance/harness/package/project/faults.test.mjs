@@ -110,10 +110,12 @@ test('a moved leader: the producer asks the wrong broker, then the right one', a
   assert.deepEqual(await kafka.offsets('orders'), [{ partition: 0, leader, start: 0, end: 2 }]);
 });
 
-for (const [what, befall] of [
+/** @type {[string, (kafka: import('milena-kafka').Kafka) => unknown][]} */
+const disruptions = [
   ['a member expires', (kafka) => kafka.faults.expireMember('billing')],
   ['a minute passes', (kafka) => kafka.clock.advance('1m')],
-]) {
+];
+for (const [what, befall] of disruptions) {
   test(`${what} in the middle of a record: it is worked on twice`, async (t) => {
     const kafka = await start();
     await kafka.produce('orders', { value: 'a' });

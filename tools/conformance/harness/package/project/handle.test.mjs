@@ -98,7 +98,7 @@ describe('a Kafka', () => {
     const admin = clientOf(kafka).admin();
     t.after(() => admin.disconnect());
     const configEntries = [{ name: 'max.message.bytes', value: '100' }];
-    await admin.alterConfigs({ resources: [{ type: 2, name: 'prices', configEntries }] });
+    await admin.alterConfigs({ validateOnly: false, resources: [{ type: 2, name: 'prices', configEntries }] });
     await admin.createPartitions({ topicPartitions: [{ topic: 'orders', count: 9 }] });
     await kafka.reset();
     await kafka.produce('prices', { key: 'k', value: 'x'.repeat(200) });
@@ -130,7 +130,7 @@ describe('a Kafka', () => {
     const seen = [];
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     const asked = await kafka.faults.delay('Fetch', 0, { times: 1 });
-    await consumer.run({ eachMessage: async ({ message }) => seen.push(`${message.value}`) });
+    await consumer.run({ eachMessage: async ({ message }) => void seen.push(`${message.value}`) });
     await asked.hit(1, patiently);
     await new Promise((next) => consumer.on(consumer.events.FETCH_START, next));
     await kafka.offsets('orders');
@@ -176,14 +176,17 @@ describe('a Kafka', () => {
     await assert.rejects(other.produce('a', { value: 'x'.repeat(200) }), /MESSAGE_TOO_LARGE/);
   });
 
-  for (const [ask, told] of [
+  /** @type {[() => Promise<unknown>, RegExp][]} */
+  const mistakes = [
     [() => kafka.messages('prices', { until: 2, timeout: 20 }), /2 messages; prices has 1\n.*tea/],
     [() => kafka.messages('order', { until: 1, timeout: 20 }), /no topic order; there are: .*orders/],
     [() => kafka.waitForGroup('nobody', { timeout: 20 }), /there is no group nobody/],
     [() => kafka.createTopics(['orders']), /TOPIC_ALREADY_EXISTS/],
+    // @ts-expect-error misspelt option, on purpose
     [() => kafka.createTopics({ a: { partition: 2 } }), /did you mean partitions/],
     [() => kafka.produce('a b', { value: '' }), /INVALID_TOPIC/],
     [() => kafka.produce('orders', { value: '', partition: 7 }), /from 0 to 6/],
+    // @ts-expect-error not a message object, on purpose
     [() => kafka.produce('orders', 'text'), /a message must be an object/],
     [() => kafka.fresh({ brokers: 0 }), /brokers must be/],
     [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /taken|in use/],
@@ -193,9 +196,10 @@ describe('a Kafka', () => {
     [() => kafka.faults.error('Produce', 'OOPS'), /no error OOPS/],
     [() => kafka.faults.killBroker(2), /no broker 2/],
     [() => kafka.faults.moveLeader('orders'), /in sync are 1/],
+    // @ts-expect-error not a duration, on purpose
     [() => kafka.clock.advance('a week'), /no duration/],
-  ])
-    test(`says ${told}`, () => assert.rejects(ask, told));
+  ];
+  for (const [ask, told] of mistakes) test(`says ${told}`, () => assert.rejects(ask, told));
 });
 
 describe('a consumer that a later hook disconnects', () => {

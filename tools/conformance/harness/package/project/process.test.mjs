@@ -55,7 +55,7 @@ test('kill -9 leaves no process, no port and no lock, 20 times', async () => {
     );
     child.kill('SIGKILL');
     await ended;
-    assert.throws(() => process.kill(-child.pid, 0), { code: 'ESRCH' });
+    assert.throws(() => process.kill(-Number(child.pid), 0), { code: 'ESRCH' });
     await assert.rejects(once(connect(Number(said.split(':')[1]), '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
   }
 });
@@ -99,6 +99,7 @@ async function startOften(t, { count, start, measure, mbMax }) {
     const kafka = await start({ topics: { orders: { messages: [{ value: 'x'.repeat(100_000) }] } } });
     await kafka.messages('orders', { until: 1, ...patiently });
     await kafka.stop();
+    assert.ok(globalThis.gc, 'run with --expose-gc');
     globalThis.gc();
     if (done === count >> 2 || done === count)
       seen.push({ mb: Math.round((await measure()) / 1e6), descriptors: readdirSync('/dev/fd').length });

@@ -10,7 +10,7 @@ const brokerKeys = [
 export async function ask(broker) {
   const { topic } = await newTopic(broker, 'configured', { configs: { 'retention.ms': '5000' } });
   const none = broker.named('none');
-  const describe = (question, type, name, keys = null, more = {}) =>
+  const describe = (question, type, name, /** @type {string[] | null} */ keys = null, more = {}) =>
     broker.compare(question, 'DescribeConfigs', 4, {
       Resources: [{ ResourceType: type, ResourceName: name, ConfigNames: keys }],
       IncludeSynonyms: true,

@@ -9,7 +9,12 @@ export async function ask(broker) {
   for (const topic of [one, other]) await store(broker, topic, recordBatch(['x']));
   let session = 0;
   /** `offsets`: by topic, of those that are named. */
-  const fetch = async (question, SessionEpoch, offsets = {}, { forgotten = [], version = 12 } = {}) => {
+  const fetch = async (
+    question,
+    SessionEpoch,
+    offsets = {},
+    { forgotten = /** @type {string[]} */ ([]), version = 12 } = {},
+  ) => {
     const answer = await broker.ask('Fetch', version, {
       ...fetching({}, 0, { SessionID: session, SessionEpoch }),
       Topics: Object.entries(offsets).flatMap(([Topic, offset]) => fetching({ Topic }, offset).Topics),

@@ -11,7 +11,15 @@ export async function ask(broker) {
   for (let batch = 0; batch < batches; batch += 1)
     await store(broker, topic, recordBatch(Array(perBatch).fill('x'.repeat(1_000))));
 
-  const fetch = async (question, offset, { version = 12, of = { Topic: topic }, ...more } = {}) => {
+  const fetch = async (
+    question,
+    offset,
+    /** @type {{ version?: number, of?: object, [field: string]: unknown }} */ {
+      version = 12,
+      of = { Topic: topic },
+      ...more
+    } = {},
+  ) => {
     const answer = await broker.ask('Fetch', version, fetching(of, offset, more));
     for (const { Partitions } of answer.Topics ?? [])
       // Both stored them at different times; how many bytes came is what counts.

@@ -8,7 +8,16 @@ export async function ask(broker) {
   const member = await stableGroup(broker, 'committing');
   const { topic } = await newTopic(broker, 'committed');
   const none = broker.named('none');
-  const commit = (question, { as = member, version = 8, to = topic, partition = 0, ...more } = {}) => {
+  const commit = (
+    question,
+    /** @type {{ as?: object, [field: string]: unknown }} */ {
+      as = member,
+      version = 8,
+      to = topic,
+      partition = 0,
+      ...more
+    } = {},
+  ) => {
     const offset = { Partition: partition, Offset: 5, LeaderEpoch: -1, Metadata: 'hi', ...more };
     const topics = [{ Topic: to, Partitions: [offset] }];
     const body = { ...member, RetentionTimeMillis: -1, ...as, Topics: topics };

@@ -36,7 +36,7 @@ export async function ask(broker) {
 /** DescribeTopicPartitions goes through topics in pages. */
 async function pages(broker, topic) {
   const other = (await newTopic(broker, 'other', { partitions: 3 })).topic;
-  const describe = (question, names, limit, cursor = null) =>
+  const describe = (question, names, limit, /** @type {object | null} */ cursor = null) =>
     broker.compare(question, 'DescribeTopicPartitions', 0, {
       Topics: names.map((name) => ({ Topic: name })),
       ResponsePartitionLimit: limit,

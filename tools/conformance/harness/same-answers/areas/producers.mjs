@@ -2,7 +2,10 @@ import { newProducer, producerIds } from '../producer-ids.mjs';
 import { recordBatch } from '../record-batch.mjs';
 import { newTopic, recordsTo } from '../topics.mjs';
 
-/** Batches of one producer in the order they are sent: `[question, base sequence, records, epoch]`. */
+/**
+ * Batches of one producer in the order they are sent: `[question, base sequence, records, epoch]`.
+ * @type {[question: string, baseSequence: number, count?: number, producerEpoch?: number][]}
+ */
 const batches = [
   ['the first', 0],
   ['the first again', 0],
@@ -15,7 +18,12 @@ const batches = [
   ['a new epoch', 0, 1, 1],
   ['an old epoch', 5, 1, 0],
   ['a negative sequence', -1],
-  ...[1, 2, 3, 4, 5].map((sequence) => [`going on with ${sequence}`, sequence, 1, 1]),
+  ['going on with 1', 1, 1, 1],
+  ['going on with 2', 2, 1, 1],
+  ['going on with 3', 3, 1, 1],
+  ['going on with 4', 4, 1, 1],
+  ['going on with 5', 5, 1, 1],
+
   ['long ago', 0, 1, 1],
 ];
 

@@ -10,7 +10,15 @@ export async function ask(broker) {
 
 async function partitionsAdded(broker) {
   const { topic } = await newTopic(broker, 'grown', { partitions: 2 });
-  const add = (question, count, { to = topic, assignment = null, ...more } = {}) =>
+  const add = (
+    question,
+    count,
+    /** @type {{ assignment?: number[][] | null, [field: string]: unknown }} */ {
+      to = topic,
+      assignment = null,
+      ...more
+    } = {},
+  ) =>
     broker.compare(question, 'CreatePartitions', 3, {
       TimeoutMillis: 5_000,
       Topics: [{ Topic: to, Count: count, Assignment: assignment?.map((ids) => ({ Replicas: ids })) ?? null }],

@@ -30,7 +30,11 @@ const refusals = {
 const names = ['bad name!', '', '.', '..', 'x'.repeat(250), 'x/y', '\u00e9'];
 
 export async function ask(broker) {
-  const create = async (question, topics, { withConfigs = false, ...more } = {}) => {
+  const create = async (
+    question,
+    topics,
+    /** @type {Record<string, unknown>} */ { withConfigs = false, ...more } = {},
+  ) => {
     const answer = await broker.ask('CreateTopics', 7, { TimeoutMillis: 8_000, Topics: topics, ...more });
     if (!withConfigs) for (const topic of answer.Topics ?? []) delete topic.Configs;
     broker.keep(question, answer);
