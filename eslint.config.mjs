@@ -1,6 +1,7 @@
 // Rules of the house that a machine can check (docs/architecture.md, CONTRIBUTING.md). tools/tidy checks the rest.
 import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
+import { builtinRules } from 'eslint/use-at-your-own-risk';
 import tseslint from 'typescript-eslint';
 import { ignoredRefusal } from './tools/lint/ignored-refusal.mjs';
 
@@ -78,6 +79,11 @@ const noMathRandom = {
   message: 'Use the Random port.',
 };
 
+// The rules of `eslint:recommended`, read from ESLint itself because @eslint/js is not a dependency.
+const recommendedCoreRules = Object.fromEntries(
+  [...builtinRules].filter(([, rule]) => rule.meta.docs.recommended).map(([name]) => [name, 'error']),
+);
+
 export default tseslint.config(
   {
     ignores: [
@@ -149,4 +155,26 @@ export default tseslint.config(
       'max-lines-per-function': 'off',
     },
   },
+  {
+    files: ['tools/**/*.{mjs,cjs}'],
+    extends: [{ rules: recommendedCoreRules }, ...tseslint.configs.recommended, prettier],
+    languageOptions: { parserOptions: { project: 'tools/tsconfig.json', tsconfigRootDir: import.meta.dirname } },
+    rules: {
+      // `tsc -p tools` reports undefined names, and knows the globals of Node.js and Jest.
+      'no-undef': 'off',
+      '@typescript-eslint/no-floating-promises': [
+        'error',
+        // The test runner awaits these.
+        { allowForKnownSafeCalls: [{ from: 'package', package: 'node:test', name: ['test', 'describe', 'suite'] }] },
+      ],
+      '@typescript-eslint/no-misused-promises': 'error',
+      '@typescript-eslint/no-unused-vars': [
+        'error',
+        { argsIgnorePattern: '^_', varsIgnorePattern: '^_', ignoreRestSiblings: true },
+      ],
+      eqeqeq: 'error',
+      'prefer-const': ['error', { destructuring: 'all' }],
+    },
+  },
+  { files: ['tools/**/*.cjs'], rules: { '@typescript-eslint/no-require-imports': 'off' } },
 );
