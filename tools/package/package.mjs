@@ -58,7 +58,7 @@ write('main.js', `#!/usr/bin/env node\n${read(folder, 'main.js')}`);
 for (const name of declared)
   write(`${name}.d.ts`, typescript.transpileDeclaration(read(app, 'src', `${name}.ts`), {}).outputText);
 cpSync(join(app, 'published'), folder, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
-const { version } = JSON.parse(read(app, 'package.json'));
+const { version } = JSON.parse(read(root, 'package.json'));
 write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'published', 'manifest.json')) }, null, 2));
 write('THIRD-PARTY-NOTICES.txt', notices(metafile));
 console.log(`milena-kafka ${version} is in ${folder}`);

@@ -185,6 +185,20 @@ function checkDecisionIndex() {
   }
 }
 
+/** The root package.json has the release version; its copies agree with it, and workspace packages have none of their own. */
+function checkVersion() {
+  const { version } = JSON.parse(read('package.json'));
+  const constantFile = 'libs/foundation/model/src/version.ts';
+  const copies = {
+    [constantFile]: /MILENA_VERSION = '(.*)'/.exec(read(constantFile))?.[1],
+    'package-lock.json': JSON.parse(read('package-lock.json')).version,
+  };
+  for (const [path, copy] of Object.entries(copies))
+    if (copy !== version) report(path, `has version ${copy}, but package.json has ${version}`);
+  for (const [folder, manifest] of packages)
+    if (manifest.version !== '0.0.0') report(`${folder}/package.json`, 'version must be 0.0.0; see RELEASING.md');
+}
+
 function checkLinks() {
   for (const path of tracked.filter((each) => each.endsWith('.md'))) {
     for (const match of read(path).matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g)) {
@@ -203,6 +217,7 @@ checkCrowdedFolders();
 checkDocstrings();
 checkDecisionIndex();
 checkLinks();
+checkVersion();
 for (const finding of findings) console.error(finding);
 console.error(
   findings.length === 0 ? `tidy: ${tracked.length} files, nothing to report` : `tidy: ${findings.length} findings`,

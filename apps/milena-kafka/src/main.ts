@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { MILENA_VERSION } from '@milena/model';
 import { parse } from 'yaml';
 import type { KafkaOptions } from './api/options';
 import { startKafka } from './start-kafka';
@@ -12,6 +13,7 @@ const USAGE = `milena-kafka: a Kafka broker for development
   --set KEY=VALUE    a key of Kafka's brokers, as KAFKA_* and KAFKA_CFG_* variables are; may be repeated
   --kafka-defaults   groups wait as long as Kafka's do
   --log LEVEL        debug, info, warn or error
+  --version          print the version and exit
 `;
 const TEXT = { type: 'string' } as const;
 const FLAGS = {
@@ -22,12 +24,14 @@ const FLAGS = {
   log: TEXT,
   set: { ...TEXT, multiple: true },
   'kafka-defaults': { type: 'boolean' },
+  version: { type: 'boolean' },
   help: { type: 'boolean', short: 'h' },
 } as const;
 
 async function main(): Promise<void> {
   const { values: flags } = parseArgs({ options: FLAGS });
   if (flags.help === true) return void process.stdout.write(USAGE);
+  if (flags.version === true) return console.log(MILENA_VERSION);
   const seed = ((flags.seed && parse(readFileSync(flags.seed, 'utf8'))) || {}) as KafkaOptions;
   const dataDir = flags['data-dir'] ?? seed.dataDir;
   const developmentDefaults = flags['kafka-defaults'] !== true && seed.developmentDefaults !== false;
@@ -48,7 +52,7 @@ async function main(): Promise<void> {
       .finally(() => clearInterval(alive));
   process.once('SIGINT', stop).once('SIGTERM', stop);
   console.log(
-    `Kafka is ready at ${kafka.bootstrapServers}; records are kept in ${dataDir ?? 'memory'}. Ctrl-C stops it.`,
+    `Kafka is ready at ${kafka.bootstrapServers}; records are kept in ${dataDir ?? 'memory'}. Ctrl-C stops it. (milena-kafka ${MILENA_VERSION})`,
   );
   if (developmentDefaults)
     console.log('Groups form at once, and let go of a member whose connection closed (not with --kafka-defaults).');

@@ -1,3 +1,4 @@
+import { MILENA_VERSION } from '@milena/model';
 import { Command } from 'commander';
 import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
 import { addCompletion } from './definitions/completion-definition';
@@ -14,7 +15,7 @@ import { addServer } from './definitions/server-definition';
 export function createProgram(context: ProgramContext): Command {
   const program = new Command('milena')
     .description('A Kafka-compatible event-streaming platform: run it, and look into it.')
-    .version('0.1.0')
+    .version(MILENA_VERSION)
     .configureOutput({ outputError: (text, write) => write(usageLine(text)) })
     .exitOverride();
   addDev(program, context);

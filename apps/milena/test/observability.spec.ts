@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { MILENA_VERSION } from '@milena/model';
 import { buildBundles, bundle, ROOT, Running, type ReadyLine } from './dev-process';
 import { OtlpReceiver, type ReceivedSpan } from './otlp-receiver';
 import { parsePrometheusText } from './prometheus-text';
@@ -129,6 +130,17 @@ describe('what separate processes tell of themselves', () => {
     const append = await receiver.span(({ name, traceId }) => name === 'append' && traceId === wait.traceId);
     expect([wait, append].map((span) => receiver.ancestors(span))).toEqual([['kafka Produce'], ['kafka Produce']]);
     expect(receiver.spans.filter(({ name }) => /Fetch|Heartbeat|Vote/.test(name))).toEqual([]);
+  });
+
+  it('reports the version of every process in its start-up log line and in its metrics', async () => {
+    for (const { listeners } of ready.processes) {
+      const { series } = (await scrape(listeners['monitor'])).get('milena_build_info') ?? {};
+      expect(series).toMatchObject([{ labels: { version: MILENA_VERSION }, value: 1 }]);
+    }
+    const startLines = dev.stderr.split('\n').filter((line) => line.includes('"msg":"starting"'));
+    expect(startLines.map((line) => JSON.parse(line) as unknown)).toMatchObject(
+      ready.processes.map(() => ({ version: MILENA_VERSION })),
+    );
   });
 
   it('offers metrics of every process in the strict text format, under the names that dashboards read', async () => {

@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { MILENA_VERSION } from '@milena/model';
 import { buildBundles, bundle, run, Running, startDev } from './dev-process';
 import { until } from './until';
 
@@ -11,6 +12,13 @@ describe('the command line and the services, as built', () => {
   beforeAll(buildBundles);
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-services-'))));
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
+
+  it.each(['broker', 'controller-quorum', 'admin-gateway', 'zookeeper-shim', 'milena'])(
+    '%s prints its version without a configuration',
+    async (app) => {
+      expect(await run(app, '--version')).toEqual({ code: 0, stdout: `${MILENA_VERSION}\n`, stderr: '' });
+    },
+  );
 
   it('runs a cluster in one process that a topic can be created in at once, and stops with code 0', async () => {
     const { dev, ready } = await startDev(folder);

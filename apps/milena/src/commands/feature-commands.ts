@@ -1,4 +1,5 @@
 import { apiVersions, updateFeatures } from '@milena/kafka-protocol';
+import { MILENA_VERSION } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { withCluster } from '../kafka/cluster-client';
 import type { KafkaClient } from '../kafka/kafka-client';
@@ -60,7 +61,7 @@ export async function changeFeatures(
 }
 
 async function printFeatures(client: KafkaClient, { output }: ClusterOptions): Promise<void> {
-  const asked = { clientSoftwareName: 'milena', clientSoftwareVersion: '0.1.0' };
+  const asked = { clientSoftwareName: 'milena', clientSoftwareVersion: MILENA_VERSION };
   const { errorCode, supportedFeatures, finalizedFeatures } = await client.request(apiVersions, asked);
   throwOnError('features', errorCode);
   const names = new Set([...supportedFeatures, ...finalizedFeatures].map(({ name }) => name));

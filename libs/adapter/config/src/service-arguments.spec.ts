@@ -4,9 +4,12 @@ describe('serviceArguments', () => {
   it('reads config, overrides in order, and pretty', () => {
     expect(serviceArguments(['--config', 'a.properties', '--set', 'a=1', '--pretty', '--set=b=2'])).toEqual({
       ok: true,
-      value: { file: 'a.properties', overrides: ['a=1', 'b=2'], pretty: true },
+      value: { file: 'a.properties', overrides: ['a=1', 'b=2'], pretty: true, version: false },
     });
-    expect(serviceArguments([])).toEqual({ ok: true, value: { file: undefined, overrides: [], pretty: false } });
+    expect(serviceArguments([])).toEqual({
+      ok: true,
+      value: { file: undefined, overrides: [], pretty: false, version: false },
+    });
   });
 
   it('answers an unknown option with one line that names it', () => {

@@ -8,6 +8,8 @@ export interface ServiceArguments {
   readonly overrides: readonly string[];
   /** `--pretty`: log lines for people. */
   readonly pretty: boolean;
+  /** `--version`: print the version and exit. */
+  readonly version: boolean;
 }
 
 /** The arguments, or the line that says what is wrong with them. */
@@ -18,16 +20,20 @@ const OPTIONS = {
   config: { type: 'string' },
   set: { type: 'string', multiple: true },
   pretty: { type: 'boolean' },
+  version: { type: 'boolean' },
 } as const satisfies ParseArgsConfig['options'];
 
 /** Reads the command line of a service, without program and script. */
 export function serviceArguments(argv: readonly string[]): ParsedServiceArguments {
   try {
     const { values } = parseArgs({ args: [...argv], options: OPTIONS });
-    const { config: file, set: overrides = [], pretty = false } = values;
-    return { ok: true, value: { file, overrides, pretty } };
+    const { config: file, set: overrides = [], pretty = false, version = false } = values;
+    return { ok: true, value: { file, overrides, pretty, version } };
   } catch (error) {
     const [reason = ''] = (error as Error).message.split('\n');
-    return { ok: false, problem: `${reason} Usage: --config <server.properties> [--set key=value ...] [--pretty]` };
+    return {
+      ok: false,
+      problem: `${reason} Usage: --config <server.properties> [--set key=value ...] [--pretty] | --version`,
+    };
   }
 }

@@ -34,3 +34,4 @@ export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
 export { addressBytes } from './address-bytes';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { KeyCounts } from './key-counts';
+export { MILENA_VERSION } from './version';

@@ -1,5 +1,5 @@
 import type { NodeConfig } from '@milena/config';
-import { endpointText, type Endpoint } from '@milena/model';
+import { endpointText, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Logger } from '@milena/platform';
 import {
@@ -35,6 +35,9 @@ export interface MonitoredServiceOptions {
  */
 export function createMonitoredService({ config, telemetry, create, onFatal }: MonitoredServiceOptions): Service {
   const { outputs } = telemetry;
+  outputs.meter.gauge('milena_build_info', 'Always 1; the label is the version that this process runs.', () => [
+    { labels: { version: MILENA_VERSION }, value: 1 },
+  ]);
   const readiness = {
     isReady: (): boolean => service.isReady(),
     whyNotReady: (): string | undefined => service.whyNotReady?.(),
@@ -50,6 +53,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   return {
     ...readiness,
     async start() {
+      outputs.logger.info('starting', { version: MILENA_VERSION });
       if (server !== undefined && endpoint !== undefined) await open(server, endpoint, isDefault, outputs.logger);
       if (!isStopping) await service.start();
     },

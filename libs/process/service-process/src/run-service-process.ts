@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { loadConfig, serviceArguments, type NodeConfig, type NodeRoles } from '@milena/config';
-import { NO_NODE } from '@milena/model';
+import { MILENA_VERSION, NO_NODE } from '@milena/model';
 import type { Logger } from '@milena/platform';
 import { createLogger, createServiceTelemetry, logLevel, runService, type Service } from '@milena/telemetry';
 import { createMonitoredService, type ServiceParts } from './monitored-service';
@@ -75,7 +75,8 @@ export function runServiceProcess(options: ServiceProcessOptions): void {
   const { service, role, argv, environment } = options;
   const parsed = serviceArguments(argv.slice(2));
   if (!parsed.ok) return end(service, [parsed.problem], 2);
-  const { file, overrides, pretty } = parsed.value;
+  const { file, overrides, pretty, version } = parsed.value;
+  if (version) return void process.stdout.write(`${MILENA_VERSION}\n`);
   const loaded = loadConfig({ file, overrides, environment, hostname: hostname() });
   if (!loaded.ok) return end(service, loaded.problems, 2);
   const { config, warnings } = loaded;
