@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MILENA_VERSION } from '@milena/model';
-import { buildBundles, bundle, ROOT, Running, type ReadyLine } from './dev-process';
+import { buildBundles, bundle, ROOT, run, Running, type ReadyLine } from './dev-process';
 import { OtlpReceiver, type ReceivedSpan } from './otlp-receiver';
 import { parsePrometheusText } from './prometheus-text';
 
@@ -141,6 +141,22 @@ describe('what separate processes tell of themselves', () => {
     expect(startLines.map((line) => JSON.parse(line) as unknown)).toMatchObject(
       ready.processes.map(() => ({ version: MILENA_VERSION })),
     );
+  });
+
+  it('reports the version of every node in the admin API and in quorum describe', async () => {
+    const response = await fetch(`http://${ready.http}/milena.admin.v1.QuorumService/GetQuorum`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: '{}',
+    });
+    const replicas = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, softwareVersion: MILENA_VERSION }));
+    expect(await response.json()).toMatchObject({
+      quorum: { voters: replicas(101), observers: replicas(1, 2, 201, 301) },
+    });
+    const controller = nodes('controller')[0]!.listeners['CONTROLLER']!;
+    const { stdout } = await run('milena', 'quorum', 'describe', '--replication', '--bootstrap-controller', controller);
+    const rows = stdout.trim().split('\n');
+    expect(rows.map((row) => row.split(/ +/)[2])).toEqual(['VERSION', ...ready.processes.map(() => MILENA_VERSION)]);
   });
 
   it('offers metrics of every process in the strict text format, under the names that dashboards read', async () => {

@@ -60,7 +60,10 @@ describe('the command line and the services, as built', () => {
       '-o',
       'json',
     );
-    expect(JSON.parse(quorum.stdout)).toMatchObject({ leaderId: 101, voters: [{ id: 101, lag: 0 }] });
+    expect(JSON.parse(quorum.stdout)).toMatchObject({
+      leaderId: 101,
+      voters: [{ id: 101, lag: 0, softwareVersion: MILENA_VERSION }],
+    });
 
     expect(await dev.stop()).toBe(0);
     expect(dev.stdout.split('\n')).toHaveLength(2);

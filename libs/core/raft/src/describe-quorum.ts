@@ -50,6 +50,7 @@ function ownProgress(context: RaftContext): ReplicaProgress {
     logEndOffset: context.log.endOffset(),
     lastFetchTimestamp: now,
     lastCaughtUpTimestamp: now,
+    ...(context.softwareVersion === undefined ? {} : { softwareVersion: context.softwareVersion }),
   };
 }
 
@@ -59,6 +60,7 @@ function told(context: RaftContext, progress: Progress): ReplicaProgress {
     logEndOffset: progress.logEndOffset ?? NO_OFFSET,
     lastFetchTimestamp: wallTime(context, progress.lastFetchMs),
     lastCaughtUpTimestamp: wallTime(context, progress.lastCaughtUpMs),
+    ...(progress.softwareVersion === undefined ? {} : { softwareVersion: progress.softwareVersion }),
   };
 }
 

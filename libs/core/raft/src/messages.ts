@@ -80,6 +80,8 @@ export interface FetchRequest {
   readonly highWatermark?: Offset;
   /** The largest `readRound` that the leader of `epoch` has told the fetching replica; absent for none (read-index.ts). */
   readonly readRound?: number;
+  /** Milena version that the fetching replica runs; only reported by DescribeQuorum, never acted on. */
+  readonly softwareVersion?: string;
 }
 
 /** Where the logs part: the largest epoch at or below the asked one that the leader has, and its end offset there. */
@@ -147,6 +149,8 @@ export interface ReplicaProgress {
   readonly lastFetchTimestamp: TimestampMs;
   /** When the replica last had all that the leader had, NO_TIMESTAMP if never in this epoch. */
   readonly lastCaughtUpTimestamp: TimestampMs;
+  /** Milena version that the replica sent with its last fetch in this epoch; absent when it sent none. */
+  readonly softwareVersion?: string;
 }
 
 /** Answer to a DescribeQuorumRequest; the lists are empty unless the answering replica leads. */

@@ -61,6 +61,7 @@ export class RaftContext {
   /** Where this node serves the quorum's RPCs, whatever its entry in the voter set says. */
   readonly endpoint: Endpoint | undefined;
   readonly autoJoin: boolean;
+  readonly softwareVersion: string | undefined;
 
   /** `roleEnded` is told every role that was left. */
   constructor(options: RaftOptions, roleEnded: (context: RaftContext, before: Role) => void) {
@@ -77,6 +78,7 @@ export class RaftContext {
     this.writesVoters = options.bootstrap.source === 'checkpoint';
     this.endpoint = options.endpoint;
     this.autoJoin = options.autoJoin ?? false;
+    this.softwareVersion = options.softwareVersion;
     this.history =
       this.bugs.applyVotersOnCommit === true
         ? new VoterSetHistory(options.bootstrap.voters, () => this.highWatermark ?? 0)

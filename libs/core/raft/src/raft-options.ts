@@ -79,6 +79,8 @@ export interface RaftOptions {
    * directory id. One whose disk was replaced first has the voter removed that it was before.
    */
   readonly autoJoin?: boolean;
+  /** Milena version that this replica reports to the leader, for DescribeQuorum. */
+  readonly softwareVersion?: string;
   readonly log: RaftLog;
   readonly batches: RaftBatches;
   /** What the quorum-state file held. */

@@ -326,6 +326,20 @@ describe('describe', () => {
     expect(told()).toMatchObject({ logEndOffset: 3, lastCaughtUpTimestamp: fetchedAt });
   });
 
+  test('a replica has the version of its last fetch, and none after a rollback to a build that sends none', () => {
+    const cluster = quorum();
+    const versionAfterFetch = (reported: { softwareVersion?: string }) => {
+      cluster.ask(3, { ...fetch, ...reported });
+      return cluster
+        .node(3)
+        .raft?.describe()
+        .voters.map(({ softwareVersion }) => softwareVersion);
+    };
+    expect(versionAfterFetch({ softwareVersion: '1.0.0' })).toEqual(['1.0.0', undefined, undefined]);
+    expect(versionAfterFetch({ softwareVersion: '1.1.0' })).toEqual(['1.1.0', undefined, undefined]);
+    expect(versionAfterFetch({})).toEqual([undefined, undefined, undefined]);
+  });
+
   test('the only voter that resigns leads a later epoch', () => {
     const cluster = new TestCluster({ voters: 1 });
     const node = cluster.node(1);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import { createControllerServer, type ControllerServer } from '@milena/controller-server';
-import { invariant, type Endpoint } from '@milena/model';
+import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
@@ -81,6 +81,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     staticVoters: config.quorum.voters,
     bootstrapServers: config.quorum.bootstrap,
     autoJoin: config.quorum.autoJoin,
+    softwareVersion: MILENA_VERSION,
     settings: config.quorum.settings,
     ...metadataLogConfig(config.server),
     onFatal,

@@ -1,4 +1,5 @@
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
+import { MILENA_VERSION } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Connector, Platform } from '@milena/platform';
 import {
@@ -99,6 +100,7 @@ function createObserver(
     staticVoters: config.quorum.voters,
     bootstrapServers: config.quorum.bootstrap,
     settings: config.quorum.settings,
+    softwareVersion: MILENA_VERSION,
     ...metadataLogConfig(config.server),
     onFatal,
   });

@@ -37,6 +37,8 @@ export interface RaftDriverOptions {
   readonly settings?: Partial<RaftSettings>;
   /** `controller.quorum.auto.join.enable`: a controller that is no voter asks to become one. */
   readonly autoJoin?: boolean;
+  /** Milena version that this node reports to the leader. The simulation sets none, so that a release changes no seed. */
+  readonly softwareVersion?: string;
   /** Segment and index sizes; Kafka's defaults for what is left out. Retention is off whatever it says. */
   readonly logConfig?: Partial<LogConfig>;
   /**

@@ -22,5 +22,6 @@ export function raftOfDriver(
     ...(settings === undefined ? {} : { settings }),
     ...(plantedBugs === undefined ? {} : { plantedBugs }),
     ...(autoJoin === undefined ? {} : { autoJoin }),
+    ...(driver.softwareVersion === undefined ? {} : { softwareVersion: driver.softwareVersion }),
   });
 }

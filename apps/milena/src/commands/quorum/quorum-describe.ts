@@ -23,11 +23,13 @@ interface ReplicaRow {
   readonly lag: number;
   readonly lastFetchTimestamp: number;
   readonly lastCaughtUpTimestamp: number;
+  readonly softwareVersion: string | undefined;
 }
 
 const COLUMNS: readonly Column<ReplicaRow>[] = [
   { heading: 'NODE', cell: ({ id }) => id },
   { heading: 'ROLE', cell: ({ role }) => role },
+  { heading: 'VERSION', cell: ({ softwareVersion }) => softwareVersion ?? '-' },
   { heading: 'LOG END', cell: ({ logEndOffset }) => (logEndOffset < 0 ? '-' : logEndOffset) },
   { heading: 'LAG', cell: ({ lag }) => (lag < 0 ? '-' : lag) },
   { heading: 'LAST FETCH', cell: ({ lastFetchTimestamp }) => timeText(lastFetchTimestamp) },
@@ -74,6 +76,7 @@ function row(progress: ReplicaProgress, role: ReplicaRow['role'], end: number): 
     lag,
     lastFetchTimestamp,
     lastCaughtUpTimestamp,
+    softwareVersion: progress.softwareVersion,
   };
 }
 

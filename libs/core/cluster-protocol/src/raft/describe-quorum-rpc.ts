@@ -13,6 +13,7 @@ import {
   optionalOffsetToWire,
   replicaKeyFromWire,
   replicaKeyToWire,
+  softwareVersionFromWire,
   timestampFromWire,
 } from './raft-wire-values';
 import { offsetFromWire } from '../wire-values';
@@ -23,6 +24,7 @@ function progressToWire(progress: ReplicaProgress) {
     logEndOffset: BigInt(progress.logEndOffset),
     lastFetchTimestampMs: BigInt(progress.lastFetchTimestamp),
     lastCaughtUpTimestampMs: BigInt(progress.lastCaughtUpTimestamp),
+    softwareVersion: progress.softwareVersion ?? '',
     ...(progress.endpoint === undefined ? {} : { endpoint: endpointToWire(progress.replica.id, progress.endpoint) }),
   };
 }
@@ -34,6 +36,7 @@ function progressFromWire(message: ReplicaState): ReplicaProgress {
     logEndOffset: message.logEndOffset === -1n ? NO_OFFSET : offsetFromWire(message.logEndOffset),
     lastFetchTimestamp: timestampFromWire(message.lastFetchTimestampMs),
     lastCaughtUpTimestamp: timestampFromWire(message.lastCaughtUpTimestampMs),
+    ...softwareVersionFromWire(message.softwareVersion),
   };
 }
 

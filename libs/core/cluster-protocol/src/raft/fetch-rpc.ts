@@ -12,6 +12,7 @@ import {
   optionalOffsetToWire,
   replicaKeyFromWire,
   replicaKeyToWire,
+  softwareVersionFromWire,
 } from './raft-wire-values';
 import { snapshotIdFromWire, snapshotIdToWire } from './snapshot-id-wire';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
@@ -43,6 +44,7 @@ export const raftFetchRpc = defineRpc(
       maxWaitMs: request.maxWaitMs,
       highWatermark: optionalOffsetToWire(request.highWatermark),
       readRound: BigInt(request.readRound ?? 0),
+      softwareVersion: request.softwareVersion ?? '',
     }),
     fromWire(message): FetchRequest {
       checkMetadataLog(message.topicPartition);
@@ -57,6 +59,7 @@ export const raftFetchRpc = defineRpc(
         maxWaitMs: message.maxWaitMs,
         ...highWatermarkFromWire(message.highWatermark),
         ...readRoundFromWire(message.readRound),
+        ...softwareVersionFromWire(message.softwareVersion),
       };
     },
   },

@@ -28,8 +28,16 @@ const replica = fc.record({ id: nodeId, directoryId: uuid }, { requiredKeys: ['i
 const error = fc.constantFrom<ErrorName>('NONE', 'FENCED_LEADER_EPOCH', 'NOT_LEADER_OR_FOLLOWER');
 const facts = { error, epoch, leaderId: fc.oneof(nodeId, fc.constant(-1)), leaderEndpoint: endpoint };
 const factKeys = ['error', 'epoch', 'leaderId'] as const;
+const softwareVersion = fc.constantFrom('0.1.0', '2.0.0-rc.1');
 const progress = fc.record(
-  { replica, endpoint, logEndOffset: offsetOrNone, lastFetchTimestamp: timestamp, lastCaughtUpTimestamp: timestamp },
+  {
+    replica,
+    endpoint,
+    logEndOffset: offsetOrNone,
+    lastFetchTimestamp: timestamp,
+    lastCaughtUpTimestamp: timestamp,
+    softwareVersion,
+  },
   { requiredKeys: ['replica', 'logEndOffset', 'lastFetchTimestamp', 'lastCaughtUpTimestamp'] },
 );
 const kraftVersions = fc.tuple(fc.nat(5), fc.nat(5)).map(([min, more]) => ({ min, max: min + more }));
@@ -99,6 +107,7 @@ const cases = [
         fetchOffset: offset,
         lastFetchedEpoch: epoch,
         maxWaitMs: fc.nat(60_000),
+        softwareVersion,
         highWatermark: offset,
         readRound: fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER }),
       },

@@ -137,3 +137,11 @@ export function outcomeFromWire(
   const facts = factsFromWire(message);
   return message.errorMessage === '' ? facts : { ...facts, message: message.errorMessage };
 }
+
+/** The leader holds a version for each of up to 10,000 replicas, so its length is bounded. */
+const SOFTWARE_VERSION_CHARACTERS_MAX = 64;
+
+/** The Milena version in a message; absent when the peer sent none. */
+export function softwareVersionFromWire(text: string): { softwareVersion?: string } {
+  return text === '' ? {} : { softwareVersion: text.slice(0, SOFTWARE_VERSION_CHARACTERS_MAX) };
+}

@@ -20,6 +20,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
   if (progress !== undefined) {
     recordContact(progress, context.nowMs, context.settings.fetchTimeoutMs / 2);
     confirmReads(progress, request);
+    progress.softwareVersion = request.softwareVersion;
   }
   if (decideFetch(context.log, request, context.bugs).type !== 'records') {
     // Whatever it acknowledged in this epoch, its log no longer holds: its disk was lost.

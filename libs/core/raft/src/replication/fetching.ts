@@ -23,7 +23,7 @@ export function pollFetch(context: RaftContext): number {
   if (readyAtMs > context.nowMs) return readyAtMs;
   const destination = chooseDestination(context);
   if (destination === undefined) return Infinity;
-  const { highWatermark } = context;
+  const { highWatermark, softwareVersion } = context;
   const piece = nextPiece(context, destination);
   const request: FetchRequest | FetchSnapshotRequest = piece ?? {
     type: 'fetch',
@@ -35,6 +35,7 @@ export function pollFetch(context: RaftContext): number {
     maxWaitMs: context.settings.fetchMaxWaitMs,
     ...(highWatermark === undefined ? {} : { highWatermark }),
     ...readRoundOf(quorum.role),
+    ...(softwareVersion === undefined ? {} : { softwareVersion }),
   };
   outbox.send(destination, request);
   return Infinity;

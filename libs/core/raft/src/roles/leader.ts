@@ -18,6 +18,8 @@ export interface Progress {
   beginEpochAtMs: number;
   /** The largest `readRound` that a fetch of its repeated, 0 for none. */
   readRound: number;
+  /** Milena version that the replica sent with its last fetch. */
+  softwareVersion: string | undefined;
 }
 
 /** What a static voter said of itself: more than the configuration knows (KIP-853). */
@@ -163,6 +165,7 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
     leaderEndAtLastFetch: NO_OFFSET,
     beginEpochAtMs: nowMs,
     readRound: 0,
+    softwareVersion: undefined,
   };
 }
 

@@ -118,7 +118,7 @@ describe('QuorumService', () => {
     lastCaughtUpTimestamp: NO_TIMESTAMP,
   });
 
-  it('shows what the leader sees, with lags and times', async () => {
+  it('shows what the leader sees, with lags, times and the version of each node', async () => {
     const scene = await GatewayScene.with();
     const answer = served(describeQuorumRpc, () =>
       success({
@@ -126,7 +126,7 @@ describe('QuorumService', () => {
         error: 'NONE',
         leaderId: 101,
         highWatermark: offset(9),
-        voters: [replica(101, 10), replica(102, 7)],
+        voters: [replica(101, 10), { ...replica(102, 7), softwareVersion: '7.8.9' }],
         observers: [replica(1, -1)],
       }),
     );
@@ -138,7 +138,13 @@ describe('QuorumService', () => {
         highWatermark: '9',
         voters: [
           { nodeId: 101, logEndOffset: '10', lag: '0', lastFetchTime: '2025-06-15T15:06:40.500Z' },
-          { nodeId: 102, logEndOffset: '7', lag: '3', lastFetchTime: '2025-06-15T15:06:40.500Z' },
+          {
+            nodeId: 102,
+            logEndOffset: '7',
+            lag: '3',
+            lastFetchTime: '2025-06-15T15:06:40.500Z',
+            softwareVersion: '7.8.9',
+          },
         ],
         observers: [{ nodeId: 1 }],
       },

@@ -74,6 +74,7 @@ function replicaMessage(progress: ReplicaProgress, logEnd: number): MessageInitS
   return {
     nodeId: replica.id,
     directoryId: replica.directoryId ?? '',
+    softwareVersion: progress.softwareVersion ?? '',
     ...(logEndOffset < 0 ? {} : { logEndOffset: BigInt(logEndOffset) }),
     ...(logEndOffset < 0 || logEnd < 0 ? {} : { lag: BigInt(Math.max(0, logEnd - logEndOffset)) }),
     ...(lastFetchTimestamp < 0 ? {} : { lastFetchTime: timestampMessage(lastFetchTimestamp) }),
