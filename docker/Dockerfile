@@ -13,7 +13,7 @@ RUN npm ci --omit=dev --ignore-scripts --workspaces=false \
 
 FROM ${BASE} AS build
 WORKDIR /src
-COPY package.json package-lock.json .npmrc tsconfig.base.json ./
+COPY package.json package-lock.json .npmrc tsconfig.base.json LICENSE ./
 COPY libs libs
 COPY apps apps
 COPY tools/build tools/build

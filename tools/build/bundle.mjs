@@ -3,12 +3,14 @@
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
 //   dist/apps/<app>/apart-*.js   large packages that only some commands need, loaded when they are
+//   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
 //   dist/apps/<app>/.inputs      hash of what it was built from
 import { build } from 'esbuild';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
+import { writeLicenseFiles } from './license-files.mjs';
 
 /** Reached by `import()` only; what such a package needs from node_modules itself comes after its name. */
 const APART = new Map([['@platformatic/kafka', ['@platformatic/wasm-utils', 'protobufjs']]]);
@@ -54,6 +56,7 @@ function bundleApart(name, folder) {
     external: [...externalPackages, ...(APART.get(name) ?? [])],
     define: { 'import.meta.url': 'moduleUrl' },
     banner: { js: "const moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
+    metafile: true,
     logLevel: 'warning',
   });
 }
@@ -83,7 +86,8 @@ async function bundle(projectRoot) {
   });
   const strays = Object.keys(metafile.inputs).filter((input) => FORBIDDEN.some((pattern) => pattern.test(input)));
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
-  await Promise.all([...apart].map((each) => bundleApart(each, folder)));
+  const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, folder)));
+  writeLicenseFiles(join(root, folder), [metafile, ...apartBuilds.map((each) => each.metafile)]);
   writeFileSync(join(root, folder, 'main.js'), MAIN);
   writeFileSync(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
   const bytes = metafile.outputs[join(folder, 'program.js')]?.bytes ?? 0;

@@ -1,9 +1,10 @@
 // `npm run package`: makes the npm package milena-kafka in dist/milena-kafka, or in the folder that is named. It publishes nothing.
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { build } from 'esbuild';
 import typescript from 'typescript';
 import { root } from '../build/input-hash.mjs';
+import { writeLicenseFiles } from '../build/license-files.mjs';
 
 const app = join(root, 'apps', 'milena-kafka');
 const [, , elsewhere] = process.argv;
@@ -28,18 +29,6 @@ const withoutSideEffects = {
   },
 };
 
-/** The licences of the packages that are in the bundles. */
-function notices({ outputs }) {
-  const files = Object.values(outputs).flatMap(({ inputs }) => Object.keys(inputs));
-  const packages = new Set(files.flatMap((file) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? []));
-  const texts = [...packages].sort().map((path) => {
-    const { name, version, license } = JSON.parse(read(root, path, 'package.json'));
-    const file = readdirSync(join(root, path)).find((each) => /^licen[cs]e/i.test(each));
-    return `${name} ${version}: ${license}\n\n${file === undefined ? '' : read(root, path, file)}`;
-  });
-  return texts.join('\n---\n\n');
-}
-
 if (elsewhere === undefined) rmSync(folder, { recursive: true, force: true });
 const { metafile } = await build({
   absWorkingDir: root,
@@ -60,5 +49,5 @@ for (const name of declared)
 cpSync(join(app, 'published'), folder, { recursive: true, filter: (path) => !path.endsWith('manifest.json') });
 const { version } = JSON.parse(read(root, 'package.json'));
 write('package.json', JSON.stringify({ version, ...JSON.parse(read(app, 'published', 'manifest.json')) }, null, 2));
-write('THIRD-PARTY-NOTICES.txt', notices(metafile));
+writeLicenseFiles(folder, [metafile]);
 console.log(`milena-kafka ${version} is in ${folder}`);

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MILENA_VERSION } from '@milena/model';
-import { buildBundles, bundle, run, Running, startDev } from './dev-process';
+import { buildBundles, bundle, ROOT, run, Running, startDev } from './dev-process';
 import { until } from './until';
 
 jest.setTimeout(60_000);
@@ -19,6 +19,16 @@ describe('the command line and the services, as built', () => {
       expect(await run(app, '--version')).toEqual({ code: 0, stdout: `${MILENA_VERSION}\n`, stderr: '' });
     },
   );
+
+  it('ships the licence and the notices of bundled packages beside a bundle', () => {
+    const beside = (name: string) => readFileSync(join(bundle('milena'), '..', name), 'utf8');
+    expect(beside('LICENSE')).toBe(readFileSync(join(ROOT, 'LICENSE'), 'utf8'));
+    const notices = beside('THIRD-PARTY-NOTICES.txt');
+    expect(notices).toMatch(/^commander \S+: MIT\s+\(The MIT License\)/m);
+    // This package is in a bundle of its own, and the next has no licence file.
+    expect(notices).toMatch(/^@platformatic\/kafka \S+: Apache-2.0\s+Apache License/m);
+    expect(notices).toMatch(/^@bufbuild\/protobuf .*\s+Copyright 2008 Google Inc/m);
+  });
 
   it('runs a cluster in one process that a topic can be created in at once, and stops with code 0', async () => {
     const { dev, ready } = await startDev(folder);

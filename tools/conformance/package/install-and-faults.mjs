@@ -1,4 +1,4 @@
-import { cpSync, readdirSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../harness/cluster.mjs';
 import { npm, withPackage } from '../harness/package/install.mjs';
@@ -10,7 +10,13 @@ export const title =
 export const needs = ['olderNodes'];
 export const tier = 'core';
 export const timeoutMs = 600_000;
-export const covers = ['apps/milena-kafka/', 'tools/package/', 'docs/examples/', 'tools/conformance/harness/package/'];
+export const covers = [
+  'apps/milena-kafka/',
+  'tools/package/',
+  'tools/build/license-files.mjs',
+  'docs/examples/',
+  'tools/conformance/harness/package/',
+];
 
 const unpackedBytesMax = 6e6;
 const examples = join(root, 'docs', 'examples');
@@ -24,10 +30,29 @@ async function runTests(node, file, options, note) {
   return Number(capture(/# pass (\d+)/, stdout));
 }
 
+/**
+ * The installed package has the licence, the third-party notices and the version of the repository.
+ * @param {string} project
+ */
+async function checkLicenseAndVersion(project) {
+  const read = (/** @type {string[]} */ ...path) => readFileSync(join(...path), 'utf8');
+  const installed = join(project, 'node_modules', 'milena-kafka');
+  expect(read(installed, 'LICENSE') === read(root, 'LICENSE'), 'LICENSE differs from that of the repository');
+  const notices = read(installed, 'THIRD-PARTY-NOTICES.txt');
+  // One each of: a licence file (yaml), source headers (@bufbuild/protobuf), package.json (lz4js), generated code.
+  for (const holder of ['Eemeli Aro', 'Copyright 2008 Google Inc.', 'John Chadwick', 'The gRPC Authors'])
+    expect(notices.includes(holder), `THIRD-PARTY-NOTICES.txt lacks ${holder}`);
+  const { version } = JSON.parse(read(root, 'package.json'));
+  const { stdout } = await runCommand(join(project, 'node_modules', '.bin', 'milena-kafka'), ['--version']);
+  expect(stdout === `${version}\n`, `milena-kafka --version prints ${stdout}`);
+  expect(JSON.parse(read(installed, 'package.json')).version === version, `the package's version is not ${version}`);
+}
+
 export const run = (note, { rounds = 20 }) =>
   withPackage(async ({ folder, project: cwd, tarball, unpackedSize, added, installMs }) => {
     note(`${added} package, ${(unpackedSize / 1e6).toFixed(1)} MB unpacked, installed in ${Math.round(installMs)} ms`);
     expect(added === 1 && unpackedSize <= unpackedBytesMax, 'the package is too large');
+    await checkLicenseAndVersion(cwd);
     const types = ['--types', 'node', '--typeRoots', join(root, 'node_modules', '@types')];
     await runCommand('tsc', ['--strict', '--target', 'es2022', '--module', 'node16', ...types, 'example.ts'], { cwd });
     for (const node of [...olderNodes(), process.execPath]) {
