@@ -1,0 +1,22 @@
+// Fails when proto/ is incompatible with the last release, by the `breaking` rules of buf.yaml.
+//   node tools/check/proto-breaking.mjs [FOLDER]    checks the buf workspace in FOLDER (default: this repository)
+//   node tools/check/proto-breaking.mjs --update    makes the current proto/ the baseline; a step of RELEASING.md
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+
+const root = join(import.meta.dirname, '..', '..');
+const buf = join(root, 'node_modules', '@bufbuild', 'buf', 'bin', 'buf');
+/** A buf image of proto/ at the last release, without comments. */
+const baseline = join(root, 'proto', 'baseline.binpb');
+
+const { values, positionals } = parseArgs({ options: { update: { type: 'boolean' } }, allowPositionals: true });
+const args = values.update
+  ? ['build', '--exclude-source-info', '--output', baseline]
+  : ['breaking', '--against', baseline];
+const { status, error } = spawnSync(process.execPath, [buf, ...args], {
+  cwd: positionals[0] ?? root,
+  stdio: 'inherit',
+});
+if (error) throw error;
+process.exitCode = status ?? 1;
