@@ -23,6 +23,8 @@ const answerBytes = 50 * 1024 * 1024;
 const announced = 100 * 1024 * 1024;
 const stalledForMs = 20_000;
 const aboveIdleMib = 300;
+/** A broker that served the producer only after the stalled clients had gone would take 20 s. */
+const produceWithinMs = 3_000;
 const backWithinMs = 10_000;
 /** Of what the stalled clients may leave behind; a process never shrinks to where it was. */
 const leftMib = 150;
@@ -72,6 +74,7 @@ export async function run(note, { startCluster }) {
     await until('the memory to come back', backWithinMs, () => memory() < idleMib + leftMib).finally(() =>
       note(`${Math.round(memory() - idleMib)} MiB above idle after they have gone`),
     );
+    expect(Math.max(...took) < produceWithinMs, `a produce request took more than ${produceWithinMs} ms`);
     expect(above < aboveIdleMib, `${above} MiB above idle, ${aboveIdleMib} are allowed`);
   } catch (error) {
     error.message += `\n${cluster.recentLog()}`;

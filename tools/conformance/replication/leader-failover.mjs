@@ -4,7 +4,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { ANY_KIND } from '../harness/cluster-kinds.mjs';
 import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
-import { expect, spread, until } from '../harness/process.mjs';
+import { expect, median, spread, until } from '../harness/process.mjs';
 
 export const title = 'kill -9 of a leading broker to the first acknowledged write on the new leader';
 export const needs = ['kcat', 'python'];
@@ -20,17 +20,22 @@ export const clusterKinds = ANY_KIND;
 const topic = 'failover';
 const partitions = 3;
 const rounds = 20;
-const boundMs = 30_000;
+const rejoinWithinMs = 30_000;
+/**
+ * Apache Kafka waits for the broker's session to expire, which takes 9 s in KRaft mode. Milena's controller notices the
+ * closed connection (decision 11). In ZooKeeper mode the session must expire: 6 s, rounded up to ZooKeeper's next tick.
+ */
+const failoverMsMax = { kraft: { median: 1_000, worst: 3_000 }, zookeeper: { median: 10_000, worst: 12_000 } };
 
 /** Time from the kill to the first acknowledgement of a record of that partition which was sent after the kill. */
-async function oneRound(cluster, load) {
+async function oneRound(cluster, load, worstMs) {
   const metadata = await metadataOf(cluster.bootstrap, topic);
   const { partition, leader } = metadata.topics[0].partitions[0];
   const killed = performance.now();
   // CLOCK_MONOTONIC is one clock for both processes: performance.timeOrigin does not enter.
   const killedOnMonotonic = Number(process.hrtime.bigint()) / 1e6;
   await cluster.kill9('broker', leader);
-  const first = await until('a write acknowledged by the new leader', boundMs, () => {
+  const first = await until('a write acknowledged by the new leader', worstMs, () => {
     const row = load
       .rows()
       .find((each) => each.partition === partition && each.error === undefined && each.sent > killedOnMonotonic);
@@ -44,7 +49,7 @@ async function oneRound(cluster, load) {
     `broker ${leader} is dead and still shown as leader ${performance.now() - killed} ms later`,
   );
   cluster.restart('broker', leader);
-  await cluster.inEveryIsr(topic, leader, boundMs);
+  await cluster.inEveryIsr(topic, leader, rejoinWithinMs);
   await delay(200);
   return first - killedOnMonotonic;
 }
@@ -66,9 +71,11 @@ export async function run(note, { startCluster }) {
     );
     load = await startLoad({ bootstrap: cluster.bootstrap, topic, partitions, rate: 300, folder: cluster.data });
     await delay(1_000);
+    const max = cluster.hasQuorum ? failoverMsMax.kraft : failoverMsMax.zookeeper;
     const took = [];
-    for (let round = 0; round < rounds; round += 1) took.push(await oneRound(cluster, load));
-    note(`failover: ${spread(took)} (goal: median 300 ms, worst 1 s)`);
+    for (let round = 0; round < rounds; round += 1) took.push(await oneRound(cluster, load, max.worst));
+    note(`failover: ${spread(took)}`);
+    expect(median(took) <= max.median, `the median failover time is above ${max.median} ms`);
     note(took.map((each) => Math.round(each)).join(' '));
     note(judge(await load.stop(), await readAll(cluster.bootstrap, topic)));
   } catch (error) {

@@ -12,7 +12,8 @@ export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 
 
 /** The brokers' session timeout here, and what a watch may take longer. */
 const sessionTimeoutMs = 9_000;
-const fenceWithinMs = sessionTimeoutMs + 2_000;
+/** The controller notices a killed process by its closed connections (decision 11), long before the session expires. */
+const fenceWithinMs = 4_000;
 const returnWithinMs = 30_000;
 const ids = '/brokers/ids';
 const childrenChanged = `NodeChildrenChanged ${ids}`;
