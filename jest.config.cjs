@@ -30,6 +30,8 @@ module.exports = {
   coverageProvider: 'v8',
   // By default Jest leaves one core free; on two cores that would run everything in one process.
   maxWorkers: '100%',
+  // A worker's heap grows with every spec file, and garbage collection with it: one spec took 36 s instead of 2 s.
+  workerIdleMemoryLimit: '500MB',
   // The timeout is for specs that hang. Specs do not measure the speed of the machine.
   testTimeout: 120_000,
 };

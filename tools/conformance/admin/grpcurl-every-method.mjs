@@ -5,8 +5,7 @@ import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title =
-  'grpcurl, buf curl and JSON over HTTP: list, describe, every method called, errors with reasons, writes seen everywhere';
+export const title = 'grpcurl, buf curl and JSON over HTTP call every admin method, and errors carry their reason';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -7,7 +7,8 @@ import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title = "Kafka's own tools move replicas, elect leaders and change features under load; nothing is lost";
+export const title =
+  "Kafka's tools reassign partitions, elect leaders and change features under load, and no record is lost";
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

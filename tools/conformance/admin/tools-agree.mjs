@@ -6,7 +6,7 @@ import { startZkCli } from '../harness/clients/zkcli.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, healthy and with a broker dead';
+  'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, also with a broker down';
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -7,7 +7,7 @@ import { readAll } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
 
 export const title =
-  'eight clients do the same things: topics, codecs, groups, transactions, administration, a dead broker';
+  'eight clients use topics, codecs, groups, transactions and admin APIs, and survive a broker failure';
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

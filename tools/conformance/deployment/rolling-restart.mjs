@@ -6,7 +6,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'controllers restarted twice and replaced by others, brokers restarted, while topics are created, changed and deleted: no write fails or is lost';
+  'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

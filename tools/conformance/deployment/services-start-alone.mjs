@@ -9,7 +9,7 @@ import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { reservePort, writeProperties } from '../harness/properties.mjs';
 
 export const title =
-  'each service starts alone, waits NOT_SERVING for a quorum, stops with code 0, and names a bad key with code 2';
+  'each service starts alone, reports NOT_SERVING without a quorum, exits with 0, and rejects a bad config key with 2';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -5,7 +5,7 @@ import { reservePort, withListener } from '../harness/properties.mjs';
 import { comparison } from '../harness/same-permissions/comparison.mjs';
 
 export const title =
-  'with the same ACLs Apache Kafka and Milena allow and refuse alike, but for the differences listed';
+  'with the same ACLs, Apache Kafka and Milena allow and deny the same requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -4,7 +4,7 @@ import { expect } from '../harness/process.mjs';
 import { comparison } from '../harness/same-output/comparison.mjs';
 
 export const title =
-  'every command-line tool of Apache Kafka exits alike and prints the same of Milena, but for the differences listed';
+  "Kafka's command-line tools give the same output and exit code against Milena, except for the listed differences";
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

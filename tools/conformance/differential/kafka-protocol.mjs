@@ -3,7 +3,8 @@ import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect } from '../harness/process.mjs';
 import { comparison } from '../harness/same-answers/comparison.mjs';
 
-export const title = 'Apache Kafka and Milena answer the same raw requests alike, but for the differences listed';
+export const title =
+  'Apache Kafka and Milena respond alike to the same raw requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -3,7 +3,7 @@ import { startCluster } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
 import { comparison } from '../harness/same-znodes/comparison.mjs';
 
-export const title = 'Apache ZooKeeper and Milena answer the same packets alike, but for the differences listed';
+export const title = 'Apache ZooKeeper and Milena respond alike to the same packets, except for the listed differences';
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -9,7 +9,7 @@ import { expect, run as runCommand } from '../harness/process.mjs';
 import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 import { loginStories, users } from '../harness/secured/zookeeper-logins.mjs';
 
-export const title = "logins by SASL at ZooKeeper's port, offered and required, are answered as Apache ZooKeeper does";
+export const title = 'SASL authentication on the ZooKeeper port, optional and required, behaves as in Apache ZooKeeper';
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -5,8 +5,7 @@ import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { startWordCounter } from '../harness/clients/word-counter.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title =
-  'Kafka Streams counts and joins exactly once, in stores that survive its instances, while they and a broker are killed';
+export const title = 'Kafka Streams counts and joins exactly once while its instances and a broker are killed';
 export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -9,7 +9,7 @@ import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.mj
 import { expect, run as runCommand, spread, until } from '../harness/process.mjs';
 
 export const title =
-  'groups by kafkajs, @platformatic/kafka and kcat: shared, rebalanced, resumed after kills and restarts; Kafka tools agree';
+  'classic groups of kafkajs, @platformatic/kafka and kcat rebalance and resume after kills and restarts';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

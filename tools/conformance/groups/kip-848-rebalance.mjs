@@ -7,7 +7,7 @@ import { commitsInLog, coordinatorOf } from '../harness/clients/offsets-topic.mj
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'groups of the KIP-848 protocol by Java and librdkafka, with a classic member among them, while members and coordinators die';
+  'KIP-848 groups of Java and librdkafka, with a classic member, rebalance while members and coordinators are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -4,7 +4,7 @@ import { startLoad } from '../harness/clients/load.mjs';
 import { startShareMember } from '../harness/clients/share-member.mjs';
 import { capture, expect, until } from '../harness/process.mjs';
 
-export const title = 'a share group of Java consumers, while the leader of a partition they share is killed';
+export const title = 'a share group of Java consumers accepts every record once while a partition leader is killed';
 export const needs = ['python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -5,7 +5,7 @@ import { ANY_KIND } from '../harness/cluster-kinds.mjs';
 import { answeredIds, fetchRequest, metadataRequest } from '../harness/clients/raw-requests.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title = '500 requests behind a fetch that waits, each in a packet of its own, are all answered in order';
+export const title = '500 requests pipelined behind a waiting fetch all get their responses, in order';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -9,7 +9,7 @@ import { footprint } from '../harness/footprint.mjs';
 import { expect, spread, until } from '../harness/process.mjs';
 
 export const title =
-  '300 readers that do not read and 300 requests that do not end cost little memory, and a producer is served';
+  '300 consumers that stop reading and 300 unfinished requests take little memory and do not block a producer';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -9,7 +9,7 @@ import { monitorPage, scrape, valueOf } from '../harness/clients/metrics-page.mj
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  "/metrics of every process passes Prometheus' parser and has the names of docs/metrics.md; /healthz and /readyz say ready";
+  '/metrics of every process passes the Prometheus linter and matches docs/metrics.md; /healthz and /readyz succeed';
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -5,8 +5,7 @@ import { descendsFrom, startJaeger } from '../harness/clients/jaeger.mjs';
 import { produceLines } from '../harness/clients/kcat.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title =
-  'a real Jaeger shows one trace of an admin call through every process it concerned, and one of a produce';
+export const title = 'Jaeger shows one trace across all services for an admin call, and one for a produce request';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -6,7 +6,7 @@ import { behaviours, sceneOf } from '../harness/package/behaviours.mjs';
 import { withPackage } from '../harness/package/install.mjs';
 import { expect } from '../harness/process.mjs';
 
-export const title = 'kafkajs, @platformatic/kafka and librdkafka do the same things with milena-kafka';
+export const title = 'kafkajs, @platformatic/kafka and librdkafka work with milena-kafka';
 export const needs = ['python'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

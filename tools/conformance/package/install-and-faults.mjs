@@ -6,7 +6,7 @@ import { olderNodes } from '../harness/prerequisites.mjs';
 import { capture, expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
-  'milena-kafka, packed and installed elsewhere: three versions of Node, every fault, kills, the examples';
+  'the packed milena-kafka installs and runs on three Node versions, with fault injection and the examples';
 export const needs = ['olderNodes'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -6,7 +6,7 @@ import { produceMutated } from '../harness/clients/mutated-batches.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
-  "damaged batches in every codec: whatever is accepted, kcat, kafkajs and Java's consumer read on past it";
+  'corrupt batches in every codec: kcat, kafkajs and the Java consumer can read past whatever the broker accepts';
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -3,7 +3,8 @@ import { ANY_KIND } from '../harness/cluster-kinds.mjs';
 import { produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
 
-export const title = 'a million records by kcat, idempotent, acks=all, plain and in every codec, read back as sent';
+export const title =
+  'kcat produces a million records with idempotence and acks=all, in every codec, and consumes them unchanged';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -3,7 +3,8 @@ import { ANY_KIND } from '../harness/cluster-kinds.mjs';
 import { measureLatency } from '../harness/clients/latency.mjs';
 import { expect } from '../harness/process.mjs';
 
-export const title = 'a producer with acks=all, linger.ms=0 and 1,000 records a second never waits 2 s for an answer';
+export const title =
+  'a producer with acks=all, linger.ms=0 and 1,000 records per second never waits 2 s for a response';
 export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

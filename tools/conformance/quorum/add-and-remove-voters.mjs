@@ -11,7 +11,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect } from '../harness/process.mjs';
 
 export const title =
-  'controllers are restarted one by one, then all replaced by kafka-metadata-quorum add and remove, and no admin write fails';
+  'controllers are restarted, then all replaced with kafka-metadata-quorum, and no admin write fails';
 export const needs = ['kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

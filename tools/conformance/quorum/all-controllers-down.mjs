@@ -4,7 +4,8 @@ import { readAll, readSome } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title = 'two minutes without any controller: clients go on, admin writes fail clearly, everything resumes';
+export const title =
+  'two minutes without a controller: clients continue, admin writes fail with a clear error, and the cluster recovers';
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -6,7 +6,7 @@ import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title =
-  'a damaged file of a stopped controller is repaired from the others or refused by its path, and the quorum goes on';
+  'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

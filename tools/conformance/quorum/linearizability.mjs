@@ -5,7 +5,7 @@ import { loadChecker } from '../harness/linearizability.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'a minute of admin writes and reads at two gateways while active controllers are killed and stopped is linearizable';
+  'admin reads and writes at two gateways are linearizable while active controllers are killed and paused';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -5,8 +5,7 @@ import { dumpLog } from '../harness/clients/kafka-tools.mjs';
 import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
-export const title =
-  "controllers write snapshots of the metadata, start again from them, and Apache Kafka's dump-log reads them";
+export const title = 'controllers write metadata snapshots and restart from them, and kafka-dump-log reads them';
 export const needs = ['kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

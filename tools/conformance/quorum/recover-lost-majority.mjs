@@ -4,7 +4,7 @@ import { milena, milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 
 export const title =
-  'two of three controllers gone is never reported ready, and quorum recover brings the cluster back with its topics';
+  'a controller without a majority never reports ready, and quorum recover restores the cluster with its topics';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

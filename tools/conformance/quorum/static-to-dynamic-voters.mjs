@@ -5,8 +5,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 import { readProperties, writeProperties } from '../harness/properties.mjs';
 
-export const title =
-  "Kafka's kafka-features moves a quorum of static voters to kraft.version 1; then a controller is added, and the old setting forgotten";
+export const title = 'kafka-features upgrades a static quorum to kraft.version 1, and a controller is added';
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -5,7 +5,7 @@ import { metadataOf, produceLines, readAll } from '../harness/clients/kcat.mjs';
 import { expect, run as runCommand, until } from '../harness/process.mjs';
 import { readProperties, reservePort, writeProperties } from '../harness/properties.mjs';
 
-export const title = 'a live id is refused to other data; an empty disk is refilled and leads nothing before';
+export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -2,7 +2,7 @@ import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 
 export const title =
-  'three combined nodes (process.roles=broker,controller) lose, repeat and reorder nothing under the same kills';
+  'kill -9 of combined nodes (process.roles=broker,controller): no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

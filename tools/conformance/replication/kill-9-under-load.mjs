@@ -2,7 +2,7 @@ import { startCluster } from '../harness/cluster.mjs';
 import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 
 export const title =
-  'ten rounds of kill -9 of the busiest broker and of the active controller lose, repeat and reorder nothing';
+  'ten rounds of kill -9 of the busiest broker and the active controller: no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -6,7 +6,8 @@ import { metadataOf, readAll } from '../harness/clients/kcat.mjs';
 import { judge, startLoad } from '../harness/clients/load.mjs';
 import { expect, median, spread, until } from '../harness/process.mjs';
 
-export const title = 'kill -9 of a leading broker to the first acknowledged write on the new leader';
+export const title =
+  'after kill -9 of a partition leader, the new leader acknowledges writes within the failover bound';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

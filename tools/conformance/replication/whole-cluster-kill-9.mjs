@@ -6,7 +6,7 @@ import { judge, startLoad } from '../harness/clients/load.mjs';
 import { spread, until } from '../harness/process.mjs';
 
 export const title =
-  'everything is killed at once, or every broker, and one broker stays away: the others lead at once, and nothing is lost';
+  'after kill -9 of every process, with one broker staying down, all partitions get leaders and no record is lost';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -16,7 +16,7 @@ import { nowhereTold, secretKeys, secretsByRequests } from '../harness/secured/s
 import { startSecuredNode } from '../harness/secured/secured-node.mjs';
 import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 
-export const title = 'every way to log in, on every port; who is refused is told why, and no secret is told to anybody';
+export const title = 'every authentication mechanism works on every port, failures give a reason, and no secret leaks';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -9,7 +9,7 @@ import { root } from '../harness/cluster.mjs';
 import { capture, expect, run as runCommand } from '../harness/process.mjs';
 
 export const title =
-  'the audit fails on an advisory about what Milena runs with, and the bill of materials names all that';
+  'the audit fails on an advisory for a runtime dependency, and the SBOM lists every audited package';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

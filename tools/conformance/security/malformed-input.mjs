@@ -11,7 +11,7 @@ import { footprint } from '../harness/footprint.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  '10,000 connections of hostile bytes: everybody lives, other clients notice nothing, memory and descriptors come back';
+  '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -4,7 +4,8 @@ import { canaryKeys } from '../harness/canaries/canary-keys.cjs';
 import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
 
-export const title = 'servers are given canaries for secrets, and whichever way one is told it is found';
+export const title =
+  'the leak detector that watches every case finds a planted secret in logs, files, sockets and HTTP/2';
 export const needs = [];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

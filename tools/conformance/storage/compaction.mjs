@@ -8,7 +8,7 @@ import { python } from '../harness/prerequisites.mjs';
 import { expect, run as runTool, until } from '../harness/process.mjs';
 
 export const title =
-  'a table that eight producers write over and over, compacted while brokers are killed, has the last value of every key';
+  'a compacted topic retains the last value of every key while eight producers write and brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -6,7 +6,7 @@ import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  "every file in a node's folder, one at a time, removed, emptied, cut in half and filled with noise: it serves all records, or names the file or its folder";
+  'with any one file removed, emptied, truncated or overwritten, a node serves all records or names the corrupt path';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

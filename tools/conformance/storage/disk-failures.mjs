@@ -11,7 +11,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'disks of running controllers and brokers that fill up or fail a sync: the process ends naming path and code, the rest goes on, nothing acknowledged is lost';
+  'on a full disk or a failed fsync a process exits naming path and error code, and no acknowledged write is lost';
 export const needs = ['kcat', 'python', 'failingDisk'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -3,8 +3,7 @@ import { createRecords } from '../harness/clients/every-partition.mjs';
 import { startCombinedNodes } from '../harness/combined-nodes.mjs';
 import { expect } from '../harness/process.mjs';
 
-export const title =
-  'a node that may open 1,024 files holds 3,000 partitions: written, read, killed, and started again with all of them';
+export const title = 'a node limited to 1,024 open files serves 3,000 partitions, also after kill -9';
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

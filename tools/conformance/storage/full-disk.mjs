@@ -9,7 +9,7 @@ import { expect, run as execute, spread, until } from '../harness/process.mjs';
 import { mountSmallDisk } from '../harness/small-disk.mjs';
 
 export const title =
-  'a producer fills the disk of a node: reads, groups and topics go on, writing too once there is room, and nothing acknowledged is lost';
+  'while the disk is full, reads, groups and topics work; writes resume when space is freed, and none is lost';
 export const needs = ['kcat', 'python', 'mount'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

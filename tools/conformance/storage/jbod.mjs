@@ -8,7 +8,7 @@ import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  "brokers with three log directories each: Kafka's tools show and move replicas under load, a broker killed meanwhile goes on with the move, and one whose disk fails goes on with the other two";
+  'replicas move between log directories under load and through kill -9, and a broker survives a failed directory';
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -4,8 +4,7 @@ import { judgeFolder } from '../harness/clients/dumped-folder.mjs';
 import { metadataOf, produceLines } from '../harness/clients/kcat.mjs';
 import { expect } from '../harness/process.mjs';
 
-export const title =
-  "Apache Kafka's dump-log reads our segments and indexes, after SIGTERM and after kill -9 with restart";
+export const title = 'kafka-dump-log reads segments and indexes, after SIGTERM and after kill -9 and a restart';
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

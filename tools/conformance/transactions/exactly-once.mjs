@@ -6,7 +6,7 @@ import { startPipeline } from '../harness/clients/pipeline.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'pipelines of librdkafka and Java write every record exactly once in transactions while brokers are killed';
+  'transactional pipelines of librdkafka and Java write every record exactly once while brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'core';
 export const timeoutMs = 600_000;

@@ -4,7 +4,7 @@ import { loadMilenaClient } from '../harness/clients/milena-zookeeper.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  "Milena's ZooKeeper client at an Apache ensemble: its session outlives every server, no watch is missed, 50,000 znodes are read";
+  "Milena's ZooKeeper client keeps its session and watches while the servers of an Apache ensemble are killed";
 export const needs = ['zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -7,7 +7,7 @@ import { killsUnderLoad } from '../harness/kills-under-load.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'three brokers in ZooKeeper mode lose, repeat and reorder nothing when brokers and controllers are killed; each controller has one successor';
+  'kill -9 of brokers and controllers in ZooKeeper mode: no record is lost, and each controller has one successor';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

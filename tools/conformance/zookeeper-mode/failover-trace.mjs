@@ -4,7 +4,7 @@ import { milenaJson } from '../harness/cluster.mjs';
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  'in ZooKeeper mode grpcurl describes what a controller tells brokers, and Jaeger shows one failover as one trace';
+  'in ZooKeeper mode grpcurl describes the controller RPCs, and Jaeger shows a failover as one trace';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -8,7 +8,7 @@ import { readProperties, reservePort, writeProperties } from '../harness/propert
 import { startZookeeperMode } from '../harness/zookeeper-mode.mjs';
 
 export const title =
-  'brokers get their ids from an Apache ZooKeeper, over TLS, and leave strangers nothing to change in their znodes';
+  'brokers get their ids from Apache ZooKeeper over TLS, and ACLs protect their znodes from other clients';
 export const needs = ['kcat', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -4,7 +4,7 @@ import { startCuratorRecipes, startKazooRecipes } from '../harness/clients/zooke
 import { expect } from '../harness/process.mjs';
 
 export const title =
-  "kazoo's and Curator's recipes while shims and controllers are killed: no exclusion violated, nobody stuck, nothing lost";
+  'the locks, elections, barriers and queues of kazoo and Curator stay correct while shims and controllers are killed';
 export const needs = ['python', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;

@@ -3,8 +3,7 @@ import { startKazoo } from '../harness/clients/kazoo.mjs';
 import { fourLetters, startZkCli, zkCli } from '../harness/clients/zkcli.mjs';
 import { expect, until } from '../harness/process.mjs';
 
-export const title =
-  'zkCli.sh and kazoo: watches fire once, survive the death of a shim without a missed event, and shims agree';
+export const title = 'watches of zkCli and kazoo fire once, and no event is missed when a shim is killed';
 export const needs = ['kcat', 'python', 'zookeeperTools'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
