@@ -11,7 +11,7 @@ export const title =
   "Kafka's tools reassign partitions, elect leaders and change features under load, and no record is lost";
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = ['libs/core/controller/src/partitions/', 'libs/server/broker-server/src/replication/'];
 export const clusterKinds = ANY_KIND;
 

@@ -9,7 +9,7 @@ export const title =
   'kcat, milena, grpcurl and zkCli agree on brokers, topics, leaders and ISR, also with a broker down';
 export const needs = ['kcat', 'grpcurl', 'zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = ['libs/server/gateway-server/', 'apps/milena/src/commands/', 'libs/core/zookeeper/'];
 export const isQuiet = true;
 

@@ -9,12 +9,15 @@ export const title =
   'no admin write fails or is lost during rolling restarts of controllers and brokers, and controller replacement';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = [
   'libs/server/controller-server/',
   'libs/server/broker-server/src/cluster/',
   'libs/server/metadata-follower/',
 ];
+
+/** A controlled shutdown hands over its work, so no write waits for a session or a request to time out. */
+const responseWithinMs = 5_000;
 
 /** The quorum as its leader describes it, asked through the gateway. */
 function quorumOf(cluster) {
@@ -124,6 +127,7 @@ export async function run(note) {
     const writers = await load.stop();
     for (const { name, failures, retries, acknowledged, slowestMs } of writers) {
       expect(failures.length === 0, `${name}: ${failures.length} writes failed: ${failures.slice(0, 3).join('; ')}`);
+      expect(slowestMs < responseWithinMs, `${name}: a write took ${Math.round(slowestMs)} ms`);
       const told = [...retries].map(([code, count]) => `${code} ${count}`).join(', ') || 'nothing';
       note(
         `${name}: ${acknowledged} acknowledged, slowest answer after ${Math.round(slowestMs)} ms; told before it asked again: ${told}`,

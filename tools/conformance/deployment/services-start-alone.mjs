@@ -12,7 +12,7 @@ export const title =
   'each service starts alone, reports NOT_SERVING without a quorum, exits with 0, and rejects a bad config key with 2';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/process/', 'libs/adapter/config/', 'tools/build/'];
 
 const aloneForMs = 5_000;

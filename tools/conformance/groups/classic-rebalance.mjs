@@ -12,7 +12,7 @@ export const title =
   'classic groups of kafkajs, @platformatic/kafka and kcat rebalance and resume after kills and restarts';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 540_000;
 export const covers = [
   'libs/core/coordinator/src/classic-groups/',
   'libs/core/coordinator/src/offsets/',

@@ -10,7 +10,7 @@ export const title =
   'KIP-848 groups of Java and librdkafka, with a classic member, rebalance while members and coordinators are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = ['libs/core/coordinator/src/consumer-groups/', 'libs/server/broker-server/src/coordinator/'];
 
 const partitions = 6;

@@ -8,7 +8,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title = '500 requests pipelined behind a waiting fetch all get their responses, in order';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/kafka-listener/'];
 export const clusterKinds = ANY_KIND;
 

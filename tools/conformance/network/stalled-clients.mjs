@@ -12,7 +12,7 @@ export const title =
   '300 consumers that stop reading and 300 unfinished requests take little memory and do not block a producer';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/kafka-listener/', 'libs/server/broker-server/src/fetch/'];
 export const clusterKinds = ANY_KIND;
 

@@ -12,7 +12,7 @@ export const title =
   '/metrics of every process passes the Prometheus linter and matches docs/metrics.md; /healthz and /readyz succeed';
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/telemetry/', 'docs/metrics.md'];
 
 const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];

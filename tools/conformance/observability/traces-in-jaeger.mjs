@@ -8,7 +8,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title = 'Jaeger shows one trace across all services for an admin call, and one for a produce request';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/telemetry/', 'libs/adapter/rpc/'];
 
 const topic = 'traced';

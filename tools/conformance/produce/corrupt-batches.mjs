@@ -9,7 +9,7 @@ export const title =
   'corrupt batches in every codec: kcat, kafkajs and the Java consumer can read past whatever the broker accepts';
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/format/record-batch/', 'libs/server/broker-server/src/produce/'];
 
 const topic = 'damaged';

@@ -7,7 +7,7 @@ export const title =
   'kcat produces a million records with idempotence and acks=all, in every codec, and consumes them unchanged';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = [
   'libs/format/record-batch/',
   'libs/server/broker-server/src/produce/',

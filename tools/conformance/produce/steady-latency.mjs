@@ -7,7 +7,7 @@ export const title =
   'a producer with acks=all, linger.ms=0 and 1,000 records per second never waits 2 s for a response';
 export const needs = ['python'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = ['libs/server/broker-server/src/produce/', 'libs/server/broker-server/src/replication/'];
 export const clusterKinds = ANY_KIND;
 

@@ -14,7 +14,7 @@ export const title =
   'controllers are restarted, then all replaced with kafka-metadata-quorum, and no admin write fails';
 export const needs = ['kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const level = (ids) => (quorum) =>

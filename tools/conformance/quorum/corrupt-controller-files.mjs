@@ -9,7 +9,7 @@ export const title =
   'a controller with a corrupt file repairs it from its peers or exits naming the file, and the quorum stays available';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = ['libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 

@@ -8,7 +8,7 @@ export const title =
   'admin reads and writes at two gateways are linearizable while active controllers are killed and paused';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = [
   'libs/core/raft/',
   'libs/server/raft-driver/',

@@ -7,7 +7,7 @@ export const title =
   'a controller without a majority never reports ready, and quorum recover restores the cluster with its topics';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/', 'libs/process/controller-process/'];
 export const isQuiet = true;
 

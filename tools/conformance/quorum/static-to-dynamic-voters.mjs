@@ -8,7 +8,7 @@ import { readProperties, writeProperties } from '../harness/properties.mjs';
 export const title = 'kafka-features upgrades a static quorum to kraft.version 1, and a controller is added';
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/core/raft/', 'libs/server/raft-driver/'];
 
 const feature = 'kraft.version';

@@ -8,7 +8,7 @@ import { readProperties, reservePort, writeProperties } from '../harness/propert
 export const title = 'a duplicate broker id is rejected; a broker with an empty disk catches up before it leads';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/server/broker-server/src/cluster/', 'libs/core/controller/src/cluster/'];
 
 const topic = 'identity';

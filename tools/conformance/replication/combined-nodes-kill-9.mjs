@@ -5,7 +5,7 @@ export const title =
   'kill -9 of combined nodes (process.roles=broker,controller): no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/process/', 'libs/core/replication/'];
 
 const rounds = 6;

@@ -1,7 +1,7 @@
 // The process that runs one case:  node case-process.mjs FILE CLUSTER-KIND [ROUNDS]
 // It prints the case's notes, then the error if there is one. The exit code is 0 if the case passed.
 import { resolve } from 'node:path';
-import { reported, watchedEnvironment } from '../harness/canaries/canaries.mjs';
+import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.mjs';
 import { clusterKinds } from '../harness/cluster-kinds.mjs';
 
 const [file = '', kind = '', rounds] = process.argv.slice(2);
@@ -11,7 +11,7 @@ Object.assign(process.env, watchedEnvironment());
 try {
   const { run } = await import(resolve(file));
   await run(console.log, { startCluster: clusterKinds[kind], ...(rounds && { rounds: Number(rounds) }) });
-  const leaks = reported(process.env, 'found');
+  const leaks = foundLeaks(process.env);
   if (leaks.length > 0) throw new Error(`a secret leaked ${leaks.length} times, first: ${JSON.stringify(leaks[0])}`);
 } catch (error) {
   console.error(error instanceof Error ? error.stack : error);

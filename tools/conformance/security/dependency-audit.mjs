@@ -12,7 +12,7 @@ export const title =
   'the audit fails on an advisory for a runtime dependency, and the SBOM lists every audited package';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['tools/check/audit.mjs', 'tools/check/sbom.mjs', 'package-lock.json'];
 
 /** Comes with @grpc/grpc-js; nothing of ours names it. */

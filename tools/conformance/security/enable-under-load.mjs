@@ -14,7 +14,7 @@ export const title =
   'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security.md, and no record fails';
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = ['libs/core/security/', 'libs/process/node-security/', 'libs/adapter/tls/'];
 
 const [topic, partitions] = ['steady', 6];

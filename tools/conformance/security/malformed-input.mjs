@@ -14,7 +14,7 @@ export const title =
   '10,000 connections send malformed input: no process crashes, clients are served, memory and descriptors are freed';
 export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = [
   'libs/adapter/kafka-listener/',
   'libs/adapter/rpc/',
@@ -128,7 +128,9 @@ export async function run(note) {
     expect(outcome.connections === connections, `only ${outcome.connections} connections in time (seed ${seed})`);
     for (const { role, id } of cluster.ready.processes) expect(cluster.isAlive(role, id), `${role} ${id} is gone`);
 
-    note(`worst admin call meanwhile: ${Math.round(await calls.stop())} ms`);
+    const slowestCallMs = Math.round(await calls.stop());
+    note(`worst admin call meanwhile: ${slowestCallMs} ms`);
+    expect(slowestCallMs < ackWithinMs, `an admin call took ${slowestCallMs} ms`);
     for (const kazoo of kazoos) {
       await kazoo.result('children', '/brokers/ids');
       expect(`${kazoo.connections}` === 'CONNECTED', `kazoo noticed: ${kazoo.connections}`);

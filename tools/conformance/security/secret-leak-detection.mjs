@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { reported, watchedEnvironment } from '../harness/canaries/canaries.mjs';
+import { foundLeaks, watchedEnvironment } from '../harness/canaries/canaries.mjs';
 import { canaryKeys } from '../harness/canaries/canary-keys.cjs';
 import { milenaJson, startCluster } from '../harness/cluster.mjs';
 import { expect, run as runCommand } from '../harness/process.mjs';
@@ -8,7 +8,7 @@ export const title =
   'the leak detector that watches every case finds a planted secret in logs, files, sockets and HTTP/2';
 export const needs = [];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['tools/conformance/harness/canaries/'];
 
 const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'];
@@ -16,7 +16,7 @@ const leaks = ['output', 'log', 'file', 'socket', 'header', 'message', 'trailer'
 async function plantedLeaksAreFound() {
   const env = watchedEnvironment();
   await runCommand(process.execPath, [join(import.meta.dirname, '..', 'harness', 'canaries', 'leak.cjs')], { env });
-  const found = JSON.stringify(reported(env, 'found'));
+  const found = JSON.stringify(foundLeaks(env));
   for (const leak of leaks) expect(found.includes(`<canary> ${leak}`), `a canary in a ${leak} is not found: ${found}`);
 }
 
@@ -42,8 +42,5 @@ async function serversHaveThem() {
 export async function run(note) {
   await plantedLeaksAreFound();
   await serversHaveThem();
-  const searched = reported(process.env, 'searched');
-  const megabytes = (way) => `${way} ${(searched.reduce((sum, each) => sum + each[way], 0) / 1e6).toFixed(1)}`;
-  note(`${canaryKeys.size} canaries; MB searched in the ${searched.length} processes that were not killed:`);
-  note(Object.keys(searched[0]).map(megabytes).join(', '));
+  note(`${canaryKeys.size} canaries`);
 }

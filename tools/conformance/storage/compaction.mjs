@@ -11,7 +11,7 @@ export const title =
   'a compacted topic retains the last value of every key while eight producers write and brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/engine/log-store/src/compaction/', 'libs/server/broker-server/src/compaction/'];
 
 const topic = 'table';

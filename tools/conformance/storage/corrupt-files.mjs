@@ -9,7 +9,7 @@ export const title =
   'with any one file removed, emptied, truncated or overwritten, a node serves all records or names the corrupt path';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = ['libs/engine/log-store/', 'libs/process/broker-process/'];
 export const isQuiet = true;
 

@@ -14,7 +14,7 @@ export const title =
   'on a full disk or a failed fsync a process exits naming path and error code, and no acknowledged write is lost';
 export const needs = ['kcat', 'python', 'failingDisk'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = [
   'libs/engine/log-store/',
   'libs/server/broker-server/src/disk/',
@@ -25,7 +25,8 @@ export const covers = [
 const topic = 'synced';
 const partitions = 3;
 const endsWithinMs = 20_000;
-const goesOnWithinMs = 15_000;
+/** Less than the broker session timeout of 9 s, because the others notice at once that a process has exited. */
+const goesOnWithinMs = 6_000;
 const comesBackWithinMs = 40_000;
 
 const folderOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);

@@ -6,7 +6,7 @@ import { expect } from '../harness/process.mjs';
 export const title = 'a node limited to 1,024 open files serves 3,000 partitions, also after kill -9';
 export const needs = ['kcat'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/engine/log-store/', 'libs/adapter/platform-node/'];
 
 const topics = 6;

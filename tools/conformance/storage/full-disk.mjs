@@ -12,7 +12,7 @@ export const title =
   'while the disk is full, reads, groups and topics work; writes resume when space is freed, and none is lost';
 export const needs = ['kcat', 'python', 'mount'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = ['libs/server/broker-server/src/disk/', 'libs/engine/log-store/'];
 export const isQuiet = true;
 

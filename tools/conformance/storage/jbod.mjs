@@ -11,7 +11,7 @@ export const title =
   'replicas move between log directories under load and through kill -9, and a broker survives a failed directory';
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/server/broker-server/src/directories/', 'libs/engine/log-store/src/directory/'];
 
 const topic = 'spread';

@@ -7,7 +7,7 @@ export const title =
   "Milena's ZooKeeper client keeps its session and watches while the servers of an Apache ensemble are killed";
 export const needs = ['zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/zookeeper-client/'];
 
 const partitions = 50_000;

@@ -10,7 +10,7 @@ export const title =
   'kill -9 of brokers and controllers in ZooKeeper mode: no record is lost, and each controller has one successor';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 360_000;
 export const covers = [
   'libs/core/zookeeper-controller/',
   'libs/server/zookeeper-controller-server/',

@@ -7,7 +7,7 @@ export const title =
   'in ZooKeeper mode grpcurl describes the controller RPCs, and Jaeger shows a failover as one trace';
 export const needs = ['kcat', 'grpcurl', 'jaeger'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = [
   'libs/server/zookeeper-controller-server/',
   'libs/server/zookeeper-driver/',

@@ -11,7 +11,7 @@ export const title =
   'brokers get their ids from Apache ZooKeeper over TLS, and ACLs protect their znodes from other clients';
 export const needs = ['kcat', 'zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/zookeeper-client/'];
 
 /** Key and certificate of localhost, signed by itself: everybody's here. */

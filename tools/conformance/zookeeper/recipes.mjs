@@ -7,7 +7,7 @@ export const title =
   'the locks, elections, barriers and queues of kazoo and Curator stay correct while shims and controllers are killed';
 export const needs = ['python', 'zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 360_000;
 export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-listener/'];
 
 const minuteMs = 60_000;

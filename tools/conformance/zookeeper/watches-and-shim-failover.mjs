@@ -6,7 +6,7 @@ import { expect, until } from '../harness/process.mjs';
 export const title = 'watches of zkCli and kazoo fire once, and no event is missed when a shim is killed';
 export const needs = ['kcat', 'python', 'zookeeperTools'];
 export const tier = 'rotation';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-listener/'];
 
 /** The brokers' session timeout here, and what a watch may take longer. */

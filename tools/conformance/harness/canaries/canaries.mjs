@@ -10,9 +10,9 @@ export function watchedEnvironment() {
   return { CONFORMANCE_CANARIES: folder, NODE_OPTIONS: `--require "${join(import.meta.dirname, 'watch.cjs')}"` };
 }
 
-/** The lines that processes with that environment have reported: `found` or `searched`. */
-export function reported(environment, kind) {
-  const file = join(environment.CONFORMANCE_CANARIES, kind);
+/** The leaks that processes with that environment have reported. */
+export function foundLeaks(environment) {
+  const file = join(environment.CONFORMANCE_CANARIES, 'found');
   const lines = existsSync(file) ? readFileSync(file, 'utf8').trim().split('\n') : [];
   return lines.map((line) => JSON.parse(line));
 }

@@ -4,31 +4,20 @@ const fs = require('node:fs');
 const { join } = require('node:path');
 const { canaryKeys, MARK } = require('./canary-keys.cjs');
 
-const folder = process.env.CONFORMANCE_CANARIES;
+const folder = process.env.CONFORMANCE_CANARIES ?? '';
 const mark = Buffer.from(MARK);
-/** Bytes searched, by the way they went. */
-const searched = { 'standard streams': 0, files: 0, sockets: 0, 'HTTP/2': 0 };
-
-function report(file, line) {
-  try {
-    fs.appendFileSync(join(/** @type {string} */ (folder), file), `${JSON.stringify(line)}\n`);
-  } catch (error) {
-    // A case has taken all its descriptors: what was found must not pass unseen.
-    if (file === 'found') throw error;
-  }
-}
 
 function search(way, written) {
   const bytes = ArrayBuffer.isView(written)
     ? Buffer.from(written.buffer, written.byteOffset, written.byteLength)
     : Buffer.from(String(written));
-  searched[way] += bytes.length;
   const at = bytes.indexOf(mark);
   if (at < 0) return;
   const around = bytes.toString('latin1', Math.max(0, at - 100), at + 60);
   // To show it to ZooKeeper is what zookeeper.digest.credentials is for.
   if (way === 'sockets' && /digest.{4}broker:/s.test(around)) return;
-  report('found', { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') });
+  const leak = { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') };
+  fs.appendFileSync(join(folder, 'found'), `${JSON.stringify(leak)}\n`);
 }
 
 /** Has `pieces` say what a call of `owner[name]` writes, and searches that. */
@@ -63,7 +52,6 @@ function watchEverything() {
       watchStream(stream, wayOf);
       for (const name of ['respond', 'sendTrailers']) if (name in stream) watch(stream, name, wayOf, asText);
     });
-  process.on('exit', () => report('searched', searched));
 }
 
 function plant() {
@@ -79,7 +67,7 @@ function plant() {
   for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
 }
 
-if (folder !== undefined && /dist[\\/]apps[\\/]|leak\.cjs$/.test(process.argv[1] ?? '')) {
+if (folder !== '' && /dist[\\/]apps[\\/]|leak\.cjs$/.test(process.argv[1] ?? '')) {
   plant();
   watchEverything();
 }
