@@ -1,9 +1,9 @@
 import { Comparison } from '../side-by-side/comparison.mjs';
-import { AskedBroker } from './asked-broker.mjs';
+import { ReadAfterWriteBroker } from './read-after-write-broker.mjs';
 
 /** The questions of case `differential/kafka-protocol`, for Apache Kafka and Milena. */
 export const comparison = new Comparison({
   folder: import.meta.dirname,
   reference: 'Kafka',
-  open: (address, run) => new AskedBroker(address, run),
+  open: (address, run) => new ReadAfterWriteBroker(address, run),
 });
