@@ -8,7 +8,7 @@ const steps = Object.entries({
   tidy: 'node tools/tidy/tidy.mjs',
   'buf breaking': 'node tools/check/proto-breaking.mjs',
   'generated files': 'node tools/generate/generate.mjs --check',
-  'conformance declarations': 'node tools/conformance/run.mjs --list',
+  'conformance cases': 'node tools/check/conformance-cases.mjs',
   'types of tools': 'tsc -p tools',
   format: 'prettier --check --log-level warn .',
   // The rule for layer boundaries reads the project graph that Nx has cached.

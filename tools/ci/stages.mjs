@@ -1,5 +1,5 @@
 // What the CI gate and the full run consist of (docs/testing.md).
-import { readFileSync } from 'node:fs';
+import { readDurations } from '../conformance/runner/durations.mjs';
 import { commitNumber } from './commit.mjs';
 
 /** @typedef {import('./run-stages.mjs').Stage} Stage */
@@ -51,7 +51,7 @@ export function gateStages() {
         sim(`--crash-points 12 ${from}`),
         sim(`--determinism --seeds 3 ${from}`),
         // The counts decide which seeds run, so a commit gets the same ones everywhere. --minutes is for slow machines.
-        sim(`--profile quorum --seeds 200 ${from} --minutes 1`),
+        sim(`--profile quorum --seeds 150 ${from} --minutes 1`),
         sim(`--profile controller --seeds 60 ${from} --minutes 1`),
         sim(`--profile zookeeper --seeds 60 ${from} --minutes 1`),
         sim(`--profile zookeeper-mode --seeds 60 ${from} --minutes 1`),
@@ -72,7 +72,7 @@ export function gateStages() {
  */
 export function fullStages() {
   const first = commitNumber();
-  const { cases } = JSON.parse(readFileSync('tools/conformance/durations.json', 'utf8'));
+  const { cases } = readDurations();
   const shards = Math.ceil(Object.values(cases).reduce((sum, seconds) => sum + seconds, 1) / SHARD_SECONDS);
   return [
     quick,

@@ -1,10 +1,11 @@
 // `npm run conformance`: runs unmodified clients and Apache Kafka's own tools against real Milena processes.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { parseArgs } from 'node:util';
 import { buildIfChanged } from '../build/if-changed.mjs';
 import { changedPaths, commitNumber } from '../ci/commit.mjs';
 import { unmet } from './harness/prerequisites.mjs';
+import { readDurations, writeDurations } from './runner/durations.mjs';
 import { findCases, TIERS } from './runner/find-cases.mjs';
 import { junitReport } from './runner/junit-report.mjs';
 import { abortCases, runCase } from './runner/run-case.mjs';
@@ -29,8 +30,7 @@ Example: npm run conformance -- --only groups/`;
 /** A plan that fills --seconds exactly must not lose its last case to a little noise. */
 const OVERRUN_MAX = 1.1;
 
-const durationsFile = join(import.meta.dirname, 'durations.json');
-const durations = JSON.parse(readFileSync(durationsFile, 'utf8'));
+const durations = readDurations();
 const options = readOptions();
 /** @type {import('./runner/junit-report.mjs').CaseResult[]} */
 const results = [];
@@ -106,9 +106,8 @@ function list(cases) {
 function report(result) {
   const { name, outcome, seconds, reason, notes } = result;
   results.push(result);
-  console.log(
-    `${{ passed: 'ok     ', failed: 'FAILED ', skipped: 'SKIPPED' }[outcome]} ${name} (${seconds.toFixed(0)} s)`,
-  );
+  if (outcome === 'skipped') return console.log(`SKIPPED ${name}: ${reason}`);
+  console.log(`${outcome === 'passed' ? 'ok     ' : 'FAILED '} ${name} (${seconds.toFixed(0)} s)`);
   for (const text of [notes, reason]) if (text) console.log(text.replaceAll(/^/gm, '        '));
 }
 
@@ -144,7 +143,7 @@ function recordDurations(all) {
   for (const { name, outcome, seconds } of results)
     if (outcome === 'passed') durations.cases[name] = Math.ceil(seconds);
   const recorded = all.filter(({ name }) => name in durations.cases).map(({ name }) => [name, durations.cases[name]]);
-  writeFileSync(durationsFile, `${JSON.stringify({ ...durations, cases: Object.fromEntries(recorded) }, null, 2)}\n`);
+  writeDurations({ ...durations, cases: Object.fromEntries(recorded) });
 }
 
 async function main() {
@@ -156,8 +155,8 @@ async function main() {
   buildIfChanged();
   await installPrerequisites(selected);
   const { quiet = [], busy = [], alone = [] } = Object.groupBy(selected, ({ lane }) => lane);
-  await Promise.all([runLane(quiet), runLane(busy)]);
   await runLane(alone);
+  await Promise.all([runLane(quiet), runLane(busy)]);
   for (const { name } of omitted)
     report({ name, outcome: 'skipped', seconds: 0, reason: 'it covers a changed path, but no time is left' });
   if (options.record) recordDurations(all);

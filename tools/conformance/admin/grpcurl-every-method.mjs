@@ -7,8 +7,8 @@ import { expect, until } from '../harness/process.mjs';
 
 export const title = 'grpcurl, buf curl and JSON over HTTP call every admin method, and errors carry their reason';
 export const needs = ['kcat', 'python', 'grpcurl'];
-export const tier = 'core';
-export const timeoutMs = 600_000;
+export const tier = 'rotation';
+export const timeoutMs = 420_000;
 export const covers = ['libs/server/gateway-server/', 'proto/milena/admin/', 'libs/process/gateway-process/'];
 
 const visibleWithinMs = 1_000;

@@ -10,7 +10,7 @@ export const title =
   'eight clients use topics, codecs, groups, transactions and admin APIs, and survive a broker failure';
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 360_000;
 export const covers = [
   'libs/server/broker-server/src/api/',
   'tools/conformance/harness/client-matrix/',

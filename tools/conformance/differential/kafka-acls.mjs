@@ -8,7 +8,7 @@ export const title =
   'with the same ACLs, Apache Kafka and Milena allow and deny the same requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
   'libs/server/broker-server/src/api/permissions/',

@@ -6,8 +6,8 @@ import { comparison } from '../harness/same-output/comparison.mjs';
 export const title =
   "Kafka's command-line tools give the same output and exit code against Milena, except for the listed differences";
 export const needs = ['kcat', 'kafkaTools'];
-export const tier = 'core';
-export const timeoutMs = 600_000;
+export const tier = 'rotation';
+export const timeoutMs = 300_000;
 export const covers = ['libs/server/broker-server/src/api/', 'tools/conformance/harness/same-output/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };

@@ -7,7 +7,7 @@ export const title =
   'Apache Kafka and Milena respond alike to the same raw requests, except for the listed differences';
 export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = [
   'libs/server/broker-server/src/api/',
   'libs/format/kafka-protocol/',

@@ -6,7 +6,7 @@ import { comparison } from '../harness/same-znodes/comparison.mjs';
 export const title = 'Apache ZooKeeper and Milena respond alike to the same packets, except for the listed differences';
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 120_000;
 export const covers = [
   'libs/core/zookeeper/',
   'libs/server/zookeeper-server/',

@@ -12,7 +12,7 @@ import { loginStories, users } from '../harness/secured/zookeeper-logins.mjs';
 export const title = 'SASL authentication on the ZooKeeper port, optional and required, behaves as in Apache ZooKeeper';
 export const needs = ['zookeeperTools'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = ['libs/core/security/', 'libs/adapter/zookeeper-listener/'];
 export const isQuiet = true;
 

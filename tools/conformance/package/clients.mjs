@@ -9,7 +9,7 @@ import { expect } from '../harness/process.mjs';
 export const title = 'kafkajs, @platformatic/kafka and librdkafka work with milena-kafka';
 export const needs = ['python'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = ['apps/milena-kafka/', 'tools/conformance/harness/package/'];
 
 const passedMin = 40;

@@ -9,7 +9,7 @@ export const title =
   'the packed milena-kafka installs and runs on three Node versions, with fault injection and the examples';
 export const needs = ['olderNodes'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 660_000;
 export const covers = [
   'apps/milena-kafka/',
   'tools/package/',

@@ -5,7 +5,7 @@ export const title =
   'ten rounds of kill -9 of the busiest broker and the active controller: no record is lost, duplicated or reordered';
 export const needs = ['kcat', 'python'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 180_000;
 export const covers = [
   'libs/core/replication/',
   'libs/server/broker-server/src/replication/',

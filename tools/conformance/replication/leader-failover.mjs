@@ -9,7 +9,7 @@ import { expect, median, spread, until } from '../harness/process.mjs';
 export const title =
   'after kill -9 of a partition leader, the new leader acknowledges writes within the failover bound';
 export const needs = ['kcat', 'python'];
-export const tier = 'core';
+export const tier = 'rotation';
 export const timeoutMs = 600_000;
 export const covers = [
   'libs/core/controller/src/partitions/',

@@ -8,8 +8,8 @@ import { spread, until } from '../harness/process.mjs';
 export const title =
   'after kill -9 of every process, with one broker staying down, all partitions get leaders and no record is lost';
 export const needs = ['kcat', 'python'];
-export const tier = 'core';
-export const timeoutMs = 600_000;
+export const tier = 'rotation';
+export const timeoutMs = 240_000;
 export const covers = [
   'libs/core/controller/src/partitions/',
   'libs/server/broker-server/src/cluster/',

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 /** @typedef {import('./find-cases.mjs').Case} Case */
-/** @typedef {{ cases: Record<string, number>, prerequisites: Record<string, number> }} Durations In seconds. */
+/** @typedef {import('./durations.mjs').Durations} Durations */
 
 /** The recorded duration of a case; its timeout if none is recorded yet. */
 export const expectedSeconds = ({ name, timeoutMs }, durations) => durations.cases[name] ?? timeoutMs / 1000;

@@ -19,7 +19,7 @@ import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 export const title = 'every authentication mechanism works on every port, failures give a reason, and no secret leaks';
 export const needs = ['kcat', 'python', 'kafkaTools', 'zookeeperTools', 'grpcurl'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
   'libs/process/node-security/',

@@ -9,7 +9,7 @@ export const title =
   'transactional pipelines of librdkafka and Java write every record exactly once while brokers are killed';
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'core';
-export const timeoutMs = 600_000;
+export const timeoutMs = 240_000;
 export const covers = ['libs/core/coordinator/src/transactions/', 'libs/server/broker-server/src/transactions/'];
 
 const partitions = 4;

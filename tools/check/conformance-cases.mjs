@@ -1,0 +1,14 @@
+// Part of `npm run check`: the conformance cases have valid declarations, and the core tier fits its share of the gate.
+import { readDurations } from '../conformance/runner/durations.mjs';
+import { findCases } from '../conformance/runner/find-cases.mjs';
+import { plannedSeconds } from '../conformance/runner/select-cases.mjs';
+
+const CORE_SECONDS_MAX = 12 * 60;
+
+const core = (await findCases()).filter(({ tier }) => tier === 'core');
+const seconds = plannedSeconds(core, readDurations());
+if (seconds > CORE_SECONDS_MAX) {
+  console.error(`The core conformance tier takes ${seconds} s, but its budget is ${CORE_SECONDS_MAX} s.`);
+  console.error('Record the durations of new cases (--record), or move a case to the tier `rotation`.');
+  process.exitCode = 1;
+}
