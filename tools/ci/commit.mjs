@@ -1,9 +1,11 @@
 // What CI derives from the commit under test: a number that selects seeds and cases, and the paths that changed.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 
 const SECONDS_PER_DAY = 86_400;
 
 const git = (...args) => execFileSync('git', args, { encoding: 'utf8', maxBuffer: 64 << 20 }).trim();
+/** For commands that look for a commit: the output is empty when there is none. */
+const findCommit = (...args) => spawnSync('git', args, { encoding: 'utf8' }).stdout.trim();
 
 /**
  * A number below 2^28 that differs from commit to commit. It comes from the hash of the commit's tree, so a commit
@@ -16,18 +18,25 @@ export const commitNumber = () => Number.parseInt(git('rev-parse', 'HEAD^{tree}'
  * point where the branch left origin/main, else (on main itself) the newest commit a day older than HEAD.
  */
 export function changedPaths() {
-  const base = process.env.CI_BASE || branchPoint() || dayOldCommit() || 'HEAD';
+  const base = configuredBase() || branchPoint() || dayOldCommit() || 'HEAD';
   const changed = [git('diff', '--name-only', base, '--'), git('ls-files', '--others', '--exclude-standard')];
   return changed.flatMap((output) => output.split('\n')).filter((path) => path !== '');
 }
 
+function configuredBase() {
+  const { CI_BASE = '' } = process.env;
+  if (CI_BASE === '') return '';
+  const base = findCommit('rev-parse', '--verify', '--quiet', `${CI_BASE}^{commit}`);
+  if (base === '') console.error(`ci: ignoring CI_BASE, because this clone has no commit ${CI_BASE}`);
+  return base;
+}
+
 function branchPoint() {
-  if (git('branch', '--remotes', '--list', 'origin/main') === '') return undefined;
-  const base = git('merge-base', 'HEAD', 'origin/main');
-  return base === git('rev-parse', 'HEAD') ? undefined : base;
+  const base = findCommit('merge-base', 'HEAD', 'origin/main');
+  return base === git('rev-parse', 'HEAD') ? '' : base;
 }
 
 function dayOldCommit() {
   const committedAt = Number(git('log', '-1', '--format=%ct'));
-  return git('rev-list', '-1', '--first-parent', `--before=${committedAt - SECONDS_PER_DAY}`, 'HEAD');
+  return findCommit('rev-list', '-1', '--first-parent', `--before=${committedAt - SECONDS_PER_DAY}`, 'HEAD');
 }

@@ -172,6 +172,9 @@ const providers = {
     }),
 };
 
+/** What a case may list in `needs`. */
+export const PREREQUISITES = Object.keys(providers);
+
 const under = new Map();
 
 /** Meets a need, once. Nothing is built while a case runs: a busy machine would be measured, not the cluster. */

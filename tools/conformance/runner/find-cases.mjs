@@ -3,6 +3,7 @@ import { existsSync, globSync } from 'node:fs';
 import { join } from 'node:path';
 import { needsOfKind } from '../harness/cluster-kinds.mjs';
 import { root } from '../harness/cluster.mjs';
+import { PREREQUISITES } from '../harness/prerequisites.mjs';
 
 /** `core` runs in every CI gate, `rotation` in the gates that select it, `full` only in `.ci/run full`. */
 export const TIERS = ['core', 'rotation', 'full'];
@@ -35,10 +36,10 @@ export async function findCases() {
 /** @returns {Case[]} */
 function casesOf(path, declared) {
   const file = `tools/conformance/${path}`;
-  const problem = findProblem(declared);
+  const { clusterKinds = ['quorum'], gateClusterKinds = clusterKinds.slice(0, 1) } = declared;
+  const problem = findProblem({ ...declared, clusterKinds, gateClusterKinds });
   if (problem !== undefined) throw new Error(`${file}: ${problem}`);
   const { title, tier, timeoutMs, covers, needs, isQuiet, isAlone } = declared;
-  const { clusterKinds = ['quorum'], gateClusterKinds = clusterKinds.slice(0, 1) } = declared;
   return clusterKinds.map((kind) => ({
     name: path.replace(/\.mjs$/, kind === 'quorum' ? '' : `@${kind}`),
     file,
@@ -52,10 +53,14 @@ function casesOf(path, declared) {
   }));
 }
 
-function findProblem({ title, tier, timeoutMs, covers, needs, run }) {
+function findProblem({ title, tier, timeoutMs, covers, needs, run, clusterKinds, gateClusterKinds }) {
+  const isAmong = (values, allowed) => Array.isArray(values) && values.every((value) => allowed.includes(value));
+  const kinds = Object.keys(needsOfKind);
   if (typeof title !== 'string') return 'the case must export a `title`';
   if (typeof run !== 'function') return 'the case must export a `run` function';
-  if (!Array.isArray(needs)) return '`needs` must be a list of prerequisites';
+  if (!isAmong(needs, PREREQUISITES)) return `\`needs\` must be a list of: ${PREREQUISITES.join(', ')}`;
+  if (!isAmong(clusterKinds, kinds)) return `\`clusterKinds\` must be a list of: ${kinds.join(', ')}`;
+  if (!isAmong(gateClusterKinds, clusterKinds)) return '`gateClusterKinds` must be a subset of `clusterKinds`';
   if (!TIERS.includes(tier)) return `\`tier\` must be one of ${TIERS.join(', ')}`;
   if (!(timeoutMs > 0)) return '`timeoutMs` must be a positive number';
   if (!Array.isArray(covers) || covers.length === 0) return '`covers` must list at least one path';

@@ -35,7 +35,8 @@ export async function runCase({ file, kind, timeoutMs }, rounds) {
   const printed = readFileSync(stderr, 'utf8').trim();
   const notes = readFileSync(stdout, 'utf8').trim();
   cleanUp(folder);
-  const cause = child.killed ? `timed out after ${timeoutMs / 1000} s` : printed || `exited with ${code ?? signal}`;
+  const timeout = child.killed ? `timed out after ${timeoutMs / 1000} s\n` : '';
+  const cause = `${timeout}${printed}`.trim() || `exited with ${code ?? signal}`;
   return { seconds: (performance.now() - started) / 1000, notes, error: code === 0 ? undefined : cause };
 }
 
