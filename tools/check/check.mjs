@@ -4,7 +4,7 @@ import { spawn } from 'node:child_process';
 import { performance } from 'node:perf_hooks';
 
 const steps = Object.entries({
-  types: 'tsc -b',
+  types: 'tsc -b --stopBuildOnErrors',
   tidy: 'node tools/tidy/tidy.mjs',
   'buf breaking': 'node tools/check/proto-breaking.mjs',
   'generated files': 'node tools/generate/generate.mjs --check',
