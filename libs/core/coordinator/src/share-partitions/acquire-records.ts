@@ -1,6 +1,9 @@
 import { isDone, isFree, type Acquisition, type RecordRun } from './record-run';
 import type { RecordRuns } from './record-runs';
 
+/** Limit on the runs (state batches) of a share partition, as a multiple of its record lock limit. */
+const RUNS_PER_LOCK = 4;
+
 /** A batch as it was read from the log. */
 export interface ReadBatch {
   readonly firstOffset: number;
@@ -41,8 +44,7 @@ export function acquireRecords(runs: RecordRuns, acquiring: Acquiring, locksMax:
     position = Math.max(position, firstOffset);
     if (isSkipped === true) giveUp(runs, position, lastOffset);
     else {
-      const room = locksMax - (runs.endOffset - runs.startOffset - doneRecords(runs));
-      const last = Math.min(lastOffset, runs.endOffset + Math.max(0, room) - 1);
+      const last = Math.min(lastOffset, runs.endOffset + newRecordsMax(runs, locksMax) - 1);
       extend(runs, last);
       for (const run of runs.within(position, last).filter(isFree)) {
         const end = isStrict ? Math.min(run.last, run.first + recordsMax - count - 1) : run.last;
@@ -73,10 +75,12 @@ function add(acquired: AcquiredRange[], range: AcquiredRange, ofRange: number): 
   return ofRange + size;
 }
 
-function doneRecords(runs: RecordRuns): number {
-  let count = 0;
-  for (const run of runs) if (isDone(run)) count += run.last - run.first + 1;
-  return count;
+/** How many records beyond the end offset may become in flight before the limit on record locks or on runs is reached. */
+export function newRecordsMax(runs: RecordRuns, locksMax: number): number {
+  if (runs.length >= RUNS_PER_LOCK * locksMax) return 0;
+  let inFlight = 0;
+  for (const run of runs) if (!isDone(run)) inFlight += run.last - run.first + 1;
+  return Math.max(0, locksMax - inFlight);
 }
 
 /** Records that nobody was given before become known. */

@@ -21,6 +21,7 @@ function run(seed: number) {
   const [accepted, rejected, given] = [new Set<number>(), new Set<number>(), new Map<number, number>()];
 
   function acquire(memberId: string): void {
+    if (!shared.canAcquire(LIMITS)) return;
     const from = shared.nextOffset;
     const first = from - (from % 5);
     const batches = [0, 5, 10]

@@ -119,7 +119,23 @@ describe('a partition that a group shares', () => {
       { firstOffset: 3, lastOffset: 4, deliveryCount: 1 },
       { firstOffset: 6, lastOffset: 7, deliveryCount: 1 },
     ]);
-    expect([shared.startOffset, shared.hasRoom(limits)]).toEqual([3, false]);
+    expect([shared.startOffset, shared.canAcquire(limits)]).toEqual([3, false]);
+  });
+
+  it('redelivers, but acquires no new records, at the limit on state batches', () => {
+    const limits = { deliveriesMax: 5, locksMax: 2 };
+    const states = Array.from({ length: 8 }, (_, offset) => {
+      const state = offset === 0 ? 'available' : offset % 2 === 0 ? 'archived' : 'acknowledged';
+      return { firstOffset: offset, lastOffset: offset, state, deliveryCount: 1 } as const;
+    });
+    const shared = new SharePartition({ startOffset: 0, deliveryCompleteCount: 7, batches: states });
+    const batches = [{ firstOffset: 0, lastOffset: 9 }];
+    expect(shared.acquire({ ...ALL, memberId: 'a', batches }, limits)).toEqual([
+      { firstOffset: 0, lastOffset: 0, deliveryCount: 2 },
+    ]);
+    expect(shared.canAcquire(limits)).toBe(false);
+    shared.release('a', limits);
+    expect(shared.canAcquire(limits)).toBe(true);
   });
 
   it('forgets what the log has lost', () => {

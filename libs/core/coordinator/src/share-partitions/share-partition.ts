@@ -1,8 +1,8 @@
 import { failure, success, type Result } from '@milena/model';
 import type { DeliveryState, ShareProgress, StateBatch } from '../share-state/share-state';
-import { acquireRecords, type AcquiredRange, type Acquiring } from './acquire-records';
+import { acquireRecords, newRecordsMax, type AcquiredRange, type Acquiring } from './acquire-records';
 import type { Acknowledgement, AcknowledgementType } from './acknowledgement';
-import { isDone, isFree, isHeld, type RecordRun } from './record-run';
+import { isFree, isHeld, type RecordRun } from './record-run';
 import { RecordRuns } from './record-runs';
 
 /** What is configured for the records of a share group. */
@@ -12,9 +12,6 @@ export interface SharePartitionLimits {
   /** `share.partition.max.record.locks`: records given out and not done with. */
   readonly locksMax: number;
 }
-
-/** Ranges of different fates that are remembered, as a multiple of the records that may be given out. */
-const RUNS_PER_LOCK = 4;
 
 /** Records that members had and that nobody gets any more. */
 export interface GivenUpRecords {
@@ -69,11 +66,12 @@ export class SharePartition {
     return this.#runs.endOffset;
   }
 
-  /** Whether somebody can be given records that nobody has been given yet. */
-  hasRoom({ locksMax }: SharePartitionLimits): boolean {
-    let open = 0;
-    for (const run of this.#runs) if (!isDone(run)) open += run.last - run.first + 1;
-    return open < locksMax && this.#runs.length < RUNS_PER_LOCK * locksMax;
+  /**
+   * Whether a member can acquire records from `nextOffset`. The limits apply only to new records: in-flight records that are
+   * available again can always be acquired, because only their redelivery brings the partition back below the limits.
+   */
+  canAcquire({ locksMax }: SharePartitionLimits): boolean {
+    return this.nextOffset < this.#runs.endOffset || newRecordsMax(this.#runs, locksMax) > 0;
   }
 
   /** When the first lock ends, on the monotonic clock; undefined while nobody has anything. */

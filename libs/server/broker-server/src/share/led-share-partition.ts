@@ -96,7 +96,7 @@ export class LedSharePartition {
     if (logStartOffset > shared.startOffset) shared.logBeginsAt(logStartOffset);
     const from = shared.nextOffset;
     const { isolation, ...limits } = settings();
-    if (from >= partition.readableEnd(isolation) || !shared.hasRoom(limits)) return undefined;
+    if (from >= partition.readableEnd(isolation) || !shared.canAcquire(limits)) return undefined;
     const read = readToShare(partition, { from, isolation, bytes });
     if (!read.ok) return read.error.code;
     return read.value.batches.length === 0 ? undefined : read.value;

@@ -163,6 +163,25 @@ describe('a share group', () => {
     expect(await brokers.take(1, 'o', 0, { recordsMax: 1 })).toEqual([[1, 1, 3]]);
   });
 
+  test('redelivers at the record lock limit, after a lock timeout and after a leader change', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    const name = 'share.partition.max.record.locks';
+    brokers.log.append([{ type: 'ConfigRecord', resourceType: 'GROUP', resourceName: 'g', name, value: '100' }]);
+    await brokers.produced(1, Array<string>(100).fill('x'));
+    await brokers.join('m');
+    const all = { recordsMax: 500, batchSize: 500 };
+    expect(await brokers.take(1, 'm', 0, all)).toEqual([[0, 99, 1]]);
+    expect(await brokers.take(1, 'n', 0, all)).toEqual([]);
+    await brokers.time.advance(30_000);
+    expect(await brokers.take(1, 'n', 1, all)).toEqual([[0, 99, 2]]);
+    brokers.changePartition({ leader: 2 });
+    await brokers.time.advance(1_000);
+    expect(await brokers.take(2, 'n', 0, all)).toEqual([[0, 99, 2]]);
+    expect(await brokers.say(2, 'n', 1, accept(0, 99))).toBe('NONE');
+    expect(await brokers.take(2, 'n', 2, all)).toEqual([[100, 104, 1]]);
+  });
+
   test('gives records to the next one at once when the connection of a member is closed', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
