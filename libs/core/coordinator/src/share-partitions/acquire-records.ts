@@ -1,5 +1,6 @@
 import { isDone, isFree, type Acquisition, type RecordRun } from './record-run';
 import type { RecordRuns } from './record-runs';
+import { throttledRecordsMax } from './throttled-records-max';
 
 /** Limit on the runs (state batches) of a share partition, as a multiple of its record lock limit. */
 const RUNS_PER_LOCK = 4;
@@ -32,11 +33,20 @@ export interface AcquiredRange {
   readonly deliveryCount: number;
 }
 
-/** Gives a member what nobody has of the batches, at most `locksMax` records that nobody was given before. */
-export function acquireRecords(runs: RecordRuns, acquiring: Acquiring, locksMax: number): readonly AcquiredRange[] {
+/**
+ * Acquires the available records of the batches for a member, and new records up to the `locksMax` limit. Throttled records
+ * (see `throttledRecordsMax`) are acquired only together with records of the same delivery count.
+ */
+export function acquireRecords(
+  runs: RecordRuns,
+  acquiring: Acquiring,
+  { locksMax, deliveriesMax }: { readonly locksMax: number; readonly deliveriesMax: number },
+): readonly AcquiredRange[] {
   const { memberId, untilMs, recordsMax, isStrict, batchSize } = acquiring;
   const acquired: AcquiredRange[] = [];
   let [position, count, ofRange] = [Math.max(acquiring.from, runs.startOffset), 0, 0];
+  let countMax = isStrict ? recordsMax : Infinity;
+  let isThrottled = false;
   for (const { firstOffset, lastOffset, isSkipped } of acquiring.batches) {
     if (lastOffset < position) continue;
     if (count >= recordsMax) break;
@@ -47,12 +57,19 @@ export function acquireRecords(runs: RecordRuns, acquiring: Acquiring, locksMax:
       const last = Math.min(lastOffset, runs.endOffset + newRecordsMax(runs, locksMax) - 1);
       extend(runs, last);
       for (const run of runs.within(position, last).filter(isFree)) {
-        const end = isStrict ? Math.min(run.last, run.first + recordsMax - count - 1) : run.last;
-        if (end < run.first) break;
+        // A delivery is a complete batch or, where batches are small, as much of the run as the member requests.
+        const runLast = runs.within(run.first, run.first + recordsMax - 1)[0]?.last ?? run.last;
+        const records = Math.max(lastOffset - firstOffset, runLast - run.first) + 1;
+        const throttledMax = throttledRecordsMax({ deliveryCount: run.deliveryCount, records }, deliveriesMax);
         const deliveryCount = run.deliveryCount + 1;
+        isThrottled ||= throttledMax < Infinity;
+        if (count === 0) countMax = Math.min(countMax, throttledMax);
+        else if (isThrottled && acquired.some((range) => range.deliveryCount !== deliveryCount)) return acquired;
+        const end = Math.min(run.last, run.first + countMax - count - 1);
         runs.change(run.first, end, (each) => ({ ...each, deliveryCount, acquisition: { memberId, untilMs } }));
         count += end - run.first + 1;
         ofRange = add(acquired, { firstOffset: run.first, lastOffset: end, deliveryCount }, ofRange);
+        if (count >= countMax) return acquired;
       }
       if (last < lastOffset) break;
     }

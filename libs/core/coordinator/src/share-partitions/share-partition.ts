@@ -85,8 +85,8 @@ export class SharePartition {
   }
 
   /** Gives a member what nobody has of what was read. */
-  acquire(acquiring: Acquiring, { locksMax }: SharePartitionLimits): readonly AcquiredRange[] {
-    const acquired = acquireRecords(this.#runs, acquiring, locksMax);
+  acquire(acquiring: Acquiring, limits: SharePartitionLimits): readonly AcquiredRange[] {
+    const acquired = acquireRecords(this.#runs, acquiring, limits);
     this.#runs.trim();
     return acquired;
   }
