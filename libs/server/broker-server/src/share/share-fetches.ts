@@ -47,7 +47,8 @@ export class ShareFetches {
   /** Answers when there are `minBytes` or an error, or the time is over. */
   async fetch(fetch: ShareFetch): Promise<readonly SharedRecordsFetched[]> {
     const { clock } = this.platform;
-    const untilMs = clock.monotonicMs() + fetch.maxWaitMs;
+    // MaxBytes 0 acquires nothing, so it must not wait: it would take the wake-up of a member that wants records.
+    const untilMs = clock.monotonicMs() + (fetch.maxBytes > 0 ? fetch.maxWaitMs : 0);
     // Whoever is asked first gives the most: another one each time.
     const first = (this.#requests += 1) % Math.max(1, fetch.partitions.length);
     const partitions = [...fetch.partitions.slice(first), ...fetch.partitions.slice(0, first)];
@@ -71,7 +72,7 @@ export class ShareFetches {
     let bytes = 0;
     for (const { topicId, partition } of partitions) {
       const here = this.partitions.find({ groupId, topicId, partition });
-      const read = here.ok && (bytes === 0 || bytes < maxBytes) ? here.value.led.read(maxBytes - bytes) : undefined;
+      const read = here.ok && bytes < maxBytes ? here.value.led.read(maxBytes - bytes) : undefined;
       if (!here.ok) failed.push({ topicId, partition, error: here.error.code, ...NOTHING });
       else if (typeof read === 'string') failed.push({ topicId, partition, error: read, ...NOTHING });
       else found.push({ topicId, partition, shared: here.value, read });

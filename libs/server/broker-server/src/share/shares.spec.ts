@@ -182,6 +182,15 @@ describe('a share group', () => {
     expect(await brokers.take(2, 'n', 2, all)).toEqual([[100, 104, 1]]);
   });
 
+  test('acquires no records for a fetch with MaxBytes 0', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    await brokers.join('m');
+    expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
+    expect(await brokers.take(1, 'm', 1, { maxBytes: 0 })).toEqual([]);
+    expect(await brokers.take(1, 'm', 2, { maxBytes: 1 })).toEqual([[2, 2, 1]]);
+  });
+
   test('gives records to the next one at once when the connection of a member is closed', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
