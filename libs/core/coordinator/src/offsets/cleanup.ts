@@ -6,7 +6,7 @@ import type { GroupImage } from '../image/groups-image';
 import type { CommittedOffset, CoordinatorRecord } from '../records/coordinator-record';
 import { readByStreams } from '../streams-groups/offset-checks';
 import { deleteGroup, deleteKeptGroup } from './delete-group';
-import { offsetTombstone } from './delete-offsets';
+import { offsetTombstone, offsetTombstones } from './delete-offsets';
 import { isConsumerOffsetExpired, isOffsetExpired } from './offset-expiry';
 
 /** Records one pass may write, so that requests get their turn; the rest is done by the next pass. */
@@ -26,7 +26,7 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
     }
     const group = groups.find(groupId);
     if (group === undefined || group.state === 'Dead') continue;
-    const { expired, remaining } = sort(groupId, kept, (topic, committed) =>
+    const { expired, remaining } = findExpired(context, groupId, (topic, committed) =>
       isOffsetExpired(group, { topic, committed }, retention),
     );
     budget -= expired.length;
@@ -50,7 +50,7 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
   const retention = { wallMs: context.now().wallMs, retentionMs: context.settings.offsetsRetentionMs };
   const ofStreams = streams === undefined ? new Set<string>() : readByStreams(streams);
   const subscribed = consumer === undefined ? ofStreams : subscribedNames(consumer);
-  const { expired, remaining } = sort(groupId, kept, (topic, committed) =>
+  const { expired, remaining } = findExpired(context, groupId, (topic, committed) =>
     isConsumerOffsetExpired(subscribed, { topic, committed }, retention),
   );
   if (expired.length > 0) context.outbox.count('offset expiration', expired.length);
@@ -65,29 +65,33 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
   return expired.length + 1;
 }
 
-/** Forgets what was committed for topics that are gone. True when more remains. */
+/** Deletes the committed and pending offsets of deleted topics. True when more remains. */
 export function forgetTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
   let budget = PASS_RECORDS_MAX;
   for (const [groupId, kept] of context.image().entries()) {
     if (budget <= 0) return true;
-    const { expired } = sort(groupId, kept, (topic) => topics.has(topic));
-    budget -= expired.length;
-    writeTombstones(context, 'offsets of deleted topics', expired);
-    if (expired.length > 0) context.outbox.count('offset deletion', expired.length);
+    const tombstones = offsetTombstones(groupId, kept, (topic) => topics.has(topic));
+    budget -= tombstones.length;
+    writeTombstones(context, 'offsets of deleted topics', tombstones);
+    if (tombstones.length > 0) context.outbox.count('offset deletion', tombstones.length);
   }
   return false;
 }
 
-function sort(
+/** Tombstones for the expired offsets of a group, and the number of committed offsets that remain. */
+function findExpired(
+  context: GroupContext,
   groupId: string,
-  { offsets }: GroupImage,
-  isGone: (topic: string, committed: CommittedOffset) => boolean,
+  isExpired: (topic: string, committed: CommittedOffset) => boolean,
 ): { readonly expired: readonly CoordinatorRecord[]; readonly remaining: number } {
+  const image = context.image();
   const expired: CoordinatorRecord[] = [];
   let remaining = 0;
-  for (const [topic, partitions] of offsets) {
+  for (const [topic, partitions] of image.group(groupId)?.offsets ?? []) {
     for (const [partition, committed] of partitions) {
-      if (isGone(topic, committed)) expired.push(offsetTombstone(groupId, topic, partition));
+      // A tombstone would also delete the pending offset of an open transaction.
+      const expires = isExpired(topic, committed) && !image.isPending(groupId, topic, partition);
+      if (expires) expired.push(offsetTombstone(groupId, topic, partition));
       else remaining += 1;
     }
   }

@@ -7,7 +7,7 @@ import { forgettingOf } from '../consumer-groups/forget-group';
 import { forgettingOfShareGroup } from '../share-groups/replay-share-group';
 import { forgettingStreams } from '../streams-groups/leave-streams-group';
 import { groupWriteError } from '../write-errors';
-import { offsetTombstone } from './delete-offsets';
+import { offsetTombstones } from './delete-offsets';
 
 /** Records of one batch, so that none grows beyond what a broker takes. */
 const BATCH_RECORDS_MAX = 1_000;
@@ -62,12 +62,7 @@ function writeAll(
 
 /** Records that forget a group; the group itself comes last, so that a deletion cut short can be made again. */
 function groupTombstones(groupId: string, kept: GroupImage | undefined): CoordinatorRecord[] {
-  const records: CoordinatorRecord[] = [];
-  for (const [topic, offsets] of kept?.offsets ?? []) {
-    for (const partition of offsets.keys()) records.push(offsetTombstone(groupId, topic, partition));
-  }
-  // A transaction that is committed later must bring nothing back.
-  for (const { topic, partition } of kept?.pending ?? []) records.push(offsetTombstone(groupId, topic, partition));
+  const records = kept === undefined ? [] : offsetTombstones(groupId, kept, () => true);
   if (kept?.metadata !== undefined) records.push({ type: 'GroupMetadata', groupId, value: undefined });
   if (kept?.consumer !== undefined) {
     records.push(...forgettingOf(kept.consumer).map((change) => ({ ...change, groupId })));

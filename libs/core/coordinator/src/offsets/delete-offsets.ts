@@ -2,7 +2,7 @@ import type { ErrorName } from '@milena/model';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic-groups/subscribed-topics';
 import type { GroupContext } from '../group-context';
-import type { GroupsImage } from '../image/groups-image';
+import type { GroupImage, GroupsImage } from '../image/groups-image';
 import type { DeleteOffsetsRequest, DeleteOffsetsResponse } from '../offset-requests';
 import type { Respond } from '../outbox';
 import type { CoordinatorRecord } from '../records/coordinator-record';
@@ -11,6 +11,28 @@ import { offsetWriteError } from '../write-errors';
 /** The record that forgets an offset. */
 export function offsetTombstone(groupId: string, topic: string, partition: number): CoordinatorRecord {
   return { type: 'OffsetCommit', groupId, topic, partition, value: undefined };
+}
+
+/**
+ * One tombstone for each partition of the selected topics that has a committed or a pending offset. Pending offsets are
+ * included so that a transaction that commits later does not restore them.
+ */
+export function offsetTombstones(
+  groupId: string,
+  group: GroupImage,
+  isSelected: (topic: string) => boolean,
+): CoordinatorRecord[] {
+  const partitionsByTopic = new Map<string, Set<number>>();
+  for (const [topic, offsets] of group.offsets) {
+    if (isSelected(topic)) partitionsByTopic.set(topic, new Set(offsets.keys()));
+  }
+  for (const { topic, partition } of group.pending) {
+    if (isSelected(topic))
+      partitionsByTopic.set(topic, (partitionsByTopic.get(topic) ?? new Set<number>()).add(partition));
+  }
+  return [...partitionsByTopic].flatMap(([topic, partitions]) =>
+    [...partitions].map((partition) => offsetTombstone(groupId, topic, partition)),
+  );
 }
 
 /** Forgets committed offsets of topics that no member reads (KIP-496); answers once that is committed. */

@@ -1,5 +1,5 @@
 import { consumerSubscription } from '@milena/kafka-protocol';
-import type { ErrorName } from '@milena/model';
+import { producerId, type ErrorName } from '@milena/model';
 import { silentLogger } from '@milena/platform';
 import {
   decodeCoordinatorRecord,
@@ -207,6 +207,14 @@ export class Scenario {
     this.#settle();
   }
 
+  /** Appends the marker that commits or aborts the transaction of a producer. */
+  endTransaction(producer: number, outcome: 'commit' | 'abort'): void {
+    const identity = { producerId: producerId(producer), producerEpoch: 0 };
+    const marker = { type: 'TransactionEnd', ...identity, outcome, coordinatorEpoch: 0 } as const;
+    this.#append({ operation: 'transaction marker', records: [marker], settled: () => undefined });
+    this.#settle();
+  }
+
   deleteOffsets(request: Parameters<GroupCoordinator['deleteOffsets']>[0]): void {
     this.#coordinator.deleteOffsets(request, this.#now(), ({ error, topics }) => {
       this.lines.push(`deleted: ${error === 'NONE' ? shownOutcomes(topics) : error}`);
@@ -306,10 +314,7 @@ export class Scenario {
   }
 
   #append(write: RequestedWrite): void {
-    // Through their bytes, as everything that is kept goes.
-    const records = write.records.map((record): CoordinatorRecord =>
-      decodeCoordinatorRecord(encodeCoordinatorRecord(record)),
-    );
+    const records = write.records.map(roundTrip);
     this.#latest = this.#latest.replay(records);
     this.lines.push(...records.map(shownRecord));
     this.#held.push({ write, image: this.#latest });
@@ -330,6 +335,14 @@ export class Scenario {
   #now(): Moment {
     return { monotonicMs: this.#nowMs, wallMs: WALL_START_MS + this.#nowMs };
   }
+}
+
+/** Encodes and decodes a record, as the log does. Markers and producer ids belong to the batch, so they bypass the codec. */
+function roundTrip(record: CoordinatorRecord): CoordinatorRecord {
+  if (record.type === 'TransactionEnd') return record;
+  const decoded = decodeCoordinatorRecord(encodeCoordinatorRecord(record));
+  const transaction = record.type === 'OffsetCommit' ? record.transaction : undefined;
+  return decoded.type === 'OffsetCommit' && transaction !== undefined ? { ...decoded, transaction } : decoded;
 }
 
 function shownOutcomes(

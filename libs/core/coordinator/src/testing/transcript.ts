@@ -1,4 +1,4 @@
-import type { ErrorName } from '@milena/model';
+import { producerId, type ErrorName } from '@milena/model';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import type { ConsumerHeartbeatRequest, GroupSettings } from '../index';
 import { Scenario } from './scenario';
@@ -21,7 +21,8 @@ const SETTING_NAMES: Readonly<Record<string, keyof GroupSettings>> = {
  * `join GROUP NAME [member=] [instance=] [protocols=a,b] [topics=a,b] [session=] [rebalance=] [type=] [known] [no-skip]`;
  * `sync GROUP NAME [generation=] [member=] [instance=] [protocol=] [assign=NAME:text,...]`;
  * `heartbeat GROUP NAME [generation=] [member=] [instance=]`; `leave GROUP NAME... [instance=]`;
- * `commit GROUP NAME TOPIC-P=OFFSET... [generation=] [member=] [instance=] [keep=] [text=] [version=]`, NAME `-` for nobody;
+ * `commit GROUP NAME TOPIC-P=OFFSET... [generation=] [member=] [instance=] [keep=] [text=] [version=] [producer=]`, NAME `-` for nobody;
+ * with `producer=` it is a TxnOffsetCommit, pending until `end-transaction PRODUCER commit|abort`;
  * `fetch GROUP [TOPIC-P...]`; `describe GROUP`; `list [states=] [types=]`; `delete GROUP`; `delete-offsets GROUP TOPIC-P...`;
  * `topics NAME-COUNT...` says which topics there are; members of the KIP-848 protocol, whose ids are their names, and who remember their
  * epoch and partitions: `consume GROUP NAME [topics=] [pattern=] [instance=] [assignor=] [rebalance=]` joins; `beat GROUP NAME [epoch=] [topics=] [owned]`,
@@ -143,7 +144,10 @@ function run(scenario: Scenario, command: Command): void {
       });
       const keep = command.number('keep', 'retentionTimeMs');
       const { version = 9 } = command.number('version', 'version');
-      return scenario.commit(name, { ...member, ...keep, knowsMemberEpochs: version >= 9, topics });
+      const { producer } = command.number('producer', 'producer');
+      const transactional =
+        producer === undefined ? {} : { transaction: { producerId: producerId(producer), producerEpoch: 0 } };
+      return scenario.commit(name, { ...member, ...keep, ...transactional, knowsMemberEpochs: version >= 9, topics });
     }
     case 'consume':
     case 'beat':
@@ -220,6 +224,8 @@ function administer(scenario: Scenario, command: Command): void {
       return scenario.deleteGroup(target);
     case 'delete-offsets':
       return scenario.deleteOffsets({ groupId: target, topics: byTopic(words, (index) => index) });
+    case 'end-transaction':
+      return scenario.endTransaction(Number(target), command.has('abort') ? 'abort' : 'commit');
     case 'topic-deleted':
       return scenario.topicsDeleted([target]);
     case 'states':
