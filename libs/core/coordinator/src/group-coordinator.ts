@@ -12,7 +12,7 @@ import { ClassicRequests } from './consumer-groups/classic/classic-requests';
 import { ConsumerGroups } from './consumer-groups/consumer-groups';
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from './consumer-groups/consumer-heartbeat';
 import type { GroupEdit } from './consumer-groups/group-edit';
-import { commitRefusal } from './consumer-groups/offset-checks';
+import { consumerMembership } from './consumer-groups/offset-checks';
 import { subscribedNames } from './consumer-groups/subscriptions';
 import { Deadline, Deadlines } from './deadlines';
 import type { GroupContext } from './group-context';
@@ -40,10 +40,11 @@ import { expireOffsets, forgetTopics } from './offsets/cleanup';
 import { commitOffsets, committed, keepOffsets } from './offsets/commit-offsets';
 import { deleteGroup, deleteKeptGroup } from './offsets/delete-group';
 import { deleteOffsets, deletionError } from './offsets/delete-offsets';
+import { validateOffsetCommit, type GroupMembership } from './offsets/validate-offset-commit';
 import type { Partitions } from './consumer-groups/partitions';
 import { ShareGroups } from './share-groups/share-groups';
 import type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
-import { readByStreams, streamsCommitRefusal } from './streams-groups/offset-checks';
+import { readByStreams, streamsMembership } from './streams-groups/offset-checks';
 import type { StreamsGroupDescription } from './streams-groups/describe-streams-group';
 import { StreamsGroups } from './streams-groups/streams-groups';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-groups/streams-heartbeat';
@@ -219,14 +220,10 @@ export class GroupCoordinator {
   commitOffsets(request: CommitOffsetsRequest, now: Moment, respond: Respond<CommitOffsetsResponse>): void {
     const { groupId, generationId } = request;
     this.#step(now, () => {
-      const consumers = this.#consumerGroups.find(groupId);
-      if (consumers !== undefined) {
-        const refusalOf = commitRefusal(consumers, request, this.#context.topics());
-        return keepOffsets(this.#context, request, respond, refusalOf);
+      const membership = this.#membership(groupId);
+      if (membership !== undefined) {
+        return keepOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
       }
-      const streams = this.#streamsGroups.find(groupId);
-      if (streams !== undefined)
-        return keepOffsets(this.#context, request, respond, streamsCommitRefusal(streams, request));
       const found = this.#groups.find(groupId);
       const isShared = this.#shareGroups.find(groupId) !== undefined;
       if (isShared || (found === undefined && generationId >= 0)) {
@@ -295,6 +292,13 @@ export class GroupCoordinator {
       for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
       this.#forgetTopics();
     });
+  }
+
+  /** The members of a consumer group or of a streams group; undefined for any other group. */
+  #membership(groupId: string): GroupMembership | undefined {
+    const { consumer, streams } = this.#context.image().group(groupId) ?? {};
+    if (consumer !== undefined) return consumerMembership(consumer, this.#context.topics());
+    return streams === undefined ? undefined : streamsMembership(streams);
   }
 
   /** The group of the KIP-848 protocol that a classic member joins; one without members becomes a classic group instead. */

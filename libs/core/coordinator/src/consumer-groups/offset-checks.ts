@@ -1,31 +1,26 @@
 import type { ErrorName } from '@milena/model';
-import type { CommitOffsetsRequest, FetchOffsetsRequest } from '../offset-requests';
+import type { FetchOffsetsRequest } from '../offset-requests';
+import type { GroupMembership } from '../offsets/validate-offset-commit';
 import type { TopicsView } from '../topics-view';
 import { NEW_POSITION, type ConsumerGroup } from './consumer-group';
 
-/** Says of a partition why its offset cannot be committed; undefined when it can. */
-export type OffsetRefusal = (topic: string, partition: number) => ErrorName | undefined;
-
-/**
- * What speaks against a commit to a group of the KIP-848 protocol. A member may be an epoch behind, because its heartbeat was answered
- * meanwhile: it may still commit what it has had since then (KIP-1251).
- */
-export function commitRefusal(group: ConsumerGroup, request: CommitOffsetsRequest, topics: TopicsView): OffsetRefusal {
-  const { memberId, generationId, transaction, knowsMemberEpochs = false } = request;
-  const always = (error: ErrorName | undefined) => () => error;
-  if (generationId < 0 && group.members.isEmpty()) return always(undefined);
-  const member = group.members.get(memberId);
-  if (member === undefined) return always('UNKNOWN_MEMBER_ID');
-  const isConsumer = member.classic === undefined;
-  if (isConsumer && transaction === undefined && !knowsMemberEpochs) return always('UNSUPPORTED_VERSION');
-  const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_POSITION;
-  if (generationId === epoch) return always(undefined);
-  const stale = isConsumer && transaction === undefined ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION';
-  if (generationId > epoch) return always(stale);
-  return (name, partition) => {
-    const id = topics.byName(name)?.id ?? '';
-    const since = assigned.get(id)?.get(partition) ?? revoking.get(id)?.get(partition) ?? Infinity;
-    return since <= generationId ? undefined : stale;
+/** The members of a consumer group (KIP-848), for the validation of offset commits. */
+export function consumerMembership(group: ConsumerGroup, topics: TopicsView): GroupMembership {
+  return {
+    isEmpty: group.members.isEmpty(),
+    member(memberId) {
+      const member = group.members.get(memberId);
+      if (member === undefined) return undefined;
+      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_POSITION;
+      return {
+        memberEpoch: epoch,
+        usesClassicProtocol: member.classic !== undefined,
+        assignmentEpoch(topic, partition) {
+          const id = topics.byName(topic)?.id ?? '';
+          return assigned.get(id)?.get(partition) ?? revoking.get(id)?.get(partition);
+        },
+      };
+    },
   };
 }
 

@@ -7,6 +7,7 @@ import type { CommitOffsetsRequest, CommitOffsetsResponse, OffsetToCommit } from
 import type { Respond } from '../outbox';
 import type { CommittedOffset, CoordinatorRecord } from '../records/coordinator-record';
 import { offsetWriteError } from '../write-errors';
+import { skipsMemberValidation, type CommitPartitionValidator } from './validate-offset-commit';
 
 /** The same outcome for all partitions of a commit. */
 export function committed(request: CommitOffsetsRequest, error: ErrorName): CommitOffsetsResponse {
@@ -37,11 +38,11 @@ export function keepOffsets(
   context: GroupContext,
   request: CommitOffsetsRequest,
   respond: Respond<CommitOffsetsResponse>,
-  refusalOf: (topic: string, partition: number) => ErrorName | undefined,
+  validate: CommitPartitionValidator,
 ): void {
   const { offsetMetadataMax } = context.settings;
   const problemOf = (topic: string, { partition, metadata }: OffsetToCommit): ErrorName | undefined =>
-    refusalOf(topic, partition) ?? (metadata.length > offsetMetadataMax ? 'OFFSET_METADATA_TOO_LARGE' : undefined);
+    validate(topic, partition) ?? (metadata.length > offsetMetadataMax ? 'OFFSET_METADATA_TOO_LARGE' : undefined);
   const records = request.topics.flatMap(({ topic, partitions }) =>
     partitions
       .filter((wanted) => problemOf(topic, wanted) === undefined)
@@ -86,16 +87,12 @@ function committedOffset(
 }
 
 function commitError(group: ClassicGroup, request: CommitOffsetsRequest): ErrorName | undefined {
-  const { generationId, memberId, groupInstanceId } = request;
+  const { generationId, transaction } = request;
   if (group.state === 'Dead') return 'COORDINATOR_NOT_AVAILABLE';
-  if (generationId < 0 && group.state === 'Empty') return undefined;
-  // With members there is somebody who owns the partitions: nobody else may say how far they are read.
-  // Except in a transaction: before KIP-447 its producer could not say who it is.
-  if (generationId < 0 && memberId === '' && groupInstanceId === undefined) {
-    return request.transaction === undefined ? 'UNKNOWN_MEMBER_ID' : undefined;
-  }
+  if (skipsMemberValidation(request, { isEmpty: group.state === 'Empty' })) return undefined;
   const error = memberError(group, request);
   if (error !== undefined) return error;
   if (generationId !== group.generationId) return 'ILLEGAL_GENERATION';
-  return group.state === 'CompletingRebalance' ? 'REBALANCE_IN_PROGRESS' : undefined;
+  // As in Kafka, the group state is not enforced for TxnOffsetCommit: producers do not expect this error.
+  return group.state === 'CompletingRebalance' && transaction === undefined ? 'REBALANCE_IN_PROGRESS' : undefined;
 }

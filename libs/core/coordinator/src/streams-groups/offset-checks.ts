@@ -1,35 +1,36 @@
 import type { ErrorName } from '@milena/model';
-import type { OffsetRefusal } from '../consumer-groups/offset-checks';
-import type { CommitOffsetsRequest, FetchOffsetsRequest } from '../offset-requests';
+import type { FetchOffsetsRequest } from '../offset-requests';
+import type { GroupMembership } from '../offsets/validate-offset-commit';
 import { NEW_STREAMS_POSITION, type StreamsGroup } from './streams-group';
 import { sourcesOf } from './topology';
 
-/**
- * What speaks against a commit to a group of Kafka Streams. A member that is an epoch behind may still commit for the tasks it has
- * processed since then.
- */
-export function streamsCommitRefusal(group: StreamsGroup, request: CommitOffsetsRequest): OffsetRefusal {
-  const { memberId, generationId, groupInstanceId, transaction, knowsMemberEpochs = false } = request;
-  const always = (error: ErrorName | undefined) => () => error;
-  if (generationId < 0 && group.members.isEmpty()) return always(undefined);
-  // Before KIP-447 a transaction's producer could not say who it is.
-  const isNameless = generationId < 0 && memberId === '' && groupInstanceId === undefined;
-  if (transaction !== undefined && isNameless) return always(undefined);
-  if (!group.members.has(memberId)) return always('UNKNOWN_MEMBER_ID');
-  if (transaction === undefined && !knowsMemberEpochs) return always('UNSUPPORTED_VERSION');
-  const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
-  if (generationId === epoch) return always(undefined);
-  const stale = transaction === undefined ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION';
-  const { topology } = group;
-  if (generationId > epoch || topology === undefined) return always(stale);
-  const readers = new Map(
-    topology.subtopologies.flatMap((each) => [...sourcesOf(each)].map((name) => [name, each.subtopologyId] as const)),
-  );
-  return (topic, partition) => {
-    const reader = readers.get(topic) ?? '';
-    const since = assigned.active.get(reader)?.get(partition) ?? revoking.active.get(reader)?.get(partition);
-    return since !== undefined && since <= generationId ? undefined : stale;
+/** The members of a streams group, for the validation of offset commits. A member owns the partitions of its active tasks. */
+export function streamsMembership(group: StreamsGroup): GroupMembership {
+  return {
+    isEmpty: group.members.isEmpty(),
+    member(memberId) {
+      if (!group.members.has(memberId)) return undefined;
+      const { epoch, assigned, revoking } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+      // Only a commit with an older epoch needs the topology.
+      let subtopologyIds: ReadonlyMap<string, string> | undefined;
+      return {
+        memberEpoch: epoch,
+        usesClassicProtocol: false,
+        assignmentEpoch(topic, partition) {
+          subtopologyIds ??= subtopologyIdsByTopic(group);
+          const id = subtopologyIds.get(topic);
+          if (id === undefined) return undefined;
+          return assigned.active.get(id)?.get(partition) ?? revoking.active.get(id)?.get(partition);
+        },
+      };
+    },
   };
+}
+
+function subtopologyIdsByTopic({ topology }: StreamsGroup): ReadonlyMap<string, string> {
+  return new Map(
+    topology?.subtopologies.flatMap((each) => [...sourcesOf(each)].map((name) => [name, each.subtopologyId] as const)),
+  );
 }
 
 /** Why somebody is not told what a group has committed: UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH. */
