@@ -7,9 +7,11 @@ import { finishSwaps } from './compaction/swap-segments';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { mendFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
+import { legacyMagicAt } from './segments/legacy-message';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import { quarantine } from './segments/quarantine';
 import { rebuildProducers } from './rebuild-producers';
 import { isTornAppend, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
@@ -76,6 +78,16 @@ function trustedEnd(segment: LogSegment): Offset | undefined {
   }
 }
 
+/** Throws when the bytes at `position` are not corrupt but a message in a format that Milena cannot read. */
+function rejectLegacyMessage(segment: LogSegment, position: number): void {
+  const magic = legacyMagicAt(segment.file, position);
+  if (magic === undefined) return;
+  throw new Error(
+    `Cannot load ${segment.path('log')}: position ${position} holds message format v${magic}, and only v2 is supported. ` +
+      'Move the partition directory out of the log directory, and copy its records from Apache Kafka with a client.',
+  );
+}
+
 /** Loads a log, checking and repairing what cannot be trusted (storage rules of Kafka's LogLoader). */
 class LogLoader {
   readonly #segments = new SegmentList();
@@ -85,6 +97,10 @@ class LogLoader {
   /** Epoch of the last batch that was checked. */
   #epoch = NO_EPOCH;
   readonly #scanned: LogSegment[] = [];
+  /** Last offset in the offset index of the segment scanned last, before the index was rebuilt; -1 without an entry. */
+  #lastIndexedOffset = -1;
+  /** End of the last accepted offset gap. The recovery point must not stay below it, or the next start rejects the gap. */
+  #lastGapEnd = ZERO_OFFSET;
   #truncatedBytes = 0;
   /** No log file is there, or nothing in any of them although their indexes have entries. */
   #wasEmptied = false;
@@ -137,12 +153,20 @@ class LogLoader {
   }
 
   /**
-   * Whether a segment can belong to the log whose end was found. One that begins later leaves a hole. Behind a segment that
-   * was checked, the hole is an unsynced tail that a power cut took, while the next segment's name was already durable.
+   * Whether a segment can follow the log loaded so far. Kafka's log cleaner leaves offset gaps between segments, and so does
+   * a power failure that loses the unsynced tail of one segment but not the next segment. A gap after a scanned segment is
+   * therefore accepted only where the log is known to be durable and that segment's index shows no lost batch.
    */
   #mayFollow({ baseOffset }: LogSegment): boolean {
     if (baseOffset <= this.#end) return baseOffset === this.#end;
-    return this.#scanned.at(-1) !== this.#segments.active;
+    if (this.#scanned.at(-1) !== this.#segments.active) return true;
+    const { cleanShutdown, recoveryPoint, firstDirtyOffset = ZERO_OFFSET } = this.options;
+    // Kafka checkpoints the cleaner's progress at once, the recovery point only once a minute.
+    const isDurable = cleanShutdown || baseOffset <= maxOffset(recoveryPoint, firstDirtyOffset);
+    const wasIndexed = this.#lastIndexedOffset >= this.#end && this.#lastIndexedOffset < baseOffset;
+    if (!isDurable || wasIndexed) return false;
+    this.#lastGapEnd = baseOffset;
+    return true;
   }
 
   /** Reads the epochs from the batches of a trusted segment; false when it turns out not to be whole. */
@@ -163,6 +187,7 @@ class LogLoader {
   /** Checks every batch, rebuilds indexes and epochs, cuts the file before the first batch that is not valid. */
   #recover(segment: LogSegment, takesEpochs: boolean): boolean {
     const { config, recoveryPoint, recoveryRules, logger, folder } = this.options;
+    this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
     segment.resetIndexes();
     if (takesEpochs) this.#epochs.truncateFromEnd(segment.baseOffset);
     this.#scanned.push(segment);
@@ -181,15 +206,19 @@ class LogLoader {
     this.#end = end;
     const invalidBytes = segment.size - validBytes;
     if (invalidBytes === 0) return true;
+    rejectLegacyMessage(segment, validBytes);
     recoveryRules?.beforeCut(end, segment.path('log'));
     logger.warn('log cut at the first invalid batch', { folder, offset: end, bytes: invalidBytes, recoveryPoint });
-    if (!isTornAppend(segment.file, validBytes)) this.options.beforeLoss?.();
+    if (!isTornAppend(segment.file, validBytes)) {
+      this.options.beforeLoss?.();
+      quarantine(this.options, segment, validBytes);
+    }
     segment.truncate(validBytes, end);
     this.#truncatedBytes += invalidBytes;
     return false;
   }
 
-  /** Removes segments that follow a cut. */
+  /** Quarantines segments that follow a cut. */
   #dropFrom(dropped: readonly LogSegment[]): void {
     const { logger, folder, recoveryRules } = this.options;
     for (const segment of dropped.toReversed()) {
@@ -197,6 +226,7 @@ class LogLoader {
       this.#truncatedBytes += segment.size;
       if (segment.size > 0) this.options.beforeLoss?.();
       logger.warn('segment removed after a cut', { folder, baseOffset: segment.baseOffset, bytes: segment.size });
+      quarantine(this.options, segment, 'entire-file');
       this.#remove(segment);
     }
   }
@@ -233,6 +263,7 @@ class LogLoader {
       unindexed.map(({ file }) => file),
     );
     rebuildProducers({ producers, snapshots, segments: this.#segments, logStartOffset: start, unindexed });
+    const durableEnd = minOffset(maxOffset(recoveryPoint, this.#lastGapEnd), this.#end);
     return {
       segments: this.#segments,
       epochs: this.#epochs,
@@ -241,7 +272,7 @@ class LogLoader {
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,
-      recoveryPoint: cleanShutdown && this.#truncatedBytes === 0 ? this.#end : minOffset(recoveryPoint, this.#end),
+      recoveryPoint: cleanShutdown && this.#truncatedBytes === 0 ? this.#end : durableEnd,
       isAsLeft: cleanShutdown && this.#scanned.length === 0 && !this.#rebuildsEpochs && !cutsEpochs && !this.#isNew,
       recovery: { scannedSegments: this.#scanned.length, truncatedBytes: this.#truncatedBytes, lostDurableData },
     };

@@ -23,7 +23,7 @@ export interface PartitionLogOptions {
   readonly recoveryPoint: Offset;
   /** From log-start-offset-checkpoint; the log starts at this or its first segment, whichever is later. */
   readonly logStartOffset?: Offset;
-  /** From cleaner-offset-checkpoint: below, the log was compacted; 0 when unknown. */
+  /** From cleaner-offset-checkpoint: below, the log is compacted and durable; 0 when unknown. */
   readonly firstDirtyOffset?: Offset;
   /** False scans the segments from the recovery point for torn or damaged batches. */
   readonly cleanShutdown: boolean;

@@ -1,5 +1,6 @@
 import {
   failure,
+  minOffset,
   parseTopicPartition,
   randomUuid,
   success,
@@ -342,7 +343,11 @@ export class LogDirectory {
   #compacted(): readonly CheckpointedOffset[] {
     return [...this.#logs.values()]
       .filter(({ firstDirtyOffset }) => firstDirtyOffset > 0)
-      .map(({ topicPartition, firstDirtyOffset }) => ({ topicPartition, offset: firstDirtyOffset }));
+      .map(({ topicPartition, firstDirtyOffset, recoveryPoint }) => ({
+        topicPartition,
+        // Recovery accepts offset gaps below this checkpoint, so it must not cover unsynced segments.
+        offset: minOffset(firstDirtyOffset, recoveryPoint),
+      }));
   }
 
   /** Writes replication-offset-checkpoint durably. */

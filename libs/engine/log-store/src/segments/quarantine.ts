@@ -1,0 +1,58 @@
+import { DiskError, type DiskFile } from '@milena/platform';
+import type { PartitionLogOptions } from '../partition-log';
+import { FileWindow } from './file-window';
+import type { LogSegment } from './log-segment';
+
+const CHUNK_BYTES = 1024 * 1024;
+
+/**
+ * Saves the bytes of a segment from a position on, which recovery is about to remove, as
+ * `<segment>.log.<position>-<time>.quarantined`, and logs that path. A tail is copied; an entire file is
+ * renamed. Nothing reads or deletes these files, and a copy is not synced.
+ *
+ * Saves nothing of a log with `recoveryRules`, whose owner decides what may be removed, and no run of zeros. A full disk
+ * only loses the copy, because the truncation frees the space that the start needs. Throws any other DiskError.
+ */
+export function quarantine(
+  { disk, clock, logger, folder, recoveryRules }: PartitionLogOptions,
+  segment: LogSegment,
+  from: number | 'entire-file',
+): void {
+  const position = from === 'entire-file' ? 0 : from;
+  if (recoveryRules !== undefined || isAllZeros(segment.file, position)) return;
+  const path = `${segment.path('log')}.${position}-${clock.wallMs()}.quarantined`;
+  const fields = { folder, path, bytes: segment.size - position };
+  try {
+    if (from === 'entire-file') disk.rename(segment.path('log'), path);
+    else copy(chunksOf(segment.file, position), disk.open(path, { create: true }));
+    logger.warn('quarantined log data that recovery removed', fields);
+  } catch (error) {
+    if (!(error instanceof DiskError && error.isForWantOfRoom)) throw error;
+    disk.removeFile(path);
+    logger.error('failed to quarantine log data that recovery removed', { ...fields, error });
+  }
+}
+
+function* chunksOf(file: DiskFile, start: number): Generator<Buffer, void, undefined> {
+  const size = file.size();
+  const window = new FileWindow(file, size);
+  for (let position = start; position < size; position += CHUNK_BYTES) yield window.bytes(position, CHUNK_BYTES);
+}
+
+function isAllZeros(file: DiskFile, start: number): boolean {
+  for (const chunk of chunksOf(file, start)) if (!chunk.equals(Buffer.alloc(chunk.length))) return false;
+  return true;
+}
+
+/** Writes the chunks to `target` and closes it. */
+function copy(chunks: Iterable<Buffer>, target: DiskFile): void {
+  try {
+    let position = 0;
+    for (const chunk of chunks) {
+      target.pwrite(chunk, position);
+      position += chunk.length;
+    }
+  } finally {
+    target.close();
+  }
+}
