@@ -23,9 +23,11 @@ const BRISK_GROUPS = {
 /** A cluster that is small, and looks often for what time has brought about. */
 function smallCluster(brokers: number): Config {
   const internal = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
+  const replicationFactor = Math.min(3, brokers);
   return {
     ...Object.fromEntries(internal.map((topic) => [`${topic}.num.partitions`, brokers])),
-    'default.replication.factor': Math.min(3, brokers),
+    ...Object.fromEntries(internal.map((topic) => [`${topic}.replication.factor`, replicationFactor])),
+    'default.replication.factor': replicationFactor,
     'transaction.state.log.min.isr': 1,
     'share.coordinator.state.topic.min.isr': 1,
     'auto.leader.rebalance.enable': false,

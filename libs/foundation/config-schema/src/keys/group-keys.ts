@@ -64,7 +64,8 @@ export const GROUP_KEYS = {
     scope: 'broker',
     update: 'read-only',
     doc: 'Replication factor of __consumer_offsets when it is created.',
-    differs: 'With fewer live brokers the topic is created with as many replicas as there are brokers.',
+    differs:
+      'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
   'offsets.topic.segment.bytes': {
     type: 'int',

@@ -166,7 +166,8 @@ const STATE_KEYS = {
     type: 'short',
     default: '3',
     doc: 'Replication factor of __share_group_state when it is created.',
-    differs: 'While there are fewer brokers, as many replicas are made as there are brokers.',
+    differs:
+      'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
   'share.coordinator.state.topic.min.isr': {
     ...ofBroker,

@@ -72,7 +72,8 @@ export const TRANSACTION_KEYS = {
     scope: 'broker',
     update: 'read-only',
     doc: 'Replication factor of __transaction_state when it is created.',
-    differs: 'With fewer live brokers the topic is created with as many replicas as there are brokers.',
+    differs:
+      'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
   'transaction.state.log.min.isr': {
     type: 'int',

@@ -25,6 +25,8 @@ export interface CoordinatorTopicOptions extends ControllerCaller {
 export interface CoordinatorTopicKind {
   readonly name: typeof OFFSETS_TOPIC | typeof TRANSACTION_TOPIC | typeof SHARE_STATE_TOPIC;
   readonly keys: 'offsets.topic' | 'transaction.state.log' | 'share.coordinator.state.topic';
+  /** The broker config that sets the topic's `min.insync.replicas`. */
+  readonly minIsrKey: 'min.insync.replicas' | 'transaction.state.log.min.isr' | 'share.coordinator.state.topic.min.isr';
   readonly cleanupPolicy: 'compact' | 'delete';
   readonly configs: readonly { readonly name: string; readonly value: string }[];
 }
@@ -64,12 +66,25 @@ export class CoordinatorTopic {
     await this.#creation;
   }
 
+  /**
+   * The replication factor to request. A configured one is never lowered: the controller rejects it until enough brokers are
+   * registered. The default is lowered to the number of registered brokers, fenced ones included, so that a small cluster
+   * works without configuration, but not below a configured minimum ISR, which the replica count would cap.
+   */
+  #replicationFactor(): number {
+    const { server } = this.options.config;
+    const { keys, minIsrKey } = this.kind;
+    const replicationFactor = server.number(`${keys}.replication.factor`);
+    if (server.isGiven(`${keys}.replication.factor`)) return replicationFactor;
+    const minIsr = server.isGiven(minIsrKey) ? server.number(minIsrKey) : 1;
+    return Math.min(replicationFactor, Math.max(minIsr, this.options.image().brokers().length));
+  }
+
   async #create(): Promise<void> {
     const { config, image, platform } = this.options;
     const { server, nodeId } = config;
-    const brokers = image().brokers().filter(isActiveBroker).length;
-    const replicationFactor = Math.min(server.number(`${this.kind.keys}.replication.factor`), brokers);
-    if (replicationFactor === 0) return;
+    if (!image().brokers().some(isActiveBroker)) return;
+    const replicationFactor = this.#replicationFactor();
     const topic = {
       name: this.kind.name,
       partitions: server.number(`${this.kind.keys}.num.partitions`),
@@ -89,7 +104,13 @@ export class CoordinatorTopic {
     };
     const answer = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
     const result = answer.ok ? answer.value.topics[0]?.result : answer;
-    if (result === undefined || result.ok || result.error.code === 'TOPIC_ALREADY_EXISTS') return;
-    platform.logger.warn('coordinator topic was not created', { topic: this.kind.name, error: result.error.message });
+    if (result === undefined) return;
+    const key = `${this.kind.keys}.replication.factor` as const;
+    const fields = { topic: this.kind.name, key, replicationFactor };
+    if (result.ok && replicationFactor < server.number(key)) {
+      platform.logger.warn('created internal topic with a lower replication factor than the default', fields);
+    } else if (!result.ok && result.error.code !== 'TOPIC_ALREADY_EXISTS') {
+      platform.logger.warn('failed to create internal topic', { ...fields, error: result.error.message });
+    }
   }
 }

@@ -96,6 +96,7 @@ class Coordinators implements HostedCoordinators {
     this.#topic = new CoordinatorTopic(options, {
       name: OFFSETS_TOPIC,
       keys: 'offsets.topic',
+      minIsrKey: 'min.insync.replicas',
       cleanupPolicy: 'compact',
       configs: [{ name: 'compression.type', value: 'producer' }],
     });

@@ -57,6 +57,7 @@ class Coordinators implements HostedShareStates {
     this.#topic = new CoordinatorTopic(options, {
       name: SHARE_STATE_TOPIC,
       keys: 'share.coordinator.state.topic',
+      minIsrKey: 'share.coordinator.state.topic.min.isr',
       cleanupPolicy: 'delete',
       configs: [
         { name: 'compression.type', value: 'producer' },

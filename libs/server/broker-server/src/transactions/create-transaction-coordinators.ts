@@ -76,6 +76,7 @@ class Transactions implements HostedTransactions {
     this.#topic = new CoordinatorTopic(options, {
       name: TRANSACTION_TOPIC,
       keys: 'transaction.state.log',
+      minIsrKey: 'transaction.state.log.min.isr',
       cleanupPolicy: 'compact',
       configs: [
         { name: 'compression.type', value: 'uncompressed' },

@@ -4,6 +4,7 @@ import { isActiveBroker, type MetadataImage, type PartitionState, type TopicImag
 import { NO_NODE } from '@milena/model';
 import { ClusterHealth_Status, type ClusterHealthSchema } from '@milena/proto';
 import { brokerName, partitionName } from '../resource-name';
+import { internalTopicFindings } from './internal-topic-findings';
 
 const AFFECTED_MAX = 100;
 const MIN_ISR = 'min.insync.replicas';
@@ -29,6 +30,7 @@ export function clusterHealth(
     ...counted(underMinIsr, `with fewer replicas in sync than ${MIN_ISR}`),
     ...counted(underReplicated, 'with replicas that are not in sync'),
     ...(inactive.length === 0 ? [] : [`${inactive.length} of ${image.brokers().length} brokers are fenced or leaving`]),
+    ...internalTopicFindings(image, server),
   ];
   const isBroken = !hasController || leaderless > 0;
   const { DEGRADED, HEALTHY, UNAVAILABLE } = ClusterHealth_Status;

@@ -52,6 +52,23 @@ describe('ClusterService', () => {
       expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
     });
 
+    it('is degraded by an internal topic with too few replicas, once there are brokers for more', async () => {
+      const records = [broker(1), broker(2), ...topic('__consumer_offsets', 1, [1]), ...topic('orders', 2, [1])];
+      const scene = await GatewayScene.with(records);
+      expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
+      scene.log.commit([broker(3), broker(4)]);
+      expect(await health(scene)).toEqual({
+        status: 'STATUS_DEGRADED',
+        reasons: [
+          '__consumer_offsets has replication factor 2, but offsets.topic.replication.factor is 3: reassign its partitions to add replicas',
+        ],
+      });
+      const configured = new GatewayScene({ 'offsets.topic.replication.factor': '2' });
+      configured.log.commit([...records, broker(3)]);
+      await configured.look(2);
+      expect(await health(configured)).toEqual({ status: 'STATUS_HEALTHY' });
+    });
+
     it('is degraded by a fenced broker and replicas out of sync', async () => {
       const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
       scene.log.commit([
