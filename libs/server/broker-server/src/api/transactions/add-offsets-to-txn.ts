@@ -12,6 +12,11 @@ export const addOffsetsToTxnApi: ApiHandler<typeof addOffsetsToTxn> = {
   async handle({ transactionalId, groupId, ...producer }, { broker, apiVersion }) {
     if (transactionalId === '' || producer.producerId < 0)
       return { throttleTimeMs: 0, errorCode: errorCode('INVALID_REQUEST') };
+    // Clients send this before FindCoordinator for the group, and only a partition that exists can join a transaction. The lookup
+    // creates `__consumer_offsets`. The partition needs no leader yet.
+    const located = await broker.groups.locate(groupId);
+    if (!located.ok && broker.image().topicByName(OFFSETS_TOPIC) === undefined)
+      return { throttleTimeMs: 0, errorCode: errorCode(located.error.code) };
     const error = await broker.transactions.addPartitions({
       transactionalId,
       producerId: producerId(producer.producerId),

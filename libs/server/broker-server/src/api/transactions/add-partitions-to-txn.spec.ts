@@ -1,6 +1,6 @@
 import type { AddTransactionPartitions } from '@milena/cluster-protocol';
 import { addOffsetsToTxn, addPartitionsToTxn } from '@milena/kafka-protocol';
-import { errorCode, type ErrorName } from '@milena/model';
+import { errorCode, failure, success, type ErrorName } from '@milena/model';
 import { AUDIT, EVENTS, FakeBroker } from '../testing/fake-broker';
 
 function broker(error: ErrorName = 'NONE') {
@@ -59,10 +59,20 @@ describe('AddPartitionsToTxn', () => {
 describe('AddOffsetsToTxn', () => {
   it('adds the partition that keeps the group', async () => {
     const { fake, asked } = broker();
-    fake.groups = { partitionFor: () => 11 };
+    fake.groups = {
+      partitionFor: () => 11,
+      locate: () => Promise.resolve(success({ nodeId: 1 })),
+    };
     expect(await fake.answer(addOffsetsToTxn, 3, { ...producer, groupId: 'g' })).toMatchObject({ errorCode: 0 });
     expect(asked[0]?.partitions).toEqual([{ topic: '__consumer_offsets', partitions: [11] }]);
     const refused = await fake.answer(addOffsetsToTxn, 3, { ...producer, producerId: -1, groupId: 'g' });
     expect(refused.errorCode).toBe(errorCode('INVALID_REQUEST'));
+  });
+
+  it('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets cannot be created', async () => {
+    const { fake, asked } = broker();
+    fake.groups = { locate: () => Promise.resolve(failure('COORDINATOR_NOT_AVAILABLE', 'too few brokers')) };
+    const response = await fake.answer(addOffsetsToTxn, 3, { ...producer, groupId: 'g' });
+    expect([response.errorCode, asked]).toEqual([errorCode('COORDINATOR_NOT_AVAILABLE'), []]);
   });
 });
