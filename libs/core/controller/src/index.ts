@@ -30,12 +30,7 @@ export {
 } from './cluster/broker-heartbeat';
 export { registerLiveBroker } from './cluster/register-live-broker';
 export { partitionRules, type BrokerAfter, type PartitionRules } from './partitions/partition-rules';
-export {
-  recoverLeader,
-  replicasToCompare,
-  type RecoveredLeader,
-  type ReplicaLogEnd,
-} from './partitions/recover-leader';
+export { recoverLeader, replicasToCompare, type ReplicaLogEnd } from './partitions/recover-leader';
 export { PreferredLeaders, type PreferredLeadersContext } from './partitions/preferred-leaders';
 export { PartitionSweep, sweepAll, sweepBroker, SWEEP_STEP } from './partitions/partition-sweep';
 export {

@@ -1,4 +1,9 @@
 export { type LeaderRecoveryState, type PartitionState } from './partition-state';
+export {
+  awaitedBrokers,
+  offlinePartitionsByAwaitedBroker,
+  UNCLEAN_ELECTION_HINT,
+} from './offline-partitions/awaited-brokers';
 export type { ControllerRegistration } from './controller-registration';
 export {
   isActiveBroker,

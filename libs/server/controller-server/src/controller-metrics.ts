@@ -1,4 +1,4 @@
-import type { MetadataImage } from '@milena/metadata';
+import { offlinePartitionsByAwaitedBroker, type MetadataImage } from '@milena/metadata';
 import { endpointText, NO_NODE } from '@milena/model';
 import type { Meter } from '@milena/platform';
 import type { QuorumController } from './quorum-controller';
@@ -19,6 +19,9 @@ export function registerControllerMetrics(meter: Meter, controller: QuorumContro
   gauge('globalpartitioncount', 'Partitions of the cluster.', (image) => image.partitionCount);
   gauge('offlinepartitionscount', 'Partitions without a leader.', (image) =>
     image.hostedPartitionCount(NO_NODE, 'leader'),
+  );
+  meter.gauge(name('offlinepartitionsawaitingbroker'), 'Partitions without a leader that wait for this broker.', () =>
+    awaitingByBroker(controller.committedImage),
   );
   gauge('preferredreplicaimbalancecount', 'Partitions led by another than their first replica.', (image) =>
     image.ledByOthersCount(),
@@ -48,6 +51,15 @@ function registerBrokers(meter: Meter, controller: QuorumController): void {
       return [{ labels: { id: `${id}`, address: endpointText(listener) }, value: 1 }];
     });
   });
+}
+
+/** Every registered broker has a series, so that an alert sees it go back to 0. An awaited broker may be unregistered. */
+function awaitingByBroker(image: MetadataImage) {
+  const counts = new Map([
+    ...image.brokers().map(({ id }) => [id, 0] as const),
+    ...offlinePartitionsByAwaitedBroker(image),
+  ]);
+  return [...counts].map(([id, value]) => ({ labels: { broker: `${id}` }, value }));
 }
 
 function lastOffset(image: MetadataImage): number {

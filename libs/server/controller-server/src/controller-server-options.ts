@@ -56,8 +56,6 @@ export const CONTROLLER_LIMITS = {
   recoveryDelayMs: 100,
   recoveryRetryMs: 1_000,
   recoveryCallTimeoutMs: 2_000,
-  /** How long after the last broker came back those that are missing are given up where records may be lost by it. */
-  recoveryPatienceMs: 60_000,
   /**
    * What ZooKeeper clients may have under way at a time: far less than the log and the memory of recent calls hold, so that
    * others always find room there. A call of a shim has up to 128 changes, and one that is refused pauses for all its clients.

@@ -5,17 +5,13 @@ import {
   type ReplicaLogState,
 } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
-import { CONTROLLER_LIMITS } from './controller-server-options';
 import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
 const COMPARED = 'kafka_controller_controllerstats_electionsbycomparison_total';
+const AWAITING = 'kafka_controller_kafkacontroller_offlinepartitionsawaitingbroker';
 
 /** `orders`, on brokers 1 to 3, of which all have lost power and 1 and 2 are back; how far their logs go. */
-async function afterPowerFailure(
-  flushMessages: string,
-  ends: Readonly<Record<number, number>>,
-  isWhole = false,
-): Promise<TestCluster> {
+async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
   await cluster.time.advance(10);
@@ -41,7 +37,6 @@ async function afterPowerFailure(
         sizeInBytes: 0,
         isLeader: false,
         lastEpoch: 0,
-        isWhole,
       }));
       return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
     });
@@ -64,24 +59,40 @@ it('finds the replica that has every acknowledged record by comparing logs, says
   expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERED' });
   expect([101, 102].map((nodeId) => cluster.total(nodeId, COMPARED))).toEqual([1, 0]);
   const told = cluster.logger.lines.filter(({ message }) => message === 'elected leaders by comparing logs');
-  expect(told).toMatchObject([{ facts: { elections: 1, incomplete: 0, partitions: ['orders-0 to 2'] } }]);
+  expect(told).toMatchObject([{ facts: { elections: 1, partitions: ['orders-0 to 2'] } }]);
 });
 
-it('waits a while for the third where records may be lost without it', async () => {
-  const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
-  await beat(cluster, 10);
-  expect(stateOf(cluster)).toMatchObject({ leader: -1 });
-  await beat(cluster, CONTROLLER_LIMITS.recoveryPatienceMs / 1_000);
-  expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
-});
+describe('without flush.messages=1 and with unclean.leader.election.enable=false', () => {
+  it('waits for the eligible replica for as long as it is down', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await beat(cluster, 100);
+    expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [3] });
+  });
 
-it('waits anew for a last leader that comes back after long, and is no longer eligible while it starts', async () => {
-  const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 }, true);
-  await beat(cluster, CONTROLLER_LIMITS.recoveryPatienceMs / 1_000 + 10);
-  await cluster.call(101, registerBrokerRpc, registration(3, { incarnationId: id(53) }));
-  await beat(cluster, 10);
-  expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [], lastKnownElr: [3] });
-  await cluster.startBroker(101, 3, { incarnationId: id(53) });
-  await beat(cluster, 1);
-  expect(stateOf(cluster)).toMatchObject({ leader: 3 });
+  it('waits for the last known leader once the ISR and the ELR are empty, as Kafka does', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await cluster.call(101, registerBrokerRpc, registration(3, { incarnationId: id(53) }));
+    await beat(cluster, 100);
+    expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [], lastKnownElr: [3] });
+    await cluster.startBroker(101, 3, { incarnationId: id(53) });
+    await beat(cluster, 1);
+    expect(stateOf(cluster)).toMatchObject({ leader: 3, leaderRecoveryState: 'RECOVERING' });
+  });
+
+  it('names the awaited broker in a metric, and once in the log together with the override', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await beat(cluster, 5);
+    await cluster.heartbeat(101, 2, { wantFence: true });
+    await beat(cluster, 5);
+    const lines = cluster.logger.lines.filter(({ message }) => message.startsWith('offline partitions are waiting'));
+    const override = expect.stringContaining('elect-leader --unclean') as unknown;
+    expect(lines).toMatchObject([
+      { level: 'warn', facts: { count: 1, awaitedBrokers: [3], partitions: ['orders-0'], override } },
+    ]);
+    expect(cluster.gauge(101, AWAITING)).toEqual([
+      { labels: { broker: '1' }, value: 0 },
+      { labels: { broker: '2' }, value: 0 },
+      { labels: { broker: '3' }, value: 1 },
+    ]);
+  });
 });

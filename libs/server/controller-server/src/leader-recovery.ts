@@ -5,6 +5,7 @@ import { NO_NODE, topicPartitionName, type TopicPartition } from '@milena/model'
 import type { Timer } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
+import { OfflinePartitionsLog } from './offline-partitions-log';
 
 const NAMES_MAX = 10;
 
@@ -15,17 +16,17 @@ interface ComparedLogs {
 }
 
 /**
- * Finds leaders for partitions of which nobody is known to be whole, as after a power failure: asks the replicas that are
- * there how far their logs go, and elects by that (decision 35). Looks when brokers come or go, and then again and again
- * while there is something to find.
+ * Finds leaders for offline partitions with `flush.messages=1`, as after a power failure: requests the log ends of the active
+ * replicas and elects one that provably has every acknowledged record (decision 35). Logs the partitions that stay offline.
+ * Runs when a broker is fenced or unfenced, and repeats while there are logs to compare.
  */
 export class LeaderRecovery {
   readonly #controller: ActingController;
+  readonly #offlineLog = new OfflinePartitionsLog();
   #timer: Timer | undefined;
   #isLooking = false;
   /** Grows when this controller stops being active: a look of its former reign ends. */
   #reign = 0;
-  #lastReturnMs = 0;
   #elections = 0;
 
   constructor(controller: ActingController) {
@@ -38,7 +39,6 @@ export class LeaderRecovery {
   }
 
   start(): void {
-    this.#lastReturnMs = this.#controller.nowMs();
     this.#lookIn(CONTROLLER_LIMITS.recoveryRetryMs);
   }
 
@@ -50,13 +50,7 @@ export class LeaderRecovery {
 
   /** Records were appended: brokers that come or go may leave something to find. */
   noteAppended(records: readonly MetadataRecord[]): void {
-    // A broker loses its eligibility when it registers, and can be asked only when it is unfenced.
-    if (records.some(({ type }) => type === 'RegisterBrokerRecord')) this.#lastReturnMs = this.#controller.nowMs();
-    const changes = records.filter(({ type }) => type === 'BrokerRegistrationChangeRecord');
-    if (changes.length === 0) return;
-    if (changes.some((change) => 'fenced' in change && change.fenced === false)) {
-      this.#lastReturnMs = this.#controller.nowMs();
-    }
+    if (!records.some(({ type }) => type === 'BrokerRegistrationChangeRecord')) return;
     this.#lookIn(CONTROLLER_LIMITS.recoveryDelayMs);
   }
 
@@ -72,13 +66,19 @@ export class LeaderRecovery {
     const reign = this.#reign;
     const image = this.#controller.latestImage;
     const wanted = this.#partitionsToCompare(image);
-    if (wanted.size === 0) return;
+    if (wanted.size === 0) return this.#logOfflinePartitions();
     this.#isLooking = true;
     const compared = await this.#compare(image, wanted);
     this.#isLooking = false;
     if (reign !== this.#reign) return;
     await this.#elect(compared);
-    if (reign === this.#reign) this.#lookIn(CONTROLLER_LIMITS.recoveryRetryMs);
+    if (reign !== this.#reign) return;
+    this.#logOfflinePartitions();
+    this.#lookIn(CONTROLLER_LIMITS.recoveryRetryMs);
+  }
+
+  #logOfflinePartitions(): void {
+    this.#offlineLog.update(this.#controller.options.platform.logger, this.#controller.latestImage);
   }
 
   /** What to ask of which broker: a bounded number of partitions at a time, the rest when these have leaders. */
@@ -105,10 +105,10 @@ export class LeaderRecovery {
       const brokerEpoch = image.broker(brokerId)?.epoch ?? -1;
       for (const log of await this.#logsOf(image, brokerId, asked)) {
         if (log.lastEpoch === undefined) continue;
-        const { topicPartition, lastEpoch, logEndOffset: endOffset, isWhole = false } = log;
+        const { topicPartition, lastEpoch, logEndOffset: endOffset } = log;
         const name = topicPartitionName(topicPartition);
         partitions.set(name, topicPartition);
-        ends.set(name, [...(ends.get(name) ?? []), { brokerId, brokerEpoch, lastEpoch, endOffset, isWhole }]);
+        ends.set(name, [...(ends.get(name) ?? []), { brokerId, brokerEpoch, lastEpoch, endOffset }]);
       }
     };
     await Promise.all([...wanted].map(ask));
@@ -135,9 +135,7 @@ export class LeaderRecovery {
 
   async #elect({ partitions, ends }: ComparedLogs): Promise<void> {
     const controller = this.#controller;
-    const isPatienceOver = controller.nowMs() - this.#lastReturnMs >= CONTROLLER_LIMITS.recoveryPatienceMs;
     const names: string[] = [];
-    let incomplete = 0;
     const outcome = await controller.submit(
       (image) => {
         const rulesOf = partitionRules(image, controller.defaults);
@@ -150,12 +148,10 @@ export class LeaderRecovery {
           const valid = (ends.get(topicPartitionName(topicPartition)) ?? []).filter(
             ({ brokerId, brokerEpoch }) => image.broker(brokerId)?.epoch === brokerEpoch,
           );
-          const context = { rules: rulesOf(name), isPatienceOver };
-          const found = recoverLeader({ topicId: topic.id, partitionId, state }, valid, context);
-          if (found === undefined) return [];
-          names.push(`${topicPartitionName(topicPartition)} to ${found.record.leader}`);
-          if (!found.isComplete) incomplete += 1;
-          return [found.record];
+          const record = recoverLeader({ topicId: topic.id, partitionId, state }, valid, rulesOf(name));
+          if (record === undefined) return [];
+          names.push(`${topicPartitionName(topicPartition)} to ${record.leader}`);
+          return [record];
         });
         return decide(records, undefined);
       },
@@ -165,7 +161,6 @@ export class LeaderRecovery {
     this.#elections += names.length;
     controller.options.platform.logger.warn('elected leaders by comparing logs', {
       elections: names.length,
-      incomplete,
       partitions: names.slice(0, NAMES_MAX),
     });
   }

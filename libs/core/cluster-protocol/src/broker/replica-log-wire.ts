@@ -14,7 +14,10 @@ export interface ReplicaLogState {
   readonly isLeader: boolean;
   /** Epoch of the last record, -1 without one; undefined when the broker is too old to tell. */
   readonly lastEpoch?: number;
-  /** False when records may have gone down with the machine, and nothing was written since. */
+  /**
+   * False when records may have gone down with the machine, and nothing was written since. Only older controllers read it:
+   * during a rolling upgrade they would take a missing value as a reason for an unclean election.
+   */
   readonly isWhole?: boolean;
 }
 

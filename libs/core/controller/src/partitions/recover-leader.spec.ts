@@ -10,36 +10,34 @@ interface Failure {
   readonly state?: Partial<PartitionState>;
   readonly syncsFirst?: boolean;
   readonly minInsyncReplicas?: number;
-  readonly isPatienceOver?: boolean;
 }
 
 const LEADERLESS = { leader: NO_NODE, isr: [], elr: [3], lastKnownElr: [3, 1] };
 
-const end = (brokerId: number, lastEpoch: number, endOffset: number, isWhole = false): ReplicaLogEnd => ({
+const end = (brokerId: number, lastEpoch: number, endOffset: number): ReplicaLogEnd => ({
   brokerId,
   lastEpoch,
   endOffset,
-  isWhole,
 });
 
-function recovered({ ends, state = {}, syncsFirst = true, minInsyncReplicas = 2, isPatienceOver = false }: Failure) {
+function recovered({ ends, state = {}, syncsFirst = true, minInsyncReplicas = 2 }: Failure) {
   const before = stateWith({ ...LEADERLESS, ...state });
   const isActive = (id: number) => ends.some(({ brokerId }) => brokerId === id);
   const rules = rulesWith({ minInsyncReplicas, syncsFirst, isActive });
-  const found = recoverLeader({ topicId: 'topic', partitionId: 0, state: before }, ends, { rules, isPatienceOver });
+  const found = recoverLeader({ topicId: 'topic', partitionId: 0, state: before }, ends, rules);
   if (found === undefined) return undefined;
-  const { leader, isr, elr, leaderRecoveryState } = partitionAfter(before, found.record);
-  return { leader, isr, elr, leaderRecoveryState, isComplete: found.isComplete };
+  const { leader, isr, elr, leaderRecoveryState } = partitionAfter(before, found);
+  return { leader, isr, elr, leaderRecoveryState };
 }
 
 describe('a partition whose records are synced before they are acknowledged', () => {
   it.each([64, 65, 70])('is not led by a deposed leader of a later epoch, whose log ends at %i', (endOffset) => {
-    expect(recovered({ ends: [end(1, 0, 66), end(2, 1, endOffset)] })).toMatchObject({ leader: 1, isComplete: true });
+    expect(recovered({ ends: [end(1, 0, 66), end(2, 1, endOffset)] })).toMatchObject({ leader: 1 });
   });
 
   it('is led by the longest log that goes on from one that had every record', () => {
     const state = { lastKnownElr: [3, 1, 2] };
-    expect(recovered({ ends: [end(1, 5, 100), end(2, 6, 80)], state })).toMatchObject({ leader: 2, isComplete: true });
+    expect(recovered({ ends: [end(1, 5, 100), end(2, 6, 80)], state })).toMatchObject({ leader: 2 });
     expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)] })).toMatchObject({ leader: 2 });
     expect(recovered({ ends: [end(1, 6, 81), end(2, 6, 81)] })).toMatchObject({ leader: 1 });
   });
@@ -50,7 +48,6 @@ describe('a partition whose records are synced before they are acknowledged', ()
       isr: [2],
       elr: [3],
       leaderRecoveryState: 'RECOVERED',
-      isComplete: true,
     });
   });
 
@@ -60,14 +57,14 @@ describe('a partition whose records are synced before they are acknowledged', ()
     expect(recovered({ ends: [end(1, 6, 81)], minInsyncReplicas: 3 })).toMatchObject({ leader: 1 });
   });
 
-  it('waits for a last leader that crashed with every record, beyond all patience while the others lost nothing', () => {
-    const failure = { ends: [end(1, 5, 60, true), end(2, 6, 81)], state: { elr: [], lastKnownElr: [3] } };
-    expect(recovered({ ...failure, isPatienceOver: true })).toBeUndefined();
+  it('waits for a last leader that crashed with every record', () => {
+    const failure = { ends: [end(1, 5, 60), end(2, 6, 81)], state: { elr: [], lastKnownElr: [3] } };
+    expect(recovered(failure)).toBeUndefined();
   });
 
   it('does not count an empty log beside others, but a partition may be empty', () => {
     expect(recovered({ ends: [end(1, 6, 80), end(2, -1, 0)] })).toBeUndefined();
-    expect(recovered({ ends: [end(1, -1, 0), end(2, -1, 0)] })).toMatchObject({ leader: 1, isComplete: true });
+    expect(recovered({ ends: [end(1, -1, 0), end(2, -1, 0)] })).toMatchObject({ leader: 1 });
   });
 
   it('is left alone while somebody leads or could be elected', () => {
@@ -77,35 +74,20 @@ describe('a partition whose records are synced before they are acknowledged', ()
   });
 });
 
-describe('a partition whose records are not', () => {
-  const syncsFirst = false;
-  const lost = [end(1, 6, 80), end(2, 6, 81)];
-
-  it('waits for its last leader, though that may have lost records, and then is led by the best there is', () => {
-    const failure = { ends: [end(1, 5, 60, true), end(2, 6, 81)], syncsFirst, state: { elr: [], lastKnownElr: [3] } };
-    expect(recovered(failure)).toBeUndefined();
-    expect(recovered({ ...failure, isPatienceOver: true })).toEqual({
-      leader: 2,
-      isr: [2],
-      elr: [],
-      leaderRecoveryState: 'RECOVERING',
-      isComplete: false,
-    });
-  });
-
-  it('waits for whoever is eligible, but not for ever when too many machines went down', () => {
-    expect(recovered({ ends: lost, syncsFirst })).toBeUndefined();
-    expect(recovered({ ends: lost, syncsFirst, isPatienceOver: true })).toMatchObject({ leader: 2, elr: [] });
-    const oneLost = [end(1, 5, 60, true), end(2, 6, 81)];
-    expect(recovered({ ends: oneLost, syncsFirst, isPatienceOver: true })).toBeUndefined();
-  });
+it.each([
+  ['an eligible replica is down', {}],
+  ['the last known leader is down', { elr: [], lastKnownElr: [3] }],
+  ['no replica is known to be complete', { elr: [], lastKnownElr: [] }],
+])('no leader is elected without flush.messages=1 when %s', (_name, state) => {
+  expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], syncsFirst: false, state })).toBeUndefined();
 });
 
 describe('logs are compared', () => {
-  const rules = rulesWith({ isActive: (id) => id !== 3 });
+  const rules = rulesWith({ syncsFirst: true, isActive: (id) => id !== 3 });
 
   it.each([
     ['of those that are there', {}, rules, [1, 2]],
+    ['not without flush.messages=1', {}, { ...rules, syncsFirst: false }, []],
     ['not while somebody leads', { leader: 3, isr: [3] }, rules, []],
     ['not while one in sync is there', { isr: [2] }, rules, []],
     [
@@ -120,7 +102,7 @@ describe('logs are compared', () => {
 
   it('only once enough of them have answered', () => {
     const partition = { topicId: 'topic', partitionId: 0, state: stateWith({ ...LEADERLESS, elr: [] }) };
-    expect(recoverLeader(partition, [end(1, 7, 10)], { rules, isPatienceOver: true })).toBeUndefined();
+    expect(recoverLeader(partition, [end(1, 7, 10)], rules)).toBeUndefined();
   });
 });
 
@@ -134,13 +116,11 @@ describe('logs of which none is known to have had every record', () => {
     expect(recovered({ state: { ...state, lastKnownElr: [3] }, ends })).toBeUndefined();
   });
 
-  it('are the best there is where nobody is', () => {
-    const found = recovered({ state: { elr: [], lastKnownElr: [] }, ends: [end(1, 7, 10), end(2, 7, 5)] });
-    expect(found).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
+  it('elect no leader even when no broker is left to wait for', () => {
+    expect(recovered({ state: { elr: [], lastKnownElr: [] }, ends: [end(1, 7, 10), end(2, 7, 5)] })).toBeUndefined();
   });
 });
 
-it('nobody is waited for when the one that had every record is back with an empty log', () => {
-  const found = recovered({ state: { elr: [], lastKnownElr: [2] }, ends: [end(1, 7, 10), end(2, -1, 0)] });
-  expect(found).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
+it('no leader is elected when the replica that had every record is back with an empty log', () => {
+  expect(recovered({ state: { elr: [], lastKnownElr: [2] }, ends: [end(1, 7, 10), end(2, -1, 0)] })).toBeUndefined();
 });

@@ -80,6 +80,34 @@ it('accepts an unclean leader that is allowed or asked for, when it stands as re
   expect(verdict({}, UNCLEAN, { settings })).toBe('P11 unclean elections are counted');
 });
 
+describe('an offline partition with an empty ISR and ELR', () => {
+  const was = { leader: -1, isr: [], lastKnownElr: [1, 2] };
+  const elected = (leader: number) => ({ leader, isr: [leader], leaderRecoveryState: 'RECOVERING' as const });
+  const unfenced = [2, 3].map((brokerId): MetadataRecord => ({
+    type: 'RegisterBrokerRecord',
+    brokerId,
+    incarnationId: ID,
+    listeners: [],
+    features: [],
+    fenced: false,
+    inControlledShutdown: false,
+    logDirectories: [ID],
+  }));
+  const settings = [...unfenced, configured('min.insync.replicas', '2')];
+  const synced = [...settings, configured('flush.messages', '1')];
+
+  it('may be led uncleanly by its last known leader, but not by a replica that was out of sync', () => {
+    expect(verdict(was, elected(1), { settings })).toBeUndefined();
+    expect(verdict(was, elected(3), { settings })).toBe('P11 clean election');
+    expect(verdict(was, elected(3), { settings: synced })).toBe('P11 clean election');
+  });
+
+  it('may be led after comparing logs only when a replica that had every record is among them', () => {
+    expect(verdict(was, UNCLEAN, { settings: synced })).toBeUndefined();
+    expect(verdict({ ...was, lastKnownElr: [1] }, UNCLEAN, { settings: synced })).toBe('P11 clean election');
+  });
+});
+
 it.each([
   ['a replica both in sync and eligible', { isr: [1], elr: [1] }],
   ['an eligible replica beside an in-sync set that is large enough', { isr: [1], elr: [2] }],

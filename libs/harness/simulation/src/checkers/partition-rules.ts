@@ -11,8 +11,9 @@ const ELR_FEATURE = 'eligible.leader.replicas.version';
  * What committed records may do to partitions. P8: the in-sync and eligible replicas are replicas and have nobody in
  * common, the leader is in sync, and nobody is eligible besides an in-sync set that is large enough. P11: a new leader was
  * in sync or eligible before, unless the topic permits unclean elections or an operator asked for one; then it stands in
- * the log as recovering. So it does when it was found by comparing logs, unless records are synced before they are
- * acknowledged: then P1 tells whether it was the right one. P13: a fenced broker leads nothing.
+ * the log as recovering. So does the last known leader, which Kafka too elects once the ISR and the ELR are empty (KIP-966).
+ * An election by comparing logs is clean and needs the proof of decision 35; P1 and P10 check that it chose the right
+ * replica. P13: a fenced broker leads nothing.
  */
 export class PartitionRules {
   constructor(
@@ -75,15 +76,14 @@ export class PartitionRules {
       return;
     }
     if (isHandedOn(was, now)) return this.world.mark('a reassignment took the leader away');
-    const isCompared = enoughToCompare(now, after, topicName);
-    if (isCompared && configured(after, topicName, 'flush.messages') === '1') {
+    const isMarkedUnclean = now.leaderRecoveryState === 'RECOVERING' && was.leaderRecoveryState !== 'RECOVERING';
+    if (!isMarkedUnclean && isProvable(was, after, topicName)) {
       return this.world.mark('a leader was found by comparing logs');
     }
     const were = `in sync were ${was.isr.join(', ') || 'none'}, eligible ${was.elr.join(', ') || 'none'}`;
     const text = `${topicName}-${partition} is led by ${now.leader}; ${were}`;
     const isPermitted =
       was.lastKnownElr.includes(now.leader) ||
-      (isCompared && was.isr.length + was.elr.length === 0) ||
       configured(after, topicName, UNCLEAN_KEY) === 'true' ||
       this.demands.covers(topicName, partition);
     if (!isPermitted) this.world.report('P11 clean election', text);
@@ -120,10 +120,19 @@ function isHandedOn(was: PartitionState, now: PartitionState): boolean {
   return isCompleted && was.removingReplicas.includes(was.leader) && was.replicas.includes(now.leader);
 }
 
-/** Whether so many replicas are there that one of them has each acknowledged record. */
-function enoughToCompare({ replicas }: PartitionState, after: MetadataImage, topicName: string): boolean {
-  const present = replicas.filter((id) => after.broker(id)?.fenced === false).length;
-  return present > replicas.length - Math.min(configuredMinIsr(after, topicName), replicas.length);
+/** Whether comparing the logs of the unfenced replicas of an offline partition can prove that one of them is complete. */
+function isProvable(
+  { leader, replicas, lastKnownElr }: PartitionState,
+  after: MetadataImage,
+  topicName: string,
+): boolean {
+  const present = replicas.filter((id) => after.broker(id)?.fenced === false);
+  return (
+    leader === NO_NODE &&
+    configured(after, topicName, 'flush.messages') === '1' &&
+    present.some((id) => lastKnownElr.includes(id)) &&
+    present.length > replicas.length - Math.min(configuredMinIsr(after, topicName), replicas.length)
+  );
 }
 
 interface Election {

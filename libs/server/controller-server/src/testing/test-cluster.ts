@@ -57,6 +57,7 @@ export class TestCluster {
   >();
   readonly #caller = this.network.join('caller');
   readonly #channels = new Map<number, Channel>();
+  readonly #gauges = new Map<string, ReadMetric>();
   readonly #totals = new Map<string, ReadMetric>();
 
   /** @param config Kafka keys of all controllers that differ from those of every test. */
@@ -78,7 +79,11 @@ export class TestCluster {
         random: createSeededRandom(nodeId),
         logger: this.logger,
         tracer: noTracer,
-        meter: { ...noMeter, total: (name, _, read) => void this.#totals.set(`${nodeId} ${name}`, read) },
+        meter: {
+          ...noMeter,
+          total: (name, _, read) => void this.#totals.set(`${nodeId} ${name}`, read),
+          gauge: (name, _, read) => void this.#gauges.set(`${nodeId} ${name}`, read),
+        },
       },
       nodeId,
       config: { clusterId: id(1), server: testConfig(this.config) },
@@ -100,6 +105,11 @@ export class TestCluster {
   /** A metric of a controller that only grows. */
   total(nodeId: number, name: string): ReturnType<ReadMetric> | undefined {
     return this.#totals.get(`${nodeId} ${name}`)?.();
+  }
+
+  /** The current value of a gauge of one controller. */
+  gauge(nodeId: number, name: string): ReturnType<ReadMetric> | undefined {
+    return this.#gauges.get(`${nodeId} ${name}`)?.();
   }
 
   async send<Request, Response>(

@@ -1,6 +1,13 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import type { ServerConfig } from '@milena/config-schema';
-import { isActiveBroker, type MetadataImage, type PartitionState, type TopicImage } from '@milena/metadata';
+import {
+  isActiveBroker,
+  offlinePartitionsByAwaitedBroker,
+  UNCLEAN_ELECTION_HINT,
+  type MetadataImage,
+  type PartitionState,
+  type TopicImage,
+} from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { ClusterHealth_Status, type ClusterHealthSchema } from '@milena/proto';
 import { brokerName, partitionName } from '../resource-name';
@@ -27,6 +34,10 @@ export function clusterHealth(
   const reasons = [
     ...(hasController ? [] : ['no active controller answers']),
     ...counted(leaderless, 'without a leader'),
+    ...[...offlinePartitionsByAwaitedBroker(image)].flatMap(([id, count]) =>
+      counted(count, `waiting for broker ${id} to return with its log`),
+    ),
+    ...(leaderless === 0 ? [] : [UNCLEAN_ELECTION_HINT]),
     ...counted(underMinIsr, `with fewer replicas in sync than ${MIN_ISR}`),
     ...counted(underReplicated, 'with replicas that are not in sync'),
     ...(inactive.length === 0 ? [] : [`${inactive.length} of ${image.brokers().length} brokers are fenced or leaving`]),

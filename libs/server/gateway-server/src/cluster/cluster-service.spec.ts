@@ -89,6 +89,22 @@ describe('ClusterService', () => {
       });
     });
 
+    it.each([
+      ['the ISR', { isr: [2], elr: [], lastKnownElr: [1] }],
+      ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
+      ['the last known leader', { isr: [], elr: [], lastKnownElr: [2, 1] }],
+    ])('names the broker that an offline partition waits for, and the override: %s', async (_name, sets) => {
+      const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
+      const id = (await topicId(scene)) as never;
+      scene.log.commit([{ type: 'PartitionChangeRecord', topicId: id, partitionId: 0, leader: -1, ...sets }]);
+      const { reasons } = (await health(scene)) as { reasons: string[] };
+      expect(reasons.slice(0, 3)).toEqual([
+        '1 partition without a leader',
+        '1 partition waiting for broker 2 to return with its log',
+        expect.stringContaining('milena topic elect-leader --unclean'),
+      ]);
+    });
+
     it('is unavailable without a leader of a partition, or without an active controller', async () => {
       const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
       expect(await health(scene)).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
