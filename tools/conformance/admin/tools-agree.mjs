@@ -13,7 +13,9 @@ export const timeoutMs = 240_000;
 export const covers = ['libs/server/gateway-server/', 'apps/milena/src/commands/', 'libs/core/zookeeper/'];
 export const isQuiet = true;
 
-const agreeWithinMs = 15_000;
+const settleWithinMs = 15_000;
+/** Time for a second round. */
+const agreeWithinMs = 40_000;
 const sorted = (ids) => [...ids].sort((left, right) => left - right);
 /** One partition as every tool can tell it. */
 const line = (topic, partition, leader, isr) => `${topic}-${partition}: leader ${leader}, ISR ${sorted(isr)}`;
@@ -94,6 +96,8 @@ const view = (brokers, partitions) => [`brokers ${sorted(brokers)}`, ...partitio
 
 /** Asks all four until they say the same and `settled` accepts it. */
 async function agree(cluster, cli, settled) {
+  // One round with all four tools takes many seconds, so it starts only when the cluster has settled.
+  await until('the cluster to settle', settleWithinMs, async () => settled(await byKcat(cluster)));
   let views = {};
   await until('the tools to agree', agreeWithinMs, async () => {
     views = {

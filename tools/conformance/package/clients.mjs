@@ -8,7 +8,7 @@ import { expect } from '../harness/process.mjs';
 
 export const title = 'kafkajs, @platformatic/kafka and librdkafka work with milena-kafka';
 export const needs = ['python'];
-export const tier = 'core';
+export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['apps/milena-kafka/', 'tools/conformance/harness/package/'];
 

@@ -9,6 +9,7 @@ export const needs = ['python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = ['libs/server/broker-server/src/produce/', 'libs/server/broker-server/src/replication/'];
+export const isAlone = true;
 export const clusterKinds = ANY_KIND;
 
 const topic = 'steady';
