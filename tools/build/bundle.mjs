@@ -6,7 +6,7 @@
 //   dist/apps/<app>/LICENSE      and THIRD-PARTY-NOTICES.txt, for the packages in these bundles
 //   dist/apps/<app>/.inputs      hash of what it was built from
 import { build } from 'esbuild';
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
@@ -57,8 +57,16 @@ function bundleApart(name, folder) {
     define: { 'import.meta.url': 'moduleUrl' },
     banner: { js: "const moduleUrl = require('node:url').pathToFileURL(__filename).href;" },
     metafile: true,
+    write: false,
     logLevel: 'warning',
   });
+}
+
+/** Writes atomically: Jest's workers build at the same time, and one may start a bundle while another is still writing it. */
+function replaceFile(path, contents) {
+  const temporary = `${path}.${process.pid}.tmp`;
+  writeFileSync(temporary, contents);
+  renameSync(temporary, path);
 }
 
 async function bundle(projectRoot) {
@@ -68,7 +76,7 @@ async function bundle(projectRoot) {
   rmSync(stampOf(projectRoot), { force: true });
   const inputs = inputHash();
   const apart = new Set();
-  const { metafile } = await build({
+  const { metafile, outputFiles } = await build({
     absWorkingDir: root,
     entryPoints: [join(projectRoot, 'src', 'main.ts')],
     outfile: join(folder, 'program.js'),
@@ -82,14 +90,17 @@ async function bundle(projectRoot) {
     sourcemap: true,
     sourcesContent: false,
     metafile: true,
+    write: false,
     logLevel: 'warning',
   });
   const strays = Object.keys(metafile.inputs).filter((input) => FORBIDDEN.some((pattern) => pattern.test(input)));
   if (strays.length > 0) throw new Error(`${name}: does not belong into a bundle: ${strays.join(', ')}`);
   const apartBuilds = await Promise.all([...apart].map((each) => bundleApart(each, folder)));
   writeLicenseFiles(join(root, folder), [metafile, ...apartBuilds.map((each) => each.metafile)]);
-  writeFileSync(join(root, folder, 'main.js'), MAIN);
-  writeFileSync(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
+  const outputs = [...apartBuilds.flatMap((each) => each.outputFiles), ...outputFiles];
+  for (const { path, contents } of outputs) replaceFile(path, contents);
+  replaceFile(join(root, folder, 'main.js'), MAIN);
+  replaceFile(stampOf(projectRoot), inputs); // last, so that a broken build is tried again
   const bytes = metafile.outputs[join(folder, 'program.js')]?.bytes ?? 0;
   console.error(`milena: built ${folder}/main.js (${Math.round(bytes / 1024)} KiB)`);
 }
