@@ -30,7 +30,8 @@ export {
 } from './cluster/broker-heartbeat';
 export { registerLiveBroker } from './cluster/register-live-broker';
 export { partitionRules, type BrokerAfter, type PartitionRules } from './partitions/partition-rules';
-export { recoverLeader, replicasToCompare, type ReplicaLogEnd } from './partitions/recover-leader';
+export type { ReplicaLogEnd } from './partitions/most-complete-log';
+export { recoverLeader, replicasToCompare } from './partitions/recover-leader';
 export { PreferredLeaders, type PreferredLeadersContext } from './partitions/preferred-leaders';
 export { PartitionSweep, sweepAll, sweepBroker, SWEEP_STEP } from './partitions/partition-sweep';
 export {

@@ -1,7 +1,6 @@
 import fc from 'fast-check';
-import { isActiveBroker, type MetadataImage, type PartitionState } from '@milena/metadata';
+import { hasDirectory, isActiveBroker, type MetadataImage, type PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
-import { hasDirectory } from './cluster/broker-directories';
 import { alterPartition } from './partitions/alter-partition';
 import { isElrEnabled, minInsyncReplicasOf } from './partitions/partition-rules';
 import { EligibilityModel } from './testing/eligibility-model';
@@ -120,7 +119,7 @@ function wrongIn(image: MetadataImage, { defaults }: Scenario): string[] {
       [...isr, ...elr, ...lastKnownElr].every((id) => replicas.includes(id)),
       'NoIllegalState: ISR or ELR outside replicas',
     );
-    demand(lastKnownElr.length <= (leader === NO_NODE ? 1 : 0), 'last known leader beside a leader');
+    demand(isr.length < minIsr || lastKnownElr.length === 0, 'last known ELR beside an ISR that is large enough');
     demand(directories.length === replicas.length, 'directories do not match');
     if (leader === NO_NODE) continue;
     const broker = image.broker(leader);
@@ -153,7 +152,7 @@ function wrongBetween(before: MetadataImage, after: MetadataImage, uncleanAllowe
     if (state.leader === NO_NODE || eligible.includes(state.leader)) continue;
     // A leader that leaves together with the election makes way for its ELR.
     if (former.elr.includes(state.leader) && state.leaderRecoveryState === former.leaderRecoveryState) continue;
-    demand(uncleanAllowed || former.lastKnownElr.includes(state.leader), 'unclean election');
+    demand(uncleanAllowed || state.replicas.length === 1, 'unclean election');
     demand(state.isr.length === 1 && state.leaderRecoveryState === 'RECOVERING', 'unclean leader not recovering alone');
   }
   return wrong;

@@ -1,4 +1,4 @@
-import type { Offset, Uuid } from '@milena/model';
+import { ZERO_UUID, type Offset, type Uuid } from '@milena/model';
 
 /** How a listener protects its connections; numbers on Kafka's wire are 0, 1, 2, 3 in this order. */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
@@ -42,4 +42,9 @@ export function isActiveBroker(
   broker: Pick<BrokerRegistration, 'fenced' | 'inControlledShutdown'> | undefined,
 ): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
+}
+
+/** Whether a replica placed in `directory` still exists on the broker: it has the directory, or the choice is the broker's. */
+export function hasDirectory(broker: Pick<BrokerRegistration, 'directoryIds'> | undefined, directory: Uuid): boolean {
+  return broker !== undefined && (directory === ZERO_UUID || broker.directoryIds.includes(directory));
 }

@@ -6,6 +6,7 @@ export {
 } from './offline-partitions/awaited-brokers';
 export type { ControllerRegistration } from './controller-registration';
 export {
+  hasDirectory,
   isActiveBroker,
   type BrokerListener,
   type BrokerRegistration,

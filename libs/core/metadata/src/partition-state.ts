@@ -28,7 +28,10 @@ export interface PartitionState {
   readonly removingReplicas: readonly number[];
   /** Eligible leader replicas: not in sync, yet with everything below the high watermark (KIP-966). Apart from `isr`. */
   readonly elr: readonly number[];
-  /** Who led last while nobody is in sync; then who crashed while eligible, with every record synced (decision 35). */
+  /**
+   * The last leader while the ISR is empty, then the replicas that shut down uncleanly while they were in the ISR or ELR. Each
+   * had every committed record before its shutdown (KIP-966, decision 35).
+   */
   readonly lastKnownElr: readonly number[];
 }
 

@@ -64,6 +64,7 @@ const OF_ZOOKEEPER_MODE = [
 /** Of replicas, and of the coordinators that live in them. */
 const OF_REPLICAS = [
   'a leader was found by comparing logs',
+  'all brokers lost power and one kept its log',
   'a replica cut off what its leader does not have',
   'a machine took records with it that it had not synced',
   'a replica came back into the in-sync set',

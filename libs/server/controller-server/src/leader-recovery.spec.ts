@@ -1,14 +1,16 @@
 import {
   createTopicsRpc,
   describeReplicaLogsRpc,
-  registerBrokerRpc,
+  electLeadersRpc,
+  incrementalAlterConfigsRpc,
   type ReplicaLogState,
 } from '@milena/cluster-protocol';
 import { offset, success } from '@milena/model';
-import { id, registration, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
+import { id, SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cluster';
 
 const COMPARED = 'kafka_controller_controllerstats_electionsbycomparison_total';
 const AWAITING = 'kafka_controller_kafkacontroller_offlinepartitionsawaitingbroker';
+const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
 /** `orders`, on brokers 1 to 3, of which all have lost power and 1 and 2 are back; how far their logs go. */
 async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
@@ -25,23 +27,26 @@ async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<nu
   await cluster.call(101, createTopicsRpc, { ...topicRequest('orders'), topics: [topic] });
   for (const { process } of cluster.brokers.values()) process.crash();
   await cluster.time.advance(SESSION_TIMEOUT_MS + 500);
-  for (const brokerId of [1, 2]) {
-    await cluster.startBroker(101, brokerId, { incarnationId: id(50 + brokerId) });
-    cluster.brokers.get(brokerId)!.port.unary(describeReplicaLogsRpc.method, (bytes) => {
-      const { partitions } = describeReplicaLogsRpc.decodeRequest(bytes);
-      const logs = partitions.map((topicPartition): ReplicaLogState => ({
-        topicPartition,
-        logStartOffset: offset(0),
-        logEndOffset: offset(ends[brokerId] ?? 0),
-        highWatermark: offset(0),
-        sizeInBytes: 0,
-        isLeader: false,
-        lastEpoch: 0,
-      }));
-      return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
-    });
-  }
+  for (const brokerId of [1, 2]) await restart(cluster, brokerId, ends[brokerId] ?? 0);
   return cluster;
+}
+
+/** Starts a broker after an unclean shutdown, with a log that ends at `endOffset`. */
+async function restart(cluster: TestCluster, brokerId: number, endOffset: number): Promise<void> {
+  await cluster.startBroker(101, brokerId, { incarnationId: id(50 + brokerId) });
+  cluster.brokers.get(brokerId)!.port.unary(describeReplicaLogsRpc.method, (bytes) => {
+    const { partitions } = describeReplicaLogsRpc.decodeRequest(bytes);
+    const logs = partitions.map((topicPartition): ReplicaLogState => ({
+      topicPartition,
+      logStartOffset: offset(0),
+      logEndOffset: offset(endOffset),
+      highWatermark: offset(0),
+      sizeInBytes: 0,
+      isLeader: false,
+      lastEpoch: 0,
+    }));
+    return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
+  });
 }
 
 const stateOf = (cluster: TestCluster) => cluster.controller(101).committedImage().topicByName('orders')?.partition(0);
@@ -69,14 +74,36 @@ describe('without flush.messages=1 and with unclean.leader.election.enable=false
     expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [3] });
   });
 
-  it('waits for the last known leader once the ISR and the ELR are empty, as Kafka does', async () => {
+  it('elects the longest log, not the last known leader, once every replica is back', async () => {
     const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
-    await cluster.call(101, registerBrokerRpc, registration(3, { incarnationId: id(53) }));
-    await beat(cluster, 100);
-    expect(stateOf(cluster)).toMatchObject({ leader: -1, elr: [], lastKnownElr: [3] });
-    await cluster.startBroker(101, 3, { incarnationId: id(53) });
+    await restart(cluster, 3, 40);
     await beat(cluster, 1);
-    expect(stateOf(cluster)).toMatchObject({ leader: 3, leaderRecoveryState: 'RECOVERING' });
+    expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
+  });
+
+  it('waits for a replica that is down although the last known leader is back, and names it', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await cluster.heartbeat(101, 2, { wantFence: true });
+    await restart(cluster, 3, 40);
+    await cluster.time.advance(2_000);
+    expect(stateOf(cluster)).toMatchObject({ leader: -1, isr: [], elr: [] });
+    expect(cluster.gauge(101, AWAITING)).toMatchObject([{ value: 0 }, { value: 1 }, { value: 0 }]);
+  });
+
+  it('elects the longest log when an operator requests an unclean election', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await cluster.call(101, electLeadersRpc, { ...OPERATOR, electionType: 'UNCLEAN', topics: undefined });
+    expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
+  });
+
+  it('elects the longest log when the key is set to true', async () => {
+    const cluster = await afterPowerFailure('1000', { 1: 80, 2: 81 });
+    await beat(cluster, 2);
+    const changes = [{ name: 'unclean.leader.election.enable', operation: 'SET', value: 'true' }] as const;
+    const resources = [{ resource: { type: 'TOPIC', name: 'orders' }, changes }] as const;
+    await cluster.call(101, incrementalAlterConfigsRpc, { ...OPERATOR, resources });
+    await beat(cluster, 1);
+    expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERING' });
   });
 
   it('names the awaited broker in a metric, and once in the log together with the override', async () => {

@@ -18,7 +18,7 @@ function nameOf(image: MetadataImage, topicId: string): string {
   return image.topicById(topicId)?.name ?? topicId;
 }
 
-/** A leader that is elected uncleanly is RECOVERING, whether the operator allowed it or it is the last known leader. */
+/** A leader that is elected uncleanly is RECOVERING, whether the operator allowed it or every replica shut down uncleanly. */
 function isUncleanElection(record: MetadataRecord): record is PartitionChangeRecord {
   return record.type === 'PartitionChangeRecord' && record.leaderRecoveryState === 'RECOVERING';
 }

@@ -15,7 +15,7 @@ export class OfflinePartitionsLog {
     let count = 0;
     for (const { topic, partition, state } of image.hostedPartitions(NO_NODE, 'leader')) {
       if (!state.replicas.some((id) => isActiveBroker(image.broker(id)))) continue;
-      for (const id of awaitedBrokers(state)) awaited.add(id);
+      for (const id of awaitedBrokers(image, state)) awaited.add(id);
       if (++count <= NAMES_MAX) partitions.push(topicPartitionName({ topic: topic.name, partition }));
     }
     const facts = { count, awaitedBrokers: [...awaited].sort((left, right) => left - right), partitions };

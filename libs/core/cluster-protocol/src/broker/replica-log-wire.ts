@@ -19,6 +19,8 @@ export interface ReplicaLogState {
    * during a rolling upgrade they would take a missing value as a reason for an unclean election.
    */
   readonly isWhole?: boolean;
+  /** The last leader epochs that have records in the log, newest first. The controller compares logs by them (decision 35). */
+  readonly epochStarts?: readonly { readonly epoch: number; readonly startOffset: Offset }[];
 }
 
 /** A replica's log as message fields. */
@@ -32,11 +34,19 @@ export function replicaLogToWire(state: ReplicaLogState) {
     isLeader: state.isLeader,
     ...(state.lastEpoch === undefined ? {} : { lastEpoch: state.lastEpoch }),
     isWhole: state.isWhole ?? false,
+    epochStarts: (state.epochStarts ?? []).map(({ epoch, startOffset }) => ({
+      epoch,
+      startOffset: BigInt(startOffset),
+    })),
   };
 }
 
 /** The replica's log that a message tells of. */
 export function replicaLogFromWire(message: WireReplicaLog): ReplicaLogState {
+  const epochStarts = message.epochStarts.map(({ epoch, startOffset }) => ({
+    epoch,
+    startOffset: offsetFromWire(startOffset),
+  }));
   return {
     topicPartition: partitionFromWire(message.partition),
     logStartOffset: offsetFromWire(message.logStartOffset),
@@ -46,5 +56,6 @@ export function replicaLogFromWire(message: WireReplicaLog): ReplicaLogState {
     isLeader: message.isLeader,
     ...(message.lastEpoch === undefined ? {} : { lastEpoch: naturalOrNoneFromWire(message.lastEpoch, 'epoch') }),
     isWhole: message.isWhole,
+    ...(epochStarts.length === 0 ? {} : { epochStarts }),
   };
 }

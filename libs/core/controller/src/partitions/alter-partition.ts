@@ -1,4 +1,5 @@
 import {
+  hasDirectory,
   isActiveBroker,
   type LeaderRecoveryState,
   type MetadataImage,
@@ -6,7 +7,7 @@ import {
   type PartitionState,
 } from '@milena/metadata';
 import { failure, success, type Failure, type Offset, NO_OFFSET, type Result, type Uuid } from '@milena/model';
-import { defaultDirectory, hasDirectory } from '../cluster/broker-directories';
+import { defaultDirectory } from '../cluster/default-directory';
 import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import type { ControllerDefaults } from '../controller-defaults';
 import { decide, type Decision } from '../decision';

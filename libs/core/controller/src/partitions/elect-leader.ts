@@ -27,6 +27,8 @@ export interface ElectionInput {
   readonly isr: readonly number[];
   readonly elr: readonly number[];
   readonly rules: PartitionRules;
+  /** The replica that an unclean election chooses if it is active: the one with the most complete log. */
+  readonly uncleanLeader?: number | undefined;
 }
 
 const NOBODY: Elected = { leader: NO_NODE, unclean: false };
@@ -35,11 +37,15 @@ const NOBODY: Elected = { leader: NO_NODE, unclean: false };
  * Elects a leader by KRaft's rules. A replica can be elected when it is in the ISR, or in the ELR while the ISR is empty,
  * its broker is active, and the broker has the directory the replica was put in: the same broker with another disk has
  * none of the records. The present leader stays while that holds for it, else the first replica in order of assignment
- * follows. When ISR and ELR are empty the last known leader comes back as soon as it can (KIP-966's balanced recovery):
- * it has the most there is, yet that may be less than was acknowledged, so it counts as unclean. Last, if allowed, comes
- * the first active replica, whatever it has.
+ * follows.
+ *
+ * Every other election is unclean. The only replica of a partition is elected even after an unclean shutdown, because no
+ * other broker can have more records. Unlike in Kafka, the last known leader of a replicated partition is not: it may have
+ * lost records that another replica still has. Where there is a choice and the ELR is in use, an ONLINE election leaves the
+ * partition offline until the logs are compared (`recoverLeader`).
  */
-export function electLeader({ kind, before, replicas, directories, isr, elr, rules }: ElectionInput): Elected {
+export function electLeader(input: ElectionInput): Elected {
+  const { kind, before, replicas, directories, isr, elr, rules, uncleanLeader } = input;
   const canServe = (id: number): boolean => {
     const directory = directories[replicas.indexOf(id)];
     return directory !== undefined && rules.isActive(id) && rules.hasDirectory(id, directory);
@@ -51,13 +57,17 @@ export function electLeader({ kind, before, replicas, directories, isr, elr, rul
   if (isEligible(before.leader)) return clean(before.leader);
   const next = replicas.find(isEligible);
   if (next !== undefined) return clean(next);
-  const [lastKnown] = before.lastKnownElr;
-  if (rules.elrEnabled && candidates.length === 0 && lastKnown !== undefined && canServe(lastKnown)) {
-    return { leader: lastKnown, unclean: true };
+  if (replicas.length === 1 && candidates.length === 0 && rules.elrEnabled && replicas.every(canServe)) {
+    return unclean(preferred);
   }
   if (kind === 'PREFERRED' || (kind === 'ONLINE' && !rules.uncleanAllowed)) return NOBODY;
-  const anyone = replicas.find((id) => rules.isActive(id));
-  return anyone === undefined ? NOBODY : { leader: anyone, unclean: true };
+  const active = replicas.filter((id) => rules.isActive(id));
+  if (kind === 'ONLINE' && rules.elrEnabled && active.length > 1) return NOBODY;
+  return unclean(active.find((id) => id === uncleanLeader) ?? active[0]);
+}
+
+function unclean(leader: number | undefined): Elected {
+  return leader === undefined ? NOBODY : { leader, unclean: true };
 }
 
 function clean(leader: number): Elected {

@@ -1,13 +1,14 @@
 import type { MetadataImage, MetadataRecord, PartitionState, TopicImage } from '@milena/metadata';
-import { failure, NO_NODE, NO_OFFSET, success, type Result } from '@milena/model';
+import { failure, NO_NODE, NO_OFFSET, success, type Result, type TopicPartition } from '@milena/model';
 import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
 import { MAX_CHANGED_PARTITIONS, type PartitionOutcome, type PartitionOutcomes } from './alter-partition-reassignments';
 import type { ElectionKind } from './elect-leader';
+import { mostCompleteLog, type ReplicaLogEnd } from './most-complete-log';
 import { partitionChange } from './partition-change';
 import { partitionRules } from './partition-rules';
 
-/** PREFERRED: the first replica, if it is in sync. UNCLEAN: whoever is there, for a partition without a leader. */
+/** PREFERRED: the first replica, if it is in sync. UNCLEAN: the most complete active replica of an offline partition. */
 export type ElectionType = Exclude<ElectionKind, 'ONLINE'>;
 
 /** ElectLeaders (KIP-460). */
@@ -21,6 +22,13 @@ export interface ElectLeadersRequest {
   readonly timeoutMs: number;
 }
 
+/** What `electLeaders` needs besides the metadata. */
+export interface ElectLeadersContext {
+  readonly defaults: ControllerDefaults;
+  /** The logs that the replicas of an offline partition reported. Without any, the first active replica is elected. */
+  readonly logsOf?: (partition: TopicPartition) => readonly ReplicaLogEnd[];
+}
+
 /**
  * Holds elections because somebody asks for them, each partition on its own. Of all partitions only those are answered
  * for that needed an election, as Kafka does.
@@ -28,7 +36,7 @@ export interface ElectLeadersRequest {
 export function electLeaders(
   image: MetadataImage,
   { electionType, topics: asked, validateOnly }: ElectLeadersRequest,
-  { defaults }: { readonly defaults: ControllerDefaults },
+  { defaults, logsOf }: ElectLeadersContext,
 ): Decision<PartitionOutcomes> {
   const rulesOf = partitionRules(image, defaults);
   const records: MetadataRecord[] = [];
@@ -48,12 +56,14 @@ export function electLeaders(
     // Of all partitions each comes once, and there may be millions.
     if (asked !== undefined) seen.add(key);
     const rules = rulesOf(name);
+    const logs = (logsOf?.({ topic: name, partition }) ?? []).filter(({ brokerId }) => rules.isActive(brokerId));
     const record = partitionChange({
       topicId: topic.id,
       partitionId: partition,
       before,
       rules,
       election: electionType,
+      uncleanLeader: mostCompleteLog(logs, before.lastKnownElr)?.brokerId,
     });
     if (record?.leader === undefined || record.leader === NO_NODE) return unavailable(electionType, before);
     // Those that nobody can lead leave room for others.

@@ -61,7 +61,7 @@ describe('an election', () => {
   });
 
   it('that is unclean leaves the leader in its directory', () => {
-    const after = changed(LEADERLESS, { uncleanAllowed: true });
+    const after = changed(LEADERLESS, { uncleanAllowed: true, isActive: only(1) });
     expect(after).toMatchObject({ leader: 1, directories: ['d1', 'd2', 'd3'] });
   });
 });
@@ -88,26 +88,25 @@ it('one of several eligible replicas that may have lost records is eligible no m
   expect(settlePartition({ ...PLACE, state }, rulesWith({ minInsyncReplicas: 3 }), 2)?.elr).toEqual([3]);
 });
 
-describe('who crashed with every record synced', () => {
-  const synced = { syncsFirst: true, minInsyncReplicas: 3 };
+describe('a replica that crashed while it was eligible', () => {
+  const underMinIsr = { minInsyncReplicas: 3 };
 
   it('is remembered, behind the last leader', () => {
     const [state, lossyReplicas] = [{ isr: [1], elr: [2] }, [2, 3]];
-    expect(changed(state, synced, { lossyReplicas })).toMatchObject({ elr: [], lastKnownElr: [2] });
-    expect(changed(state, {}, { lossyReplicas }).lastKnownElr).toEqual([]);
-    expect(settled({ isr: [3], leader: 3, lastKnownElr: [2] }, { ...synced, isActive: only() }).lastKnownElr).toEqual([
-      3, 2,
-    ]);
+    expect(changed(state, underMinIsr, { lossyReplicas })).toMatchObject({ elr: [], lastKnownElr: [2] });
+    expect(
+      settled({ isr: [3], leader: 3, lastKnownElr: [2] }, { ...underMinIsr, isActive: only() }).lastKnownElr,
+    ).toEqual([3, 2]);
   });
 
   it('is when its disk is gone too, which may come back', () => {
-    expect(settled({ isr: [1, 2] }, { ...synced, hasDirectory: only(1, 3) }).lastKnownElr).toEqual([2]);
+    expect(settled({ isr: [1, 2] }, { ...underMinIsr, hasDirectory: only(1, 3) }).lastKnownElr).toEqual([2]);
   });
 
-  it('is still when the last leader comes back, but not when a stranger leads', () => {
+  it('is not elected without a comparison of logs, and is forgotten after an unclean election', () => {
     const state = { ...LEADERLESS, lastKnownElr: [3, 2] };
-    expect(changed(state, synced)).toMatchObject({ leader: 3, lastKnownElr: [2] });
-    expect(changed(state, { ...synced, uncleanAllowed: true, isActive: only(1) })).toMatchObject({
+    expect(changed(state, underMinIsr)).toMatchObject({ leader: -1, lastKnownElr: [3, 2] });
+    expect(changed(state, { ...underMinIsr, uncleanAllowed: true, isActive: only(1) })).toMatchObject({
       leader: 1,
       lastKnownElr: [],
     });
@@ -118,6 +117,6 @@ describe('who crashed with every record synced', () => {
     ['it is in sync', {}, { isr: [1, 2] }],
     ['it is no replica', {}, { replicas: [1, 3] }],
   ])('is forgotten when %s', (_name, rules, target) => {
-    expect(changed({ isr: [1], lastKnownElr: [2] }, { ...synced, ...rules }, { target }).lastKnownElr).toEqual([]);
+    expect(changed({ isr: [1], lastKnownElr: [2] }, { ...underMinIsr, ...rules }, { target }).lastKnownElr).toEqual([]);
   });
 });

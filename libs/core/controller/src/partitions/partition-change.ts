@@ -26,6 +26,8 @@ export interface PartitionChangeInput {
   readonly rules: PartitionRules;
   /** ONLINE when absent. */
   readonly election?: ElectionKind;
+  /** The replica that an unclean election chooses if it is active. Without it, the first active replica is chosen. */
+  readonly uncleanLeader?: number | undefined;
   /** Replicas that may have lost records (an unclean stop, another disk): they are not eligible to lead any more. */
   readonly lossyReplicas?: readonly number[];
 }
@@ -49,8 +51,8 @@ interface Leadership extends Pick<
  *    high watermark stands still without them; lossy ones are not. An ISR large enough clears the ELR.
  * 3. Election, see `electLeader`. A leader from the ELR is the new ISR; so is one elected uncleanly, which ends everybody
  *    else's eligibility and whose record always says RECOVERING: that is how unclean elections are counted.
- * 4. A partition whose ISR becomes empty keeps its last leader as the last known one until it has a leader again.
- *    Where records are synced first, those that were eligible until they crashed follow it, for as long as there is an ELR.
+ * 4. A partition whose ISR becomes empty lists its last leader first in the last known ELR. Replicas that shut down
+ *    uncleanly while they were eligible follow it, until the ISR is large enough to commit records without them.
  * 5. The leader epoch grows with a new leader, and when a replica is taken away.
  *
  * Without ELR an ISR never becomes empty: its last member stays in it, so that only that one can lead.
@@ -93,18 +95,17 @@ function targetAssignment({ before, target = {} }: PartitionChangeInput): Assign
 }
 
 function targetLeadership(input: PartitionChangeInput, assignment: Assignment): Leadership {
-  const { before, rules, target, election: kind = 'ONLINE' } = input;
+  const { before, rules, target, uncleanLeader, election: kind = 'ONLINE' } = input;
   const { replicas } = assignment;
   const directories = targetDirectories(input, replicas);
   const elr = eligibleReplicas(input, assignment);
-  const { leader, unclean } = electLeader({ kind, before, replicas, directories, isr: assignment.isr, elr, rules });
+  const election = { kind, before, replicas, directories, isr: assignment.isr, elr, rules, uncleanLeader };
+  const { leader, unclean } = electLeader(election);
   const leaderRecoveryState = target?.leaderRecoveryState ?? before.leaderRecoveryState;
   if (unclean) {
     const placed = withDirectoryOf(leader, replicas, directories, rules);
     const recovering = { leaderRecoveryState: 'RECOVERING' as const, directories: placed };
-    // Under the last known leader those who crashed with it keep what they had.
-    const lastKnownElr = before.lastKnownElr.includes(leader) ? crashedHolders(input, replicas, [leader]) : [];
-    return { leader, isr: [leader], elr: [], lastKnownElr, ...recovering, isUnclean: true };
+    return { leader, isr: [leader], elr: [], lastKnownElr: [], ...recovering, isUnclean: true };
   }
   const fromElr = leader !== NO_NODE && assignment.isr.length === 0;
   const isr = fromElr ? [leader] : assignment.isr.length === 0 && !rules.elrEnabled ? before.isr : assignment.isr;
@@ -131,17 +132,18 @@ function eligibleReplicas({ before, rules, lossyReplicas = [] }: PartitionChange
 }
 
 /**
- * Who crashed or lost its disk while eligible, with every record synced; nobody once `isr` commits without them. A disk may come
- * back, and no other is noted in its place meanwhile (`assignDirectories`).
+ * The replicas that shut down uncleanly or lost their log directory while they were eligible. The list is empty once `isr`
+ * commits records without them. A directory may come back, so no other is recorded in its place meanwhile (`assignDirectories`).
  */
 function crashedHolders(
   { before, rules, lossyReplicas = [] }: PartitionChangeInput,
   replicas: readonly number[],
   isr: readonly number[],
 ) {
-  if (!rules.syncsFirst || isr.length >= effectiveMinIsr(rules, replicas)) return [];
+  if (isr.length >= effectiveMinIsr(rules, replicas)) return [];
   const now = [...before.isr, ...before.elr].filter((id) => lossyReplicas.includes(id));
-  return [...before.lastKnownElr, ...now].filter((id) => replicas.includes(id) && !isr.includes(id));
+  const earlier = before.lastKnownElr.filter((id) => !before.elr.includes(id));
+  return [...earlier, ...now].filter((id) => replicas.includes(id) && !isr.includes(id));
 }
 
 /** More in-sync replicas than a partition has replicas cannot be demanded. */

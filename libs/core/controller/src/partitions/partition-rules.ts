@@ -1,7 +1,7 @@
 import { parseValue, topicKey } from '@milena/config-schema';
-import { isActiveBroker, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
+import { hasDirectory, isActiveBroker, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
-import { defaultDirectory, hasDirectory } from '../cluster/broker-directories';
+import { defaultDirectory } from '../cluster/default-directory';
 import type { ControllerDefaults } from '../controller-defaults';
 import { ELR_FEATURE } from '../cluster/feature-names';
 

@@ -1,14 +1,16 @@
 import type { PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
 import { rulesWith, stateWith } from '../testing/partition-fixture';
+import type { ReplicaLogEnd } from './most-complete-log';
 import { partitionAfter } from './partition-after';
-import { recoverLeader, replicasToCompare, type ReplicaLogEnd } from './recover-leader';
+import { recoverLeader, replicasToCompare } from './recover-leader';
 
 /** What is there after a failure: replicas 1 to 3, of which 3 was the last to be in sync and is away. */
 interface Failure {
   readonly ends: readonly ReplicaLogEnd[];
   readonly state?: Partial<PartitionState>;
   readonly syncsFirst?: boolean;
+  readonly uncleanAllowed?: boolean;
   readonly minInsyncReplicas?: number;
 }
 
@@ -18,12 +20,13 @@ const end = (brokerId: number, lastEpoch: number, endOffset: number): ReplicaLog
   brokerId,
   lastEpoch,
   endOffset,
+  epochStarts: [],
 });
 
-function recovered({ ends, state = {}, syncsFirst = true, minInsyncReplicas = 2 }: Failure) {
+function recovered({ ends, state = {}, syncsFirst = true, uncleanAllowed = false, minInsyncReplicas = 2 }: Failure) {
   const before = stateWith({ ...LEADERLESS, ...state });
   const isActive = (id: number) => ends.some(({ brokerId }) => brokerId === id);
-  const rules = rulesWith({ minInsyncReplicas, syncsFirst, isActive });
+  const rules = rulesWith({ minInsyncReplicas, syncsFirst, uncleanAllowed, isActive });
   const found = recoverLeader({ topicId: 'topic', partitionId: 0, state: before }, ends, rules);
   if (found === undefined) return undefined;
   const { leader, isr, elr, leaderRecoveryState } = partitionAfter(before, found);
@@ -80,6 +83,36 @@ it.each([
   ['no replica is known to be complete', { elr: [], lastKnownElr: [] }],
 ])('no leader is elected without flush.messages=1 when %s', (_name, state) => {
   expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], syncsFirst: false, state })).toBeUndefined();
+});
+
+describe('after an unclean shutdown of every replica, without flush.messages=1', () => {
+  const failure = { syncsFirst: false, state: { elr: [], lastKnownElr: [3, 1] } };
+  const ends = [end(1, 6, 80), end(2, 6, 81), end(3, 6, 40)];
+
+  it('the longest log is elected once all replicas are back, and the election counts as unclean', () => {
+    expect(recovered({ ...failure, ends })).toEqual({
+      leader: 2,
+      isr: [2],
+      elr: [],
+      leaderRecoveryState: 'RECOVERING',
+    });
+  });
+
+  it.each([1, 2, 3])('no leader is elected while broker %i is down', (down) => {
+    expect(recovered({ ...failure, ends: ends.filter(({ brokerId }) => brokerId !== down) })).toBeUndefined();
+  });
+
+  it('no leader is elected when the logs do not show which of them is the most complete', () => {
+    expect(recovered({ ...failure, ends: [end(1, 6, 80), end(2, 7, 81), end(3, 6, 40)] })).toBeUndefined();
+  });
+
+  it('unclean.leader.election.enable=true elects the longest log of those that are back', () => {
+    const allowed = { ...failure, uncleanAllowed: true };
+    expect(recovered({ ...allowed, ends: ends.slice(0, 2) })).toMatchObject({
+      leader: 2,
+      leaderRecoveryState: 'RECOVERING',
+    });
+  });
 });
 
 describe('logs are compared', () => {

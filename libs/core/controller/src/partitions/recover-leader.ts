@@ -1,68 +1,79 @@
 import type { PartitionChangeRecord, PartitionState } from '@milena/metadata';
 import { NO_NODE } from '@milena/model';
+import { mostCompleteLog, type ReplicaLogEnd } from './most-complete-log';
 import { partitionChange } from './partition-change';
 import type { PartitionRules } from './partition-rules';
 import type { UnsettledPartition } from './settle-partition';
 
-/** How far the log of one replica goes. */
-export interface ReplicaLogEnd {
-  readonly brokerId: number;
-  /** Epoch of its last record; -1 without one. */
-  readonly lastEpoch: number;
-  readonly endOffset: number;
-}
-
 /**
- * The active replicas of an offline partition whose logs are to be compared. Empty when a comparison is not needed, because
- * a member of the ISR or ELR is active, or cannot prove anything (see `recoverLeader`).
+ * The replicas of an offline partition whose logs are to be compared. Empty when a member of the ISR or ELR is active, and
+ * when too few replicas are active for `recoverLeader` to elect one.
  */
 export function replicasToCompare(state: PartitionState, rules: PartitionRules): readonly number[] {
-  const { leader, replicas, directories, isr, elr } = state;
-  if (leader !== NO_NODE || !rules.syncsFirst) return [];
-  const present = replicas.filter((id, index) => {
-    const directory = directories[index];
-    return directory !== undefined && rules.isActive(id) && rules.hasDirectory(id, directory);
-  });
-  const isElectable = present.some((id) => (isr.length === 0 ? elr : isr).includes(id));
-  return isElectable || present.length < logsNeeded(state, rules) ? [] : present;
+  const { leader, replicas, isr, elr } = state;
+  if (leader !== NO_NODE || !rules.elrEnabled) return [];
+  const online = onlineReplicas(state, rules);
+  if (online.some((id) => (isr.length === 0 ? elr : isr).includes(id))) return [];
+  if (rules.uncleanAllowed) return replicas.filter((id) => rules.isActive(id));
+  return online.length < (rules.syncsFirst ? logsNeeded(state, rules) : replicas.length) ? [] : online;
 }
 
 /**
- * Elects a replica that provably has every acknowledged record, by comparing logs (decision 35). Returns undefined without
- * that proof: this is never an unclean election.
+ * Elects a leader for an offline partition by comparing the logs of `replicasToCompare` (decision 35). Returns undefined when
+ * the partition must stay offline. The first of these rules that applies decides:
  *
- * The proof needs `flush.messages=1`, `replicas - min.insync.replicas + 1` logs, and among them that of a replica which was
- * eligible until it crashed. Counting alone is not enough after a reassignment or a raised `min.insync.replicas`. The longest
- * log that ends in that replica's epoch leads. A higher epoch proves nothing: a leader commits records of older epochs
- * without writing one of its own (Raft, figure 8).
+ * 1. With `flush.messages=1`, a replica that provably has every acknowledged record is elected. This election is clean.
+ * 2. When every replica has reported its log, the one that has every committed record that any replica still has is elected.
+ *    This election counts as unclean, because all replicas may have lost the same records.
+ * 3. With `unclean.leader.election.enable=true`, the most complete of the reported logs is elected.
  */
 export function recoverLeader(
   { topicId, partitionId, state }: UnsettledPartition,
-  ends: readonly ReplicaLogEnd[],
+  reported: readonly ReplicaLogEnd[],
   rules: PartitionRules,
 ): PartitionChangeRecord | undefined {
-  const known = replicasToCompare(state, rules).flatMap((id) => ends.find(({ brokerId }) => brokerId === id) ?? []);
+  const compared = replicasToCompare(state, rules);
+  if (compared.length === 0) return undefined;
+  const logs = compared.flatMap((id) => reported.filter(({ brokerId }) => brokerId === id));
+  const online = onlineReplicas(state, rules);
+  const intact = logs.filter(({ brokerId }) => online.includes(brokerId));
+  const change = { topicId, partitionId, before: state, rules };
+  const proven = provenLeader(state, intact, rules);
+  if (proven !== undefined) return partitionChange({ ...change, target: { isr: [proven] } });
+  const best = mostCompleteLog(logs, state.lastKnownElr);
+  const losesNoCopy = best?.isCertain === true && intact.length === state.replicas.length;
+  if (!losesNoCopy && !rules.uncleanAllowed) return undefined;
+  return partitionChange({ ...change, election: 'UNCLEAN', uncleanLeader: best?.brokerId });
+}
+
+/**
+ * The proof needs `flush.messages=1`, `replicas - min.insync.replicas + 1` logs, and among them that of a replica which was
+ * eligible until it crashed. Counting alone is not enough after a reassignment or a raised `min.insync.replicas`.
+ */
+function provenLeader(
+  state: PartitionState,
+  logs: readonly ReplicaLogEnd[],
+  rules: PartitionRules,
+): number | undefined {
   // An empty log beside others may be that of a disk that was replaced: it proves nothing.
-  const written = known.filter(({ endOffset }) => endOffset > 0);
-  const counted = written.length === 0 ? known : written;
-  const complete = counted.filter(({ brokerId }) => state.lastKnownElr.includes(brokerId));
-  if (counted.length < logsNeeded(state, rules) || complete.length === 0) return undefined;
-  const epoch = furthest(complete).lastEpoch;
-  const leader = furthest(counted.filter(({ lastEpoch }) => lastEpoch === epoch)).brokerId;
-  return partitionChange({ topicId, partitionId, before: state, target: { isr: [leader] }, rules });
+  const written = logs.filter(({ endOffset }) => endOffset > 0);
+  const counted = written.length === 0 ? logs : written;
+  if (!rules.syncsFirst || counted.length < logsNeeded(state, rules)) return undefined;
+  const complete = counted.find(({ brokerId }) => state.lastKnownElr.includes(brokerId));
+  // A longer log is preferred, in case the disk of the complete replica has lost records that were synced.
+  const best = mostCompleteLog(counted, state.lastKnownElr);
+  return complete !== undefined && best?.isCertain === true ? best.brokerId : complete?.brokerId;
+}
+
+/** The replicas whose broker is active and has the log directory that holds the replica. */
+function onlineReplicas({ replicas, directories }: PartitionState, rules: PartitionRules): readonly number[] {
+  return replicas.filter((id, index) => {
+    const directory = directories[index];
+    return directory !== undefined && rules.isActive(id) && rules.hasDirectory(id, directory);
+  });
 }
 
 /** Among this many replicas, one was in the ISR when any given record was acknowledged. */
 function logsNeeded({ replicas }: PartitionState, { minInsyncReplicas }: PartitionRules): number {
   return replicas.length - Math.min(minInsyncReplicas, replicas.length) + 1;
-}
-
-/** The first of those that go furthest; `ends` is not empty. */
-function furthest(ends: readonly ReplicaLogEnd[]): ReplicaLogEnd {
-  return ends.reduce((best, each) => (goesFurther(each, best) ? each : best));
-}
-
-function goesFurther(left: ReplicaLogEnd, right: ReplicaLogEnd): boolean {
-  if (left.lastEpoch !== right.lastEpoch) return left.lastEpoch > right.lastEpoch;
-  return left.endOffset > right.endOffset;
 }

@@ -1,6 +1,6 @@
 import { isActiveBroker, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { NO_NODE, type Uuid } from '@milena/model';
-import { defaultDirectory } from '../cluster/broker-directories';
+import { defaultDirectory } from '../cluster/default-directory';
 
 /** A topic that passed all checks. */
 export interface NewTopic {

@@ -1,4 +1,5 @@
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, ZERO_UUID } from '@milena/model';
+import { hasDirectory, isActiveBroker } from '../broker-registration';
 import type { MetadataImage } from '../metadata-image';
 import type { PartitionState } from '../partition-state';
 
@@ -8,19 +9,24 @@ export const UNCLEAN_ELECTION_HINT =
   'or set unclean.leader.election.enable=true';
 
 /**
- * The brokers that an offline partition waits for: its ISR, else its ELR, else its last known leader (KIP-966). One of
- * them is enough, if it returns with the log directory that holds the replica.
+ * The brokers that an offline partition waits for. One member of its ISR, else of its ELR, is enough (KIP-966). When both are
+ * empty, the partition waits for every replica that is not online, because any of them may have records that the others lost.
  */
-export function awaitedBrokers({ isr, elr, lastKnownElr }: PartitionState): readonly number[] {
+export function awaitedBrokers(image: MetadataImage, state: PartitionState): readonly number[] {
+  const { isr, elr, replicas, directories } = state;
   if (isr.length > 0) return isr;
-  return elr.length > 0 ? elr : lastKnownElr.slice(0, 1);
+  if (elr.length > 0) return elr;
+  return replicas.filter((id, index) => {
+    const broker = image.broker(id);
+    return !isActiveBroker(broker) || !hasDirectory(broker, directories[index] ?? ZERO_UUID);
+  });
 }
 
 /** The number of offline partitions that wait for each broker, in order of broker id. */
 export function offlinePartitionsByAwaitedBroker(image: MetadataImage): ReadonlyMap<number, number> {
   const counts = new Map<number, number>();
   for (const { state } of image.hostedPartitions(NO_NODE, 'leader')) {
-    for (const id of awaitedBrokers(state)) counts.set(id, (counts.get(id) ?? 0) + 1);
+    for (const id of awaitedBrokers(image, state)) counts.set(id, (counts.get(id) ?? 0) + 1);
   }
   return new Map([...counts].sort(([left], [right]) => left - right));
 }

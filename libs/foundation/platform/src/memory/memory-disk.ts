@@ -15,6 +15,8 @@ export interface MemoryDisk extends Disk {
    * settle. Afterwards the disk can be used again, as by the next process.
    */
   crash(mode?: CrashMode): void;
+  /** Changes the boot id and loses nothing. After `crash('keep')`, this is a power failure that came after the writeback. */
+  reboot(): void;
   /** Makes calls to come fail. */
   fail(fault: DiskFault): void;
   clearFaults(): void;
@@ -94,8 +96,12 @@ class TreeDisk implements MemoryDisk {
   crash(mode: CrashMode = 'lose-unsynced'): void {
     this.#life.alive = false;
     this.#life = { alive: true, locks: new Set() };
-    if (mode !== 'keep') this.#boots += 1;
+    if (mode !== 'keep') this.reboot();
     this.#root.crash(mode, this.#random);
+  }
+
+  reboot(): void {
+    this.#boots += 1;
   }
 
   fail(fault: DiskFault): void {

@@ -83,7 +83,7 @@ it('accepts an unclean leader that is allowed or asked for, when it stands as re
 describe('an offline partition with an empty ISR and ELR', () => {
   const was = { leader: -1, isr: [], lastKnownElr: [1, 2] };
   const elected = (leader: number) => ({ leader, isr: [leader], leaderRecoveryState: 'RECOVERING' as const });
-  const unfenced = [2, 3].map((brokerId): MetadataRecord => ({
+  const unfenced = (brokerId: number): MetadataRecord => ({
     type: 'RegisterBrokerRecord',
     brokerId,
     incarnationId: ID,
@@ -92,12 +92,13 @@ describe('an offline partition with an empty ISR and ELR', () => {
     fenced: false,
     inControlledShutdown: false,
     logDirectories: [ID],
-  }));
-  const settings = [...unfenced, configured('min.insync.replicas', '2')];
+  });
+  const settings = [unfenced(2), unfenced(3), configured('min.insync.replicas', '2')];
   const synced = [...settings, configured('flush.messages', '1')];
 
-  it('may be led uncleanly by its last known leader, but not by a replica that was out of sync', () => {
-    expect(verdict(was, elected(1), { settings })).toBeUndefined();
+  it('may be led uncleanly once every replica is back, and before that not even by its last known leader', () => {
+    expect(verdict(was, elected(3), { settings: [...settings, unfenced(1)] })).toBeUndefined();
+    expect(verdict(was, elected(1), { settings })).toBe('P11 clean election');
     expect(verdict(was, elected(3), { settings })).toBe('P11 clean election');
     expect(verdict(was, elected(3), { settings: synced })).toBe('P11 clean election');
   });

@@ -11,8 +11,8 @@ const ELR_FEATURE = 'eligible.leader.replicas.version';
  * What committed records may do to partitions. P8: the in-sync and eligible replicas are replicas and have nobody in
  * common, the leader is in sync, and nobody is eligible besides an in-sync set that is large enough. P11: a new leader was
  * in sync or eligible before, unless the topic permits unclean elections or an operator asked for one; then it stands in
- * the log as recovering. So does the last known leader, which Kafka too elects once the ISR and the ELR are empty (KIP-966).
- * An election by comparing logs is clean and needs the proof of decision 35; P1 and P10 check that it chose the right
+ * the log as recovering. So does a leader that is chosen from all replicas once the ISR and the ELR are empty. With fewer
+ * replicas, an election by comparing logs needs the proof of decision 35. P1 and P10 check that both chose the right
  * replica. P13: a fenced broker leads nothing.
  */
 export class PartitionRules {
@@ -82,8 +82,9 @@ export class PartitionRules {
     }
     const were = `in sync were ${was.isr.join(', ') || 'none'}, eligible ${was.elr.join(', ') || 'none'}`;
     const text = `${topicName}-${partition} is led by ${now.leader}; ${were}`;
+    const isLeaderless = was.leader === NO_NODE && was.isr.length + was.elr.length === 0;
     const isPermitted =
-      was.lastKnownElr.includes(now.leader) ||
+      (isLeaderless && now.replicas.every((id) => after.broker(id)?.fenced === false)) ||
       configured(after, topicName, UNCLEAN_KEY) === 'true' ||
       this.demands.covers(topicName, partition);
     if (!isPermitted) this.world.report('P11 clean election', text);

@@ -20,6 +20,7 @@ import type { StrayProposals } from '../faults/stray-proposals';
 import type { BrokerNode } from '../nodes/broker-node';
 import { createClusterNodes } from '../nodes/cluster-nodes';
 import type { ControllerNode } from '../nodes/controller-node';
+import { playPowerFailure } from '../power-failure';
 import type { SeedReport } from '../seed-report';
 import { channelFromOutside } from '../workload/channel-from-outside';
 import { CommittedOffsets } from '../workload/groups/committed-offsets';
@@ -165,6 +166,10 @@ class SimulatedCluster {
       },
       run,
     );
+    // A reassignment could remove the one replica that keeps its log.
+    if (this.#promise.name === 'one power cut' && this.#mover === undefined && this.#reborn === undefined) {
+      await playPowerFailure({ world, brokers: this.brokers, image: () => this.#image }, run);
+    }
     for (const worker of [traffic, ...this.#committers, this.#group, this.#transactions, this.#reborn, this.#mover])
       worker?.stop();
     await this.#until(run, RECOVERY_MS, 'not every batch was acknowledged', producing);

@@ -132,8 +132,9 @@ export class ControllerWorkload {
     const brokers = this.#brokerIds.map((brokerId) => {
       const features = () => this.#upgrade?.featuresOf(brokerId) ?? SUPPORTED_FEATURES;
       const host = brokerHost(brokerId);
-      const ownWay = quorum.channel(host, world.network.join(host).connector);
-      return new LivingBroker({ ...shared, controllers: ownWay, brokerId, features });
+      const network = world.network.join(host);
+      const ownWay = quorum.channel(host, network.connector);
+      return new LivingBroker({ ...shared, controllers: ownWay, server: network.server(9094), brokerId, features });
     });
     return {
       brokers,

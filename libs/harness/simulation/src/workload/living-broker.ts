@@ -2,12 +2,13 @@ import {
   allocateProducerIdsRpc,
   alterPartitionRpc,
   brokerHeartbeatRpc,
+  describeReplicaLogsRpc,
   registerBrokerRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
 import type { MetadataImage, SupportedFeature } from '@milena/metadata';
-import { uuidFromBytes, type Result, type Uuid } from '@milena/model';
-import type { SeededRandom } from '@milena/platform/testing';
+import { offset, success, uuidFromBytes, type Result, type Uuid } from '@milena/model';
+import type { MemoryServer, SeededRandom } from '@milena/platform/testing';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
@@ -19,6 +20,14 @@ const HEARTBEAT_PAUSE_MS = 400;
 const SHUTDOWN_HEARTBEATS_MAX = 10;
 const HAUNTS_AFTER_UPGRADE_MS = 1000;
 const PRINCIPAL = 'User:simulation';
+const EMPTY_LOG = {
+  logStartOffset: offset(0),
+  logEndOffset: offset(0),
+  highWatermark: offset(0),
+  sizeInBytes: 0,
+  isLeader: false,
+  lastEpoch: -1,
+};
 
 /** What a broker does besides living. Times are virtual milliseconds. */
 type BrokerAction =
@@ -34,6 +43,8 @@ type BrokerAction =
 export interface LivingBrokerOptions {
   readonly world: World;
   readonly controllers: ActiveControllerChannel;
+  /** The inter-broker listener, on which the broker reports empty logs to the controller. */
+  readonly server: MemoryServer;
   readonly clusterId: Uuid;
   readonly brokerId: number;
   readonly producerIds: ProducerIdBlocks;
@@ -76,6 +87,14 @@ export class LivingBroker {
   }
 
   start(): void {
+    const { server } = this.options;
+    server.unary(describeReplicaLogsRpc.method, (bytes) => {
+      const logs = describeReplicaLogsRpc
+        .decodeRequest(bytes)
+        .partitions.map((topicPartition) => ({ topicPartition, ...EMPTY_LOG }));
+      return Promise.resolve(success(describeReplicaLogsRpc.encodeResponse({ logs })));
+    });
+    server.start();
     void this.#live();
   }
 
@@ -161,7 +180,7 @@ export class LivingBroker {
       clusterId,
       brokerId,
       incarnationId,
-      listeners: [{ name: 'INTERNAL', host: 'outside', port: 9000 + brokerId, securityProtocol: 'PLAINTEXT' }],
+      listeners: [{ name: 'INTERNAL', ...this.options.server.endpoint, securityProtocol: 'PLAINTEXT' }],
       features: this.#features,
       logDirectories: [this.#directory],
       previousBrokerEpoch: this.#previousEpoch,

@@ -83,7 +83,7 @@ describe('BrokerAdminService, on logs', () => {
     };
     expect(await ask(scene, 1, listReplicaLogsRpc, { limit: 10 })).toEqual({ logs: [{ ...log, isLeader: true }] });
     expect(await ask(scene, 2, describeReplicaLogsRpc, { partitions: [partition] })).toEqual({
-      logs: [{ ...log, isLeader: false }],
+      logs: [{ ...log, isLeader: false, epochStarts: [{ epoch: 0, startOffset: 0 }] }],
     });
   });
 

@@ -4,6 +4,8 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { PlantedBugs } from '../planted-bugs';
 
+const EPOCH_STARTS_MAX = 16;
+
 /** The logs of the replicas on this broker, for administrators. */
 export interface ReplicaLogs {
   /** By topic and partition, behind `after`; at most `limit`. */
@@ -29,7 +31,7 @@ export function createReplicaLogs(hosted: HostedPartitions, bugs: PlantedBugs = 
     },
     find(topicPartition) {
       const lookup = hosted.find(topicPartition, undefined);
-      return lookup.found ? stateOf(lookup.partition) : undefined;
+      return lookup.found ? { ...stateOf(lookup.partition), epochStarts: epochStartsOf(lookup.partition) } : undefined;
     },
   };
 }
@@ -40,6 +42,17 @@ function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): 
   const lastEpoch = log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
   const isLeader = leaderState !== undefined;
   return { topicPartition, logStartOffset, logEndOffset, highWatermark, sizeInBytes, isLeader, lastEpoch };
+}
+
+function epochStartsOf({ log }: Partition): NonNullable<ReplicaLogState['epochStarts']> {
+  const starts = [];
+  for (let end = log.logEndOffset; end > log.logStartOffset && starts.length < EPOCH_STARTS_MAX;) {
+    const epoch = log.epochAt(offset(end - 1));
+    if (epoch < 0) break;
+    end = offset(Math.max(log.logStartOffset, log.endOffsetForEpoch(epoch - 1).endOffset));
+    starts.push({ epoch, startOffset: end });
+  }
+  return starts;
 }
 
 /** The order of lists: by topic, then by partition. */

@@ -37,7 +37,7 @@ served:
   DescribeProducers:
     notes: What the asked broker's replica knows, leader or not
   DescribeTopicPartitions:
-    notes: Pages of at most 2,000; with eligible leader replicas and the last known leader (KIP-966)
+    notes: Pages of at most 2,000; with eligible leader replicas and the last known ELR (KIP-966)
   FindCoordinator:
     notes: Groups, transactional ids, and from v6 partitions that groups share
   JoinGroup:

@@ -1,14 +1,21 @@
 import { electLeadersRpc } from '@milena/cluster-protocol';
 import { electLeaders, type ElectLeadersRequest, type PartitionOutcomes } from '@milena/controller';
+import { isActiveBroker, type MetadataImage } from '@milena/metadata';
+import { NO_NODE } from '@milena/model';
+import { requestReplicaLogs, type LogComparison } from '../request-replica-logs';
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
 
-/** ElectLeaders. */
+/** ElectLeaders (KIP-460). An unclean election compares the logs of the active replicas first. */
 export const electLeadersApi: ControllerApi<ElectLeadersRequest, PartitionOutcomes> = {
   rpc: electLeadersRpc,
   async handle(controller, request, origin) {
     const { defaults } = controller;
-    const result = await controller.submit((image) => electLeaders(image, request, { defaults }), {
+    const comparisons = controller.isActive ? comparisonsFor(controller.latestImage, request) : [];
+    const reported = comparisons.length === 0 ? undefined : await requestReplicaLogs(controller, comparisons);
+    const decideOn = (image: MetadataImage) =>
+      electLeaders(image, request, { defaults, logsOf: (partition) => reported?.(image, partition) ?? [] });
+    const result = await controller.submit(decideOn, {
       operation: 'elect leaders',
       timeoutMs: request.timeoutMs,
       ...origin,
@@ -21,3 +28,16 @@ export const electLeadersApi: ControllerApi<ElectLeadersRequest, PartitionOutcom
 };
 
 const ELECTED = { PREFERRED: 'elected preferred leaders', UNCLEAN: 'elected leaders uncleanly on demand' } as const;
+
+/** The requested offline partitions that have more than one active replica to choose from. */
+function comparisonsFor(image: MetadataImage, request: ElectLeadersRequest): readonly LogComparison[] {
+  const { electionType, validateOnly, topics } = request;
+  if (electionType !== 'UNCLEAN' || validateOnly) return [];
+  const requested =
+    topics && new Set(topics.flatMap(({ name, partitions }) => partitions.map((index) => `${name}-${index}`)));
+  return [...image.hostedPartitions(NO_NODE, 'leader')].flatMap(({ topic: { name }, partition, state }) => {
+    if (requested !== undefined && !requested.has(`${name}-${partition}`)) return [];
+    const brokerIds = state.replicas.filter((id) => isActiveBroker(image.broker(id)));
+    return brokerIds.length > 1 ? [{ topic: name, partition, brokerIds }] : [];
+  });
+}

@@ -92,7 +92,7 @@ describe('ClusterService', () => {
     it.each([
       ['the ISR', { isr: [2], elr: [], lastKnownElr: [1] }],
       ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
-      ['the last known leader', { isr: [], elr: [], lastKnownElr: [2, 1] }],
+      ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
     ])('names the broker that an offline partition waits for, and the override: %s', async (_name, sets) => {
       const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
       const id = (await topicId(scene)) as never;

@@ -1,0 +1,89 @@
+import fc from 'fast-check';
+import { mostCompleteLog, type ReplicaLogEnd } from './most-complete-log';
+
+/** The report of a log that is given as the leader epoch of each of its records. */
+function reportOf(brokerId: number, epochs: readonly number[], epochStartsMax = 16): ReplicaLogEnd {
+  const starts = [...new Set(epochs)].map((epoch) => ({ epoch, startOffset: epochs.indexOf(epoch) }));
+  const epochStarts = starts.reverse().slice(0, epochStartsMax);
+  return { brokerId, lastEpoch: epochs.at(-1) ?? -1, endOffset: epochs.length, epochStarts };
+}
+
+/** Broker 1, and only broker 1, is in the last known ELR. */
+const chosen = (...logs: readonly (readonly number[])[]) =>
+  mostCompleteLog(
+    logs.map((epochs, index) => reportOf(index + 1, epochs)),
+    [1],
+  );
+
+it.each([
+  ['a longer log of the same epoch', [[0], [0, 0]], 2],
+  ['a log that continues in a later epoch', [[0], [0, 0, 2], [0, 0]], 2],
+  ['any log over an empty one', [[], [1]], 2],
+  ['the last known ELR over an equal log', [[0], [0]], 1],
+  [
+    'the last known ELR over a deposed leader of a later epoch',
+    [
+      [0, 0],
+      [0, 1, 1],
+    ],
+    1,
+  ],
+  [
+    'the last known ELR over a deposed leader of an earlier epoch',
+    [
+      [0, 2],
+      [0, 0, 0],
+    ],
+    1,
+  ],
+])('certainly prefers %s', (_name, logs, brokerId) => {
+  expect(chosen(...logs)).toEqual({ brokerId, isCertain: true });
+});
+
+it('is not certain when two logs continue the last known ELR differently, and takes the later epoch', () => {
+  expect(chosen([0], [0, 0, 0], [0, 1])).toEqual({ brokerId: 3, isCertain: false });
+});
+
+it('is not certain when the reported epochs do not reach back far enough', () => {
+  expect(mostCompleteLog([reportOf(1, [0]), reportOf(2, [0, 1, 2], 2)], [1])).toEqual({
+    brokerId: 2,
+    isCertain: false,
+  });
+});
+
+it('chooses nothing from no logs', () => {
+  expect(mostCompleteLog([], [1])).toBeUndefined();
+});
+
+it('is certain only of a log that has every committed record that any replica still has', () => {
+  const replica = fc.record({
+    isKnown: fc.boolean(),
+    had: fc.nat(6),
+    tail: fc.nat(3),
+    later: fc.nat(2),
+    kept: fc.nat(9),
+  });
+  fc.assert(
+    fc.property(
+      fc.array(fc.nat(3), { maxLength: 6 }),
+      fc.array(replica, { minLength: 1, maxLength: 4 }),
+      (drawn, replicas) => {
+        // Committed records have epochs that are multiples of 10; each replica's uncommitted tail has an epoch of its own.
+        const committed = drawn.map((epoch) => epoch * 10).sort((left, right) => left - right);
+        const logs = replicas.map(({ isKnown, had, tail, later, kept }, brokerId) => {
+          const prefix = isKnown ? committed : committed.slice(0, had);
+          const tailEpoch = (prefix.at(-1) ?? 0) + later * 10 + brokerId + 1;
+          return [...prefix, ...Array<number>(tail).fill(tailEpoch)].slice(0, kept);
+        });
+        const counts = logs.map((epochs) => epochs.filter((epoch) => epoch % 10 === 0).length);
+        const known = replicas.flatMap(({ isKnown }, brokerId) => (isKnown ? [brokerId] : []));
+        const best = mostCompleteLog(
+          logs.map((epochs, brokerId) => reportOf(brokerId, epochs)),
+          known,
+        );
+        if (best?.isCertain === true) expect(counts[best.brokerId]).toBe(Math.max(...counts));
+      },
+    ),
+    { numRuns: 2_000 },
+  );
+});

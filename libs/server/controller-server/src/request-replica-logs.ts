@@ -1,0 +1,68 @@
+import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
+import type { ReplicaLogEnd } from '@milena/controller';
+import type { MetadataImage } from '@milena/metadata';
+import { topicPartitionName, type TopicPartition } from '@milena/model';
+import type { ActingController } from './acting-controller';
+import { CONTROLLER_LIMITS } from './controller-server-options';
+
+/** An offline partition, and the brokers whose logs of it are to be compared. */
+export interface LogComparison extends TopicPartition {
+  readonly brokerIds: readonly number[];
+}
+
+/**
+ * The logs that were reported for a partition and still hold in `image`. A report is stale once its broker has registered
+ * again or the partition has had a leader, because the log may have changed.
+ */
+export type ReportedLogs = (image: MetadataImage, partition: TopicPartition) => readonly ReplicaLogEnd[];
+
+/** Sends DescribeReplicaLogs to the brokers of `comparisons`. A broker that does not respond in time reports no logs. */
+export async function requestReplicaLogs(
+  controller: ActingController,
+  comparisons: readonly LogComparison[],
+): Promise<ReportedLogs> {
+  const then = controller.latestImage;
+  const brokerIds = new Set(comparisons.flatMap((comparison) => comparison.brokerIds));
+  const reported = new Map<string, readonly ReplicaLogEnd[]>();
+  const request = async (brokerId: number): Promise<void> => {
+    const partitions = comparisons.filter((comparison) => comparison.brokerIds.includes(brokerId));
+    for (const log of await logsOfBroker(controller, brokerId, partitions)) {
+      const { topicPartition, lastEpoch, logEndOffset: endOffset, epochStarts = [] } = log;
+      if (lastEpoch === undefined) continue;
+      const name = topicPartitionName(topicPartition);
+      reported.set(name, [...(reported.get(name) ?? []), { brokerId, lastEpoch, endOffset, epochStarts }]);
+    }
+  };
+  await Promise.all([...brokerIds].map(request));
+  return (image, { topic, partition }) => {
+    const [before, now] = [then.topicByName(topic), image.topicByName(topic)];
+    const isSameEpoch = before?.partition(partition)?.leaderEpoch === now?.partition(partition)?.leaderEpoch;
+    if (before?.id !== now?.id || !isSameEpoch) return [];
+    return (reported.get(topicPartitionName({ topic, partition })) ?? []).filter(
+      ({ brokerId }) => image.broker(brokerId)?.epoch === then.broker(brokerId)?.epoch,
+    );
+  };
+}
+
+async function logsOfBroker(
+  { latestImage, options: { connector, config } }: ActingController,
+  brokerId: number,
+  partitions: readonly TopicPartition[],
+): Promise<readonly ReplicaLogState[]> {
+  const listenerName = config.server.string('inter.broker.listener.name');
+  const listener = latestImage.broker(brokerId)?.listeners.find(({ name }) => name === listenerName);
+  if (listener === undefined) return [];
+  const { recoveredAtOnceMax, recoveryCallTimeoutMs: timeoutMs } = CONTROLLER_LIMITS;
+  const channel = connector.connect({ host: listener.host, port: listener.port }, 'recovery');
+  const logs: ReplicaLogState[] = [];
+  for (let from = 0; from < partitions.length; from += recoveredAtOnceMax) {
+    const request = { partitions: partitions.slice(from, from + recoveredAtOnceMax) };
+    const outcome = await channel.unary(describeReplicaLogsRpc.method, describeReplicaLogsRpc.encodeRequest(request), {
+      timeoutMs,
+    });
+    if (!outcome.ok) break;
+    logs.push(...describeReplicaLogsRpc.decodeResponse(outcome.value).logs);
+  }
+  channel.close();
+  return logs;
+}
