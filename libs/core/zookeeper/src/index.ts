@@ -104,6 +104,7 @@ export type {
   AttachSessionRequest,
   AttachSessionResponse,
   ClientReplies,
+  RenewedSession,
   ClientWrites,
   SessionState,
   WriteZnodesRequest,

@@ -14,6 +14,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
   const maxMs = Math.max(minMs, server.number('zookeeper.max.session.timeout.ms') ?? 20 * tickTimeMs);
   return {
     version: VERSION,
+    tickMs: tickTimeMs,
     sessionTimeouts: { minMs, maxMs },
     staleReadsMs: tickTimeMs * server.number('zookeeper.sync.limit'),
     watchLimits: DEFAULT_WATCH_LIMITS,

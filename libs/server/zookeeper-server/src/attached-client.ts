@@ -7,6 +7,10 @@ export interface AttachedClient {
   readonly session: Session | undefined;
   /** When it last gave a sign of life. */
   readonly lastHeardMs: number;
+  /** The longest time between two of its packets on this connection. */
+  readonly longestIdleMs: number;
+  /** Whether packets for it wait until its session is renewed. */
+  readonly hasDeferredPackets: boolean;
   /** Packets received and sent. */
   readonly received: number;
   readonly sent: number;
@@ -17,6 +21,10 @@ export interface AttachedClient {
   readonly isClosing: boolean;
   /** Sends a reply. */
   send(packet: Buffer): void;
+  /** Sends the deferred packets if the session's lease now allows it. */
+  sendDeferred(): void;
+  /** Closes the connection after the response to closeSession, which needs no lease. */
+  sessionClosed(): void;
   /** Closes the connection; the session is not ended by it. */
   close(reason: string): void;
   /** Tells of an event, before anything that is answered later. */

@@ -130,7 +130,7 @@ export class RequestQueue {
   #finishWrites(writes: readonly WaitingRequest[], replies: readonly Buffer[]): void {
     for (const reply of replies) this.client.send(reply);
     for (const request of writes) this.#answered(request);
-    if (writes.at(-1)?.operation === 'closeSession') this.client.close('its session is closed');
+    if (writes.at(-1)?.operation === 'closeSession') this.client.sessionClosed();
   }
 
   /** Answers from what this server knows; a promise only where something is waited for. */

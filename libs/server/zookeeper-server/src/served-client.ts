@@ -5,14 +5,24 @@ import { handshake } from './handshake';
 import { RequestQueue } from './request-queue';
 import type { ServerParts } from './server-parts';
 
+/** Bytes of deferred packets at which the connection is closed. The client recovers its watch events with setWatches. */
+const DEFERRED_BYTES_MAX = 64 * 1024 * 1024;
+
 /** The connection of one client: its handshake, then its requests, with its watch events between the replies. */
 export class ServedClient implements AttachedClient, ClientConnection {
   #requests: RequestQueue | undefined;
   #isClosing = false;
+  #isSessionClosed = false;
   #isHeld = false;
   #received = 0;
   #sent = 0;
   #lastHeardMs: number;
+  #longestIdleMs = 0;
+  /** Packets that wait, in order, until the session's lease is long enough to send them. */
+  readonly #deferred: Buffer[] = [];
+  #deferredBytes = 0;
+  /** Resume the requests that wait for the same. */
+  readonly #onMaySend: (() => void)[] = [];
 
   constructor(
     readonly channel: ClientChannel,
@@ -28,6 +38,14 @@ export class ServedClient implements AttachedClient, ClientConnection {
   /** While nothing is read from it, its silence says nothing. */
   get lastHeardMs(): number {
     return this.#isHeld ? this.parts.platform.clock.monotonicMs() : this.#lastHeardMs;
+  }
+
+  get longestIdleMs(): number {
+    return this.#longestIdleMs;
+  }
+
+  get hasDeferredPackets(): boolean {
+    return this.#deferred.length > 0;
   }
 
   get received(): number {
@@ -49,52 +67,100 @@ export class ServedClient implements AttachedClient, ClientConnection {
   receive(packet: Buffer): Promise<void> | undefined {
     if (this.#isClosing) return undefined;
     this.#received += 1;
-    this.#lastHeardMs = this.parts.platform.clock.monotonicMs();
+    const nowMs = this.parts.platform.clock.monotonicMs();
+    if (this.session !== undefined) this.#longestIdleMs = Math.max(this.#longestIdleMs, nowMs - this.#lastHeardMs);
+    this.#lastHeardMs = nowMs;
     this.parts.statistics.packetReceived();
+    const waiting = this.#maySend() ? this.#take(packet) : this.#takeAfterRenewal(Buffer.from(packet));
+    return waiting === undefined ? undefined : this.#hold(waiting);
+  }
+
+  closed(): void {
+    this.#stopSending();
+    this.parts.clients.remove(this);
+    // The periodic renewal no longer reports this client's last packets.
+    if (!this.#isSessionClosed) this.parts.renewal.renewNow(this);
+  }
+
+  close(reason: string): void {
+    if (this.#isClosing) return;
+    this.#stopSending();
+    const session = this.session === undefined ? undefined : sessionIdText(this.session.id);
+    this.parts.platform.logger.debug('closing a client', { client: this.channel.remoteAddress, session, reason });
+    this.channel.close();
+  }
+
+  sessionClosed(): void {
+    this.#isSessionClosed = true;
+    this.#flush();
+    this.close('its session is closed');
+  }
+
+  tell(event: WatchEvent): void {
+    if (!this.#isServed()) return;
+    this.parts.statistics.eventSent();
+    this.#sendOrDefer(encodeWatchEvent(event));
+  }
+
+  send(packet: Buffer): void {
+    if (!this.#isServed()) return;
+    this.parts.statistics.packetSent();
+    this.#sendOrDefer(packet);
+  }
+
+  sendDeferred(): void {
+    if (this.session !== undefined && this.parts.renewal.maySend(this.session)) this.#flush();
+  }
+
+  /** Closes the connection if the shim has not reached the controller for too long; false once the connection is closing. */
+  #isServed(): boolean {
+    const isRenewed = this.session === undefined || this.parts.renewal.isRenewed(this.session);
+    if (!isRenewed) this.close('its session is not renewed');
+    return !this.#isClosing;
+  }
+
+  #maySend(): boolean {
+    return this.session === undefined || (!this.hasDeferredPackets && this.parts.renewal.maySend(this.session));
+  }
+
+  #sendOrDefer(packet: Buffer): void {
+    this.#sent += 1;
+    if (this.#maySend()) return this.channel.send(packet);
+    this.#deferred.push(packet);
+    this.#deferredBytes += packet.length;
+    if (this.#deferredBytes > DEFERRED_BYTES_MAX) this.close('too many packets wait for the renewal of its session');
+    else if (this.#deferred.length === 1) this.parts.renewal.renewNow(this);
+  }
+
+  /** Sends the deferred packets, and only then resumes requests: a watch event precedes the response that shows the change. */
+  #flush(): void {
+    this.#deferredBytes = 0;
+    for (const packet of this.#deferred.splice(0)) if (!this.#isClosing) this.channel.send(packet);
+    for (const resume of this.#onMaySend.splice(0)) resume();
+  }
+
+  #stopSending(): void {
+    this.#isClosing = true;
+    this.parts.watches.forget(this);
+    this.#flush();
+  }
+
+  async #takeAfterRenewal(packet: Buffer): Promise<void> {
+    await new Promise<void>((resume) => {
+      this.#onMaySend.push(resume);
+      this.parts.renewal.renewNow(this);
+    });
+    if (!this.#isClosing) await this.#take(packet);
+  }
+
+  #take(packet: Buffer): Promise<void> | undefined {
     try {
-      const waiting = this.#requests === undefined ? this.#connect(packet) : this.#requests.take(packet);
-      return waiting === undefined ? undefined : this.#hold(waiting);
+      return this.#requests === undefined ? this.#connect(packet) : this.#requests.take(packet);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
       this.close('a packet that cannot be read');
       return undefined;
     }
-  }
-
-  closed(): void {
-    this.#isClosing = true;
-    this.parts.watches.forget(this);
-    this.parts.clients.remove(this);
-  }
-
-  close(reason: string): void {
-    if (this.#isClosing) return;
-    this.#isClosing = true;
-    const session = this.session === undefined ? undefined : sessionIdText(this.session.id);
-    this.parts.platform.logger.debug('closing a client', { client: this.channel.remoteAddress, session, reason });
-    this.parts.watches.forget(this);
-    this.channel.close();
-  }
-
-  tell(event: WatchEvent): void {
-    if (!this.#mayHear()) return;
-    this.#sent += 1;
-    this.parts.statistics.eventSent();
-    this.channel.send(encodeWatchEvent(event));
-  }
-
-  send(packet: Buffer): void {
-    if (!this.#mayHear()) return;
-    this.#sent += 1;
-    this.parts.statistics.packetSent();
-    this.channel.send(packet);
-  }
-
-  /** By whatever it gets a client takes itself for connected: so it gets nothing once its session could end before it notices. */
-  #mayHear(): boolean {
-    const isCovered = this.session === undefined || this.parts.renewal.covers(this.session);
-    if (!isCovered) this.close('its session is not renewed');
-    return !this.#isClosing;
   }
 
   #connect(packet: Buffer): Promise<void> {

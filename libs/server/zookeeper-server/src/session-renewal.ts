@@ -1,8 +1,10 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
 import type { Platform, Timer } from '@milena/platform';
-import type { AttachedSession, Session, SessionTimeouts } from '@milena/zookeeper';
+import type { AttachedSession, Session } from '@milena/zookeeper';
+import type { AttachedClient } from './attached-client';
 import type { CallController } from './call-controller';
 import type { ServedClients } from './served-clients';
+import type { ZookeeperSettings } from './zookeeper-settings';
 
 /** Renewals begun in the time that the client with the shortest timeout may go without one. */
 const RENEWALS_PER_GRACE = 4;
@@ -14,21 +16,31 @@ export interface SessionRenewalOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly clients: ServedClients;
   readonly callController: CallController;
-  readonly sessionTimeouts: SessionTimeouts;
+  readonly settings: Pick<ZookeeperSettings, 'sessionTimeouts' | 'tickMs'>;
+}
+
+/** What the active controller has confirmed for one session. Times are on the shim's monotonic clock. */
+interface Confirmed {
+  /** When the last renewal began that the controller responded to. */
+  readonly renewedMs: number;
+  /** The session does not expire earlier than one session timeout after this time, under any controller. */
+  readonly leaseStartMs: number;
 }
 
 /**
- * Tells the active controller again and again which clients are alive, all in one go.
+ * Reports to the active controller how long each client has been idle, so that a session expires one session timeout and half
+ * a tick after the client's last packet. The half tick lets the report of a last-moment packet reach the controller.
  *
- * A client takes itself for connected until two thirds of its timeout after the last packet it got. So it gets none once a
- * third has passed since the last renewal began: it then knows that it is disconnected before its session can end. For this to
- * hold a renewal takes in everybody who pings as often as clients do, whether or not they did so since the last one.
+ * A client considers itself connected for two thirds of its session timeout after every packet that it receives. The shim
+ * therefore sends a packet only while the confirmed lease lasts that long (`maySend`), and defers the packet otherwise.
  */
 export class SessionRenewal {
   #timer: Timer | undefined;
   #isStopped = false;
-  /** When the last renewal began that took in a session and was answered. */
-  readonly #renewedMs = new WeakMap<AttachedSession, number>();
+  readonly #confirmed = new WeakMap<AttachedSession, Confirmed>();
+  /** Clients that cannot wait for the periodic renewal. */
+  readonly #urgent = new Set<AttachedClient>();
+  #isRenewingUrgent = false;
 
   constructor(private readonly options: SessionRenewalOptions) {}
 
@@ -41,45 +53,101 @@ export class SessionRenewal {
     this.#timer?.cancel();
   }
 
-  /** Whether the session certainly lives for longer than its client will take itself for connected. */
-  covers({ attached, askedMs, timeoutMs }: Session): boolean {
+  /** Whether the controller has confirmed the session recently. If not, the client should try another shim. */
+  isRenewed(session: Session): boolean {
+    return this.#isRecent(session, 'renewedMs');
+  }
+
+  /** Whether the session certainly outlives the time for which a packet sent now makes the client consider itself connected. */
+  maySend(session: Session): boolean {
+    return this.#isRecent(session, 'leaseStartMs');
+  }
+
+  /** Renews one client's session without waiting for the periodic renewal, unless the controller has nothing to learn. */
+  renewNow(client: AttachedClient): void {
+    const { session } = client;
+    if (this.#isStopped || session?.attached === undefined) return;
+    const confirmedMs = this.#confirmed.get(session.attached)?.leaseStartMs ?? session.askedMs;
+    if (this.#leaseStartMs(client, session, this.options.platform.clock.monotonicMs()) <= confirmedMs) return;
+    this.#urgent.add(client);
+    if (!this.#isRenewingUrgent) void this.#renewUrgent();
+  }
+
+  #isRecent({ attached, askedMs, timeoutMs }: Session, time: keyof Confirmed): boolean {
     if (attached === undefined) return true;
-    const renewedMs = this.#renewedMs.get(attached) ?? askedMs;
-    return this.options.platform.clock.monotonicMs() - renewedMs < graceMs(timeoutMs);
+    const sinceMs = this.#confirmed.get(attached)?.[time] ?? askedMs;
+    return this.options.platform.clock.monotonicMs() - sinceMs < graceMs(timeoutMs);
+  }
+
+  /**
+   * The time from which the session timeout should count. A client that has been idle for long before is probably alive when
+   * it is idle again, so its lease is extended as far as needed to deliver watch events during an idle period of that length.
+   */
+  #leaseStartMs(client: AttachedClient, { timeoutMs }: Session, nowMs: number): number {
+    const deliveryMs = client.hasDeferredPackets ? Math.max(0, client.longestIdleMs - graceMs(timeoutMs)) : 0;
+    return Math.min(nowMs, client.lastHeardMs + this.options.settings.tickMs / 2 + deliveryMs);
   }
 
   #renewAfter(delayMs: number): void {
-    this.#timer = this.options.platform.timers.after(delayMs, () => void this.#renew());
+    this.#timer = this.options.platform.timers.after(delayMs, () => void this.#renewAll());
   }
 
-  async #renew(): Promise<void> {
-    const { platform, clients, sessionTimeouts } = this.options;
-    const beganMs = platform.clock.monotonicMs();
-    const alive = clients.all().flatMap(({ session, lastHeardMs }) => {
-      const isAlive = session !== undefined && beganMs - lastHeardMs <= graceMs(session.timeoutMs);
-      return isAlive && session.attached !== undefined ? [session.attached] : [];
-    });
-    for (let from = 0; from < alive.length; from += SESSIONS_PER_CALL) {
-      await this.#renewSome(alive.slice(from, from + SESSIONS_PER_CALL), beganMs);
-    }
-    const dueMs = beganMs + graceMs(sessionTimeouts.minMs) / RENEWALS_PER_GRACE;
+  async #renewAll(): Promise<void> {
+    const { platform, clients, settings } = this.options;
+    const dueMs = platform.clock.monotonicMs() + graceMs(settings.sessionTimeouts.minMs) / RENEWALS_PER_GRACE;
+    await this.#renew(clients.all());
     if (!this.#isStopped) this.#renewAfter(dueMs - platform.clock.monotonicMs());
   }
 
-  async #renewSome(sessions: readonly AttachedSession[], beganMs: number): Promise<void> {
-    const { clients, callController, sessionTimeouts } = this.options;
-    const lost = await callController(renewZookeeperSessionsRpc, sessions, graceMs(sessionTimeouts.minMs));
+  async #renewUrgent(): Promise<void> {
+    this.#isRenewingUrgent = true;
+    while (this.#urgent.size > 0 && !this.#isStopped) {
+      const clients = [...this.#urgent];
+      this.#urgent.clear();
+      await this.#renew(clients);
+    }
+    this.#isRenewingUrgent = false;
+  }
+
+  async #renew(clients: readonly AttachedClient[]): Promise<void> {
+    for (let from = 0; from < clients.length; from += SESSIONS_PER_CALL) {
+      await this.#renewSome(clients.slice(from, from + SESSIONS_PER_CALL));
+    }
+  }
+
+  async #renewSome(some: readonly AttachedClient[]): Promise<void> {
+    const { platform, clients, callController, settings } = this.options;
+    const beganMs = platform.clock.monotonicMs();
+    const renewals = some.flatMap((client) => {
+      const { session } = client;
+      if (session?.attached === undefined) return [];
+      const leaseStartMs = this.#leaseStartMs(client, session, beganMs);
+      return [{ client, attached: session.attached, askedMs: session.askedMs, leaseStartMs }];
+    });
+    if (renewals.length === 0) return;
+    const request = renewals.map(({ attached, leaseStartMs }) => ({
+      ...attached,
+      idleMs: Math.floor(beganMs - leaseStartMs),
+    }));
+    const lost = await callController(renewZookeeperSessionsRpc, request, graceMs(settings.sessionTimeouts.minMs));
     if (lost === undefined) return;
-    for (const session of sessions) this.#renewedMs.set(session, beganMs);
-    for (const session of lost) {
-      const client = clients.carrying(session);
-      // Who waits for an answer may have ended its session itself, and is told so first.
-      if (client?.outstanding === 0) client.close('its session ended or moved');
+    const lostClients = new Set(lost.map((session) => clients.carrying(session)));
+    for (const { client, attached, askedMs, leaseStartMs } of renewals) {
+      // A periodic and an urgent renewal may complete in either order.
+      const before = this.#confirmed.get(attached) ?? { renewedMs: askedMs, leaseStartMs: askedMs };
+      const isLost = lostClients.has(client);
+      this.#confirmed.set(attached, {
+        renewedMs: Math.max(before.renewedMs, beganMs),
+        leaseStartMs: isLost ? before.leaseStartMs : Math.max(before.leaseStartMs, leaseStartMs),
+      });
+      // A client with a request in flight may have closed its session itself, and receives that response first.
+      if (isLost && client.outstanding === 0) client.close('its session ended or moved');
+      else client.sendDeferred();
     }
   }
 }
 
-/** How long a client may be served without a renewal; also how often clients ping. */
+/** The part of the session timeout that is left when a client's read timeout, the other two thirds, has passed. */
 function graceMs(timeoutMs: number): number {
   return timeoutMs / 3;
 }

@@ -81,8 +81,7 @@ class Server implements ZookeeperServer {
     this.#watches = new WatchRegistry(settings.watchLimits);
     this.#statistics = new RequestStatistics(platform.meter);
     const callController = createCallController(controllerChannel, platform);
-    const { sessionTimeouts } = settings;
-    this.#renewal = new SessionRenewal({ platform, clients: this.#clients, callController, sessionTimeouts });
+    this.#renewal = new SessionRenewal({ platform, clients: this.#clients, callController, settings });
     this.#parts = {
       platform,
       settings,
@@ -202,7 +201,7 @@ class Server implements ZookeeperServer {
       client.close('the quorum is lost');
     } else if (session !== undefined && this.#couldWrite(session)) {
       client.close('it can have a session that writes');
-    } else if (session !== undefined && !this.#renewal.covers(session)) {
+    } else if (session !== undefined && !this.#renewal.isRenewed(session)) {
       client.close('its session is not renewed');
     } else if (session !== undefined && nowMs - session.askedMs > LOGIN_MS && isStranger(this.#parts.logins, session)) {
       client.close('it has not logged in');

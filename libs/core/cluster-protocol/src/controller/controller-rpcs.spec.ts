@@ -132,7 +132,7 @@ const CASES = [
     { session: undefined, zxid: 9 },
     { session: { sessionId: 7, attachment: 2 }, zxid: 9 },
   ),
-  ...requests(renewZookeeperSessionsRpc, [], [{ sessionId: 7, attachment: 2 }]),
+  ...requests(renewZookeeperSessionsRpc, [], [{ sessionId: 7, attachment: 2, idleMs: 1_500 }]),
   ...responses(renewZookeeperSessionsRpc, [], [{ sessionId: 7, attachment: 2 }]),
   ...requests(writeZnodesRpc, {
     clients: [

@@ -1,6 +1,7 @@
-import type { AttachedSession } from '@milena/zookeeper';
+import type { AttachedSession, RenewedSession } from '@milena/zookeeper';
 import { RenewZookeeperSessionsRequestSchema, RenewZookeeperSessionsResponseSchema } from '@milena/proto';
 import { defineRpc } from '../rpc';
+import { naturalFromWire } from '../wire-values';
 import { attachedFromWire, attachedToWire } from './attach-zookeeper-session-rpc';
 
 /** Tells which ZooKeeper clients are alive; answered by those sessions that have ended or moved. */
@@ -8,8 +9,15 @@ export const renewZookeeperSessionsRpc = defineRpc(
   'controller.v1.ControllerService/RenewZookeeperSessions',
   {
     schema: RenewZookeeperSessionsRequestSchema,
-    toWire: (sessions: readonly AttachedSession[]) => ({ sessions: sessions.map(attachedToWire) }),
-    fromWire: ({ sessions }): readonly AttachedSession[] => sessions.map(attachedFromWire),
+    toWire: (sessions: readonly RenewedSession[]) => ({
+      sessions: sessions.map(attachedToWire),
+      idleMs: sessions.map(({ idleMs = 0 }) => idleMs),
+    }),
+    fromWire: ({ sessions, idleMs }): readonly RenewedSession[] =>
+      sessions.map((session, index) => ({
+        ...attachedFromWire(session),
+        idleMs: naturalFromWire(idleMs[index] ?? 0, 'idle time'),
+      })),
   },
   {
     schema: RenewZookeeperSessionsResponseSchema,

@@ -4,7 +4,7 @@ import { LEASE_STEP_MS, SessionLeases } from './session-leases';
 
 const actions = fc.oneof(
   fc.record({ do: fc.constant('attach' as const), id: fc.nat(4), timeoutMs: fc.integer({ min: 1, max: 900 }) }),
-  fc.record({ do: fc.constant('renew' as const), id: fc.nat(4), isFormer: fc.boolean() }),
+  fc.record({ do: fc.constant('renew' as const), id: fc.nat(4), isFormer: fc.boolean(), idleMs: fc.nat(900) }),
   fc.record({ do: fc.constant('wait' as const), ms: fc.nat(700) }),
 );
 
@@ -33,8 +33,8 @@ describe('leases of sessions', () => {
             const session = znodes.session(action.id);
             const isLive = session !== undefined && !action.isFormer;
             const sign = { sessionId: action.id, attachment: (session?.attachment ?? 1) - (action.isFormer ? 1 : 0) };
-            expect(leases.renew(znodes, [sign], nowMs)).toEqual(isLive ? [] : [sign]);
-            if (isLive) heardMs.set(action.id, nowMs);
+            expect(leases.renew(znodes, [{ ...sign, idleMs: action.idleMs }], nowMs)).toEqual(isLive ? [] : [sign]);
+            if (isLive) heardMs.set(action.id, Math.max(heardMs.get(action.id)!, nowMs - action.idleMs));
           } else {
             nowMs += action.ms;
             const silent = leases.silent(znodes, nowMs, 10);
@@ -48,6 +48,15 @@ describe('leases of sessions', () => {
         }
       }),
     );
+  });
+
+  it('still expire after a renewal that moves an overdue deadline, but not into the future', () => {
+    const znodes = attached(noZnodes, 0, 1_000);
+    const leases = new SessionLeases();
+    leases.restart(znodes, 0);
+    expect(leases.silent(znodes, 1_500, 1)).toHaveLength(1);
+    leases.renew(znodes, [{ sessionId: 0, attachment: 1, idleMs: 1_400 }], 1_500);
+    expect(leases.silent(znodes, 1_600, 1)).toHaveLength(1);
   });
 
   it('are given in portions, and again while the session is there', () => {

@@ -1,5 +1,5 @@
 import type { ZnodesImage, ZookeeperSession } from '@milena/metadata';
-import type { AttachedSession } from '../writes/write-requests';
+import type { AttachedSession, RenewedSession } from '../writes/write-requests';
 
 /** How long the life of a session without a sign of life may exceed its timeout: looks are that far apart. */
 export const LEASE_STEP_MS = 100;
@@ -43,13 +43,17 @@ export class SessionLeases {
     else this.#file(id, deadlineMs);
   }
 
-  /** Notes signs of life. Gives those sessions that have ended or moved to another connection. */
-  renew(znodes: ZnodesImage, sessions: readonly AttachedSession[], nowMs: number): readonly AttachedSession[] {
+  /**
+   * Restarts each session's timeout at `idleMs` before now. Never shortens a lease, because a shim may rely on one that this
+   * controller or its predecessor confirmed. Returns the sessions that have ended or moved to another connection.
+   */
+  renew(znodes: ZnodesImage, sessions: readonly RenewedSession[], nowMs: number): readonly AttachedSession[] {
     const lost: AttachedSession[] = [];
-    for (const attached of sessions) {
-      const session = znodes.session(attached.sessionId);
-      if (session?.attachment === attached.attachment) this.extend(session, nowMs);
-      else lost.push(attached);
+    for (const { sessionId, attachment, idleMs = 0 } of sessions) {
+      const session = znodes.session(sessionId);
+      const deadlineMs = this.#leases.get(sessionId)?.deadlineMs ?? -Infinity;
+      if (session?.attachment !== attachment) lost.push({ sessionId, attachment });
+      else if (nowMs - idleMs + session.timeoutMs > deadlineMs) this.extend(session, nowMs - idleMs);
     }
     return lost;
   }
@@ -79,7 +83,7 @@ export class SessionLeases {
     return lease.deadlineMs <= nowMs ? session : undefined;
   }
 
-  #file(id: number, deadlineMs: number, stepMin = 0): void {
+  #file(id: number, deadlineMs: number, stepMin = this.#nextStep): void {
     const step = Math.max(stepAt(deadlineMs), stepMin);
     this.#leases.set(id, { deadlineMs, step });
     const ids = this.#steps.get(step);

@@ -6,6 +6,12 @@ export interface AttachedSession {
   readonly attachment: number;
 }
 
+/** A session in a RenewZookeeperSessions request. */
+export interface RenewedSession extends AttachedSession {
+  /** Milliseconds of the session timeout that had already passed when the shim sent the request; absent means 0. */
+  readonly idleMs?: number;
+}
+
 /** Asks for a session to carry. */
 export interface AttachSessionRequest {
   /** A session that is there; absent to begin one. */

@@ -16,6 +16,7 @@ export const ZOOKEEPER_PORT = 2181;
 /** Sessions are short, so that a run sees many end. */
 const SETTINGS: ZookeeperSettings = {
   version: '3.8.4-simulation',
+  tickMs: 750,
   sessionTimeouts: { minMs: 1_500, maxMs: 6_000 },
   staleReadsMs: 2_000,
   watchLimits: DEFAULT_WATCH_LIMITS,

@@ -1,6 +1,6 @@
 import { renewZookeeperSessionsRpc } from '@milena/cluster-protocol';
 import { decide } from '@milena/controller';
-import { LEASE_STEP_MS, type AttachedSession } from '@milena/zookeeper';
+import { LEASE_STEP_MS, type AttachedSession, type RenewedSession } from '@milena/zookeeper';
 import type { ControllerApi } from './controller-api';
 
 /**
@@ -8,7 +8,7 @@ import type { ControllerApi } from './controller-api';
  * So it answers once something is committed that it wrote just now: whoever follows does so later, and gives everybody a
  * full timeout.
  */
-export const renewZookeeperSessionsApi: ControllerApi<readonly AttachedSession[], readonly AttachedSession[]> = {
+export const renewZookeeperSessionsApi: ControllerApi<readonly RenewedSession[], readonly AttachedSession[]> = {
   rpc: renewZookeeperSessionsRpc,
   handle(controller, sessions, { trace }) {
     const lost = controller.zookeeper.sessions.renew(sessions);

@@ -1,7 +1,7 @@
 import { decide, type Decision } from '@milena/controller';
 import type { MetadataImage } from '@milena/metadata';
 import { DeadlineTimer } from '@milena/platform';
-import { decideExpiry, SessionLeases, type AttachedSession } from '@milena/zookeeper';
+import { decideExpiry, SessionLeases, type AttachedSession, type RenewedSession } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 
@@ -45,7 +45,7 @@ export class SessionExpiry {
   }
 
   /** Notes signs of life; gives those sessions that have ended or moved. */
-  renew(sessions: readonly AttachedSession[]): readonly AttachedSession[] {
+  renew(sessions: readonly RenewedSession[]): readonly AttachedSession[] {
     return this.#leases.renew(this.controller.latestImage.znodes, sessions, this.controller.nowMs());
   }
 

@@ -1,0 +1,110 @@
+import { bodyOf } from '@milena/zookeeper/testing';
+import type { SceneClient } from './testing/scene-client';
+import { SCENE_SETTINGS, ShimScene } from './testing/shim-scene';
+
+const EPHEMERAL = 1;
+const PING_XID = -2;
+const TIMEOUT_MS = 9_000;
+const { tickMs } = SCENE_SETTINGS;
+
+/** A client that owns the ephemeral znode /lock. */
+async function lockOwner(): Promise<{ scene: ShimScene; client: SceneClient }> {
+  const scene = await ShimScene.started({ staleReadsMs: 60_000 });
+  const client = await scene.connected({ timeoutMs: TIMEOUT_MS });
+  await client.write('create', bodyOf.create('/lock', EPHEMERAL));
+  return { scene, client };
+}
+
+/** Sends a ping after `intervalMs` of silence, and expects the response before any time passes. */
+async function pingAfter(scene: ShimScene, client: SceneClient, intervalMs: number): Promise<void> {
+  await scene.time.advance(intervalMs);
+  client.send('ping', undefined, PING_XID);
+  await scene.time.settle();
+  expect(client.replies()).toMatchObject([{ xid: PING_XID, error: 0 }]);
+}
+
+/** Virtual milliseconds until /lock is deleted. */
+async function msUntilExpiry({ time, cluster }: ShimScene): Promise<number> {
+  const startMs = time.nowMs();
+  expect(await time.runUntil(() => cluster.znodes.znode('/lock') === undefined, 3 * TIMEOUT_MS)).toBe(true);
+  return time.nowMs() - startMs;
+}
+
+async function expectExpiryAfterTimeout(scene: ShimScene, silentMs = 0): Promise<void> {
+  const lifetimeMs = silentMs + (await msUntilExpiry(scene));
+  expect(lifetimeMs).toBeGreaterThanOrEqual(TIMEOUT_MS);
+  expect(lifetimeMs).toBeLessThanOrEqual(TIMEOUT_MS + tickMs);
+}
+
+describe('the session timeout', () => {
+  it.each([3_000, 6_000, 8_990])('counts from the last packet of a client that pings every %d ms', async (gapMs) => {
+    const { scene, client } = await lockOwner();
+    for (let round = 0; round < 5; round++) await pingAfter(scene, client, gapMs);
+    expect(client.isClosed).toBe(false);
+    await expectExpiryAfterTimeout(scene);
+    expect(client.isClosed).toBe(true);
+  });
+
+  it('counts from a packet that arrives just before the connection closes', async () => {
+    const { scene, client } = await lockOwner();
+    await pingAfter(scene, client, 2_000);
+    client.hangUp();
+    await expectExpiryAfterTimeout(scene);
+  });
+
+  it('is not extended by watch events for a client that stopped sending', async () => {
+    const { scene, client } = await lockOwner();
+    client.watch('exists', '/brokers/ids/1');
+    await pingAfter(scene, client, 3_000);
+    await scene.time.advance(5_000);
+    scene.cluster.fence(1);
+    await expectExpiryAfterTimeout(scene, 5_000);
+    expect(client.story()).toEqual([]);
+  });
+});
+
+describe('a client that was idle for more than a third of its session timeout', () => {
+  it('receives a deferred watch event before the response that shows the change', async () => {
+    const { scene, client } = await lockOwner();
+    client.watch('exists', '/brokers/ids/1');
+    await scene.time.advance(5_000);
+    scene.cluster.fence(1);
+    client.send('exists', bodyOf.watchable('/brokers/ids/1'));
+    await client.settled();
+    expect(client.story()).toEqual(['NodeDeleted /brokers/ids/1', expect.stringContaining('error -101')]);
+  });
+
+  it('receives watch events at once if it has been idle that long before, and its session outlasts its read timeout', async () => {
+    const { scene, client } = await lockOwner();
+    client.watch('exists', '/brokers/ids/1');
+    await pingAfter(scene, client, 6_000);
+    await scene.time.advance(5_900);
+    scene.cluster.fence(1);
+    await scene.time.settle();
+    expect(client.story()).toEqual(['NodeDeleted /brokers/ids/1']);
+    scene.cluster.isReachable = false;
+    expect(await msUntilExpiry(scene)).toBeGreaterThanOrEqual((2 * TIMEOUT_MS) / 3);
+  });
+
+  it('receives no response while the controller has not confirmed its new packet', async () => {
+    const { scene, client } = await lockOwner();
+    await scene.time.advance(6_000);
+    scene.cluster.isReachable = false;
+    client.send('ping', undefined, PING_XID);
+    await msUntilExpiry(scene);
+    await client.settled();
+    expect([client.story(), client.isClosed]).toEqual([[], true]);
+  });
+
+  it('receives the response to closeSession, however close to that third it is sent', async () => {
+    for (let idleMs = 3_200; idleMs <= 3_300; idleMs += 10) {
+      const { scene, client } = await lockOwner();
+      await scene.time.advance(idleMs - 1_000);
+      scene.cluster.answersAfterMs = 30;
+      await scene.time.advance(1_000);
+      client.send('closeSession');
+      await scene.time.advance(200);
+      expect([client.replies(), client.isClosed]).toMatchObject([[{ error: 0 }], true]);
+    }
+  });
+});
