@@ -111,5 +111,11 @@ export type {
   WriteZnodesResponse,
 } from './writes/write-requests';
 export { isAllowed } from './writes/access';
-export { decideWrites, sessionState, type WriteDecision, type WriteSettings } from './writes/decide-writes';
+export {
+  decideWrites,
+  DEFAULT_CHANGE_BYTES_MAX,
+  sessionState,
+  type WriteDecision,
+  type WriteSettings,
+} from './writes/decide-writes';
 export { decideAttach, decideExpiry, decidePerished, type AttachDecision } from './writes/decide-sessions';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
-import { createControllerServer, type ControllerServer } from '@milena/controller-server';
+import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
@@ -68,7 +68,14 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   });
   const connector = createGrpcConnector({ ...outputs, ...security.calling() });
   const health = createHealthService();
-  const server = createGrpcServer({ ...listener.bind, ...outputs, ...security.serving(listener.name), health });
+  const { requestBytesMax, batchBytesMax } = znodeWriteLimits(config.server);
+  const server = createGrpcServer({
+    ...listener.bind,
+    ...outputs,
+    ...security.serving(listener.name),
+    health,
+    maxReceiveBytes: requestBytesMax,
+  });
   const metadataLog = createRaftDriver({
     ...storage,
     platform,
@@ -83,6 +90,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     autoJoin: config.quorum.autoJoin,
     softwareVersion: MILENA_VERSION,
     settings: config.quorum.settings,
+    batchBytesMax,
     ...metadataLogConfig(config.server),
     onFatal,
   });

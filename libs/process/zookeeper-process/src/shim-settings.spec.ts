@@ -1,7 +1,8 @@
 import { loadConfig } from '@milena/config';
+import { WatchRegistry } from '@milena/zookeeper';
 import { shimSettings } from './shim-settings';
 
-function load(tickTimeMs: number) {
+function load(tickTimeMs: number, ...more: readonly string[]) {
   const overrides = [
     'process.roles=zookeeper',
     'node.id=301',
@@ -9,6 +10,7 @@ function load(tickTimeMs: number) {
     'controller.quorum.bootstrap.servers=127.0.0.1:1',
     'log.dirs=/tmp/shim',
     `zookeeper.tick.time.ms=${tickTimeMs}`,
+    ...more,
   ];
   return loadConfig({ environment: {}, hostname: 'h', overrides });
 }
@@ -20,5 +22,16 @@ describe('the settings of a shim', () => {
     expect(shimSettings(usual.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
     expect(shimSettings(longest.config).sessionTimeouts.maxMs).toBeLessThan(2 ** 31);
     expect(tooLong.ok).toBe(false);
+  });
+
+  it('allow one client 200,000 watches by default, and take both watch limits from the configuration', () => {
+    const usual = load(2_000);
+    const small = load(2_000, 'zookeeper.watch.bytes.max=2000', 'zookeeper.watch.bytes.per.connection.max=1000');
+    const path = (index: number): string => `/${'p'.repeat(90)}/${index}`;
+    if (!usual.ok) throw new Error(usual.problems.join());
+    const watches = new WatchRegistry<string>(shimSettings(usual.config).watchLimits);
+    for (let index = 0; index < 200_000; index++) watches.tryAdd('client', 'data', path(index));
+    expect(watches.count).toBe(200_000);
+    expect(small.ok && shimSettings(small.config).watchLimits).toEqual({ watcherBytesMax: 1000, totalBytesMax: 2000 });
   });
 });

@@ -2,7 +2,7 @@ import { arch, hostname, release, type as systemName } from 'node:os';
 import type { NodeConfig } from '@milena/config';
 import { clientConnectionsMax } from '@milena/service-process';
 import type { ListenerLimits } from '@milena/zookeeper-listener';
-import { DEFAULT_WATCH_LIMITS, type ZookeeperSettings } from '@milena/zookeeper-server';
+import type { ZookeeperSettings } from '@milena/zookeeper-server';
 
 /** The ZooKeeper release whose behaviour clients meet, in the form that tools take apart. */
 const VERSION = '3.8.4-milena, built on 2026-11-22 00:00 UTC';
@@ -17,7 +17,10 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
     tickMs: tickTimeMs,
     sessionTimeouts: { minMs, maxMs },
     staleReadsMs: tickTimeMs * server.number('zookeeper.sync.limit'),
-    watchLimits: DEFAULT_WATCH_LIMITS,
+    watchLimits: {
+      watcherBytesMax: server.number('zookeeper.watch.bytes.per.connection.max'),
+      totalBytesMax: server.number('zookeeper.watch.bytes.max'),
+    },
     hiddenListener: server.string('inter.broker.listener.name').toUpperCase(),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,

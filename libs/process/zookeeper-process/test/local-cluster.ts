@@ -20,12 +20,13 @@ export class LocalCluster {
   readonly fatal: unknown[] = [];
   #controller = '';
 
-  async startController(): Promise<void> {
+  async startController(more: Readonly<Record<string, string>> = {}): Promise<void> {
     this.#controller = `${HOST}:${await reservePort()}`;
     const config = this.#config(101, {
       'process.roles': 'controller',
       'controller.quorum.voters': `101@${this.#controller}`,
       listeners: `CONTROLLER://${this.#controller}`,
+      ...more,
     });
     await formatStorage({
       platform: createNodePlatform(outputs),
@@ -41,12 +42,16 @@ export class LocalCluster {
   }
 
   /** Resolves when it serves clients. */
-  async startShim(nodeId: number): Promise<{ readonly shim: ZookeeperProcess; readonly address: string }> {
+  async startShim(
+    nodeId: number,
+    more: Readonly<Record<string, string>> = {},
+  ): Promise<{ readonly shim: ZookeeperProcess; readonly address: string }> {
     const [address, grpc] = [`${HOST}:${await reservePort()}`, `${HOST}:${await reservePort()}`];
     const config = this.#config(nodeId, {
       'process.roles': 'zookeeper',
       'controller.quorum.bootstrap.servers': this.#controller,
       'zookeeper.listeners': `ZOOKEEPER://${address},GRPC://${grpc}`,
+      ...more,
     });
     const shim = createZookeeperProcess({ config, outputs, onFatal: (error) => this.fatal.push(error) });
     this.#running.unshift(shim);

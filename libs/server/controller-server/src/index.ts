@@ -4,3 +4,4 @@ export {
   type ControllerServerConfig,
   type ControllerServerOptions,
 } from './controller-server-options';
+export { znodeWriteLimits } from './znodes/write-limits';

@@ -46,6 +46,8 @@ export interface RaftDriverOptions {
    * very small disk, and none by default.
    */
   readonly reserveBytes?: number;
+  /** Largest batch that may be appended, in bytes of record values; 8 MiB by default. Keep it below 64 MiB. */
+  readonly batchBytesMax?: number;
   /** How much of log and snapshots is kept; Kafka's defaults for what is left out. */
   readonly retention?: Partial<MetadataRetention>;
   /**

@@ -20,7 +20,7 @@ import type { RaftPumpOptions } from './raft-pump-options';
 import { createRaftService, type RaftService } from './peers/raft-service';
 import { originHeaders } from './log/origin-headers';
 
-/** Largest batch that may be appended, bytes of record values (Kafka's internal limit of the metadata log). */
+/** Default of the option `batchBytesMax` (Kafka's internal limit of the metadata log). */
 const APPEND_BYTES_MAX = 8 * 1024 * 1024;
 /** How long `stop` waits for a successor before it gives up leading anyway. */
 const HAND_OVER_TIMEOUT_MS = 3000;
@@ -123,8 +123,9 @@ class Driver implements RaftDriver {
     invariant(records.length > 0, 'a batch holds at least one record');
     if (this.#pump === undefined) return failure('NOT_CONTROLLER', 'this node has not started');
     const sizeInBytes = records.reduce((sum, record) => sum + record.length, 0);
-    if (sizeInBytes > APPEND_BYTES_MAX) {
-      return failure('MESSAGE_TOO_LARGE', `a metadata batch of ${sizeInBytes} bytes exceeds ${APPEND_BYTES_MAX}`);
+    const { batchBytesMax = APPEND_BYTES_MAX } = this.#options;
+    if (sizeInBytes > batchBytesMax) {
+      return failure('MESSAGE_TOO_LARGE', `a metadata batch of ${sizeInBytes} bytes exceeds ${batchBytesMax}`);
     }
     const timestamp = this.#options.platform.clock.wallMs();
     return this.#pump.append(epoch, (baseOffset) =>

@@ -1,3 +1,3 @@
 export type { ClientChannel, ClientConnection } from './client-channel';
 export { createZookeeperServer, type ZookeeperServer, type ZookeeperServerOptions } from './zookeeper-server';
-export { DEFAULT_WATCH_LIMITS, type Sha1, type ZookeeperSettings } from './zookeeper-settings';
+export type { Sha1, ZookeeperSettings } from './zookeeper-settings';

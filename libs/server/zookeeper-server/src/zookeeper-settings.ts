@@ -18,11 +18,5 @@ export interface ZookeeperSettings {
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** Watches a shim remembers: for one client a hundred thousand of the usual length. */
-export const DEFAULT_WATCH_LIMITS: WatchLimits = {
-  watcherBytesMax: 32 * 1024 * 1024,
-  totalBytesMax: 128 * 1024 * 1024,
-};
-
 /** SHA-1, by which ZooKeeper's access control lists name who knows a password. */
 export type Sha1 = (bytes: Buffer) => Buffer;

@@ -23,9 +23,6 @@ export interface RequestHeader {
   readonly operationId: number;
 }
 
-/** Steps that one multi may have. */
-const STEPS_MAX = 10_000;
-
 /** Reads the header. Throws MalformedInput when the packet is too short for one, which leaves nobody to answer. */
 export function readRequestHeader(reader: ByteReader): RequestHeader {
   return { xid: reader.int32(), operationId: reader.int32() };
@@ -158,7 +155,6 @@ function readSteps<Step>(reader: ByteReader, readOne: (operation: Operation | un
     const isDone = reader.boolean();
     reader.int32();
     if (isDone) return steps;
-    if (steps.length >= STEPS_MAX) throw new MalformedInput(`more than ${STEPS_MAX} steps`);
     steps.push(readOne(operationOf(operationId)));
   }
 }

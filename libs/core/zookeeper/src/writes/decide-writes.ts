@@ -4,7 +4,7 @@ import { answerWrite, readWrite, type ReadWrite } from './answer-write';
 import type { StepContext } from './decide-step';
 import { settledReply } from './settled-reply';
 import type { ClientWrites, SessionState, WriteZnodesRequest, WriteZnodesResponse } from './write-requests';
-import { provisionalZxid, settledZxid, ZnodeDraft } from './znode-draft';
+import { provisionalZxid, settledZxid, ZnodeDraft, type DraftRoom } from './znode-draft';
 
 /** What the requests of clients come to. */
 export interface WriteDecision {
@@ -19,14 +19,16 @@ export interface WriteSettings {
   readonly nowMs: number;
   /** What all znodes together may take. */
   readonly sizeInBytesMax: number;
+  /** Most bytes that the decision may append to the log; DEFAULT_CHANGE_BYTES_MAX if absent. */
+  readonly changeBytesMax?: number;
   /** zxid of the newest change before the decision. */
   readonly lastZxid: number;
 }
 
-/** What one decision may put on the log: a little less than a batch can have. */
-const CHANGE_BYTES_MAX = 7 * 1024 * 1024;
+/** Most bytes that one decision may append: a little less than the default limit of a metadata batch. */
+export const DEFAULT_CHANGE_BYTES_MAX = 7 * 1024 * 1024;
 /** Beyond it clients wait for the next decision: nobody is refused for what others write. */
-const SHARED_BYTES_MAX = CHANGE_BYTES_MAX / 2;
+const SHARED_BYTES_MAX = DEFAULT_CHANGE_BYTES_MAX / 2;
 
 /** What a session is to a connection. */
 export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: ClientWrites['session']): SessionState {
@@ -39,9 +41,9 @@ export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: Cli
 export function decideWrites(
   before: ZnodesImage,
   { clients }: WriteZnodesRequest,
-  { nowMs, sizeInBytesMax, lastZxid }: WriteSettings,
+  { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid }: WriteSettings,
 ): WriteDecision {
-  const draft = new WritesDraft(before, Math.max(nowMs, before.lastTimeMs), sizeInBytesMax);
+  const draft = new WritesDraft(before, Math.max(nowMs, before.lastTimeMs), { sizeInBytesMax, changeBytesMax });
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
@@ -83,7 +85,7 @@ class WritesDraft {
   constructor(
     private znodes: ZnodesImage,
     private readonly timeMs: number,
-    private readonly sizeInBytesMax: number,
+    private readonly limits: DraftRoom,
   ) {}
 
   /** What the records take in the log at most. */
@@ -108,7 +110,7 @@ class WritesDraft {
   }
 
   #transact(request: ReadWrite['request'], context: StepContext): Reply {
-    const room = { sizeInBytesMax: this.sizeInBytesMax, changeBytesMax: CHANGE_BYTES_MAX - this.#changeBytes };
+    const room = { ...this.limits, changeBytesMax: this.limits.changeBytesMax - this.#changeBytes };
     const draft = new ZnodeDraft(this.znodes, this.#nextMoment(), room);
     const reply = answerWrite(draft, request, context);
     if (draft.changes.length > 0) {

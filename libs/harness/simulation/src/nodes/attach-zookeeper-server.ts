@@ -1,10 +1,5 @@
 import type { Uuid } from '@milena/model';
-import {
-  createZookeeperServer,
-  DEFAULT_WATCH_LIMITS,
-  type ZookeeperServerOptions,
-  type ZookeeperSettings,
-} from '@milena/zookeeper-server';
+import { createZookeeperServer, type ZookeeperServerOptions, type ZookeeperSettings } from '@milena/zookeeper-server';
 import { serveZookeeperClients } from '../clients/serve-zookeeper-clients';
 import type { ProcessLife } from '../machine';
 import type { World } from '../world';
@@ -19,7 +14,7 @@ const SETTINGS: ZookeeperSettings = {
   tickMs: 750,
   sessionTimeouts: { minMs: 1_500, maxMs: 6_000 },
   staleReadsMs: 2_000,
-  watchLimits: DEFAULT_WATCH_LIMITS,
+  watchLimits: { watcherBytesMax: 1_000_000, totalBytesMax: 10_000_000 },
   hiddenListener: 'INTERNAL',
   configuration: {},
   environment: {},

@@ -19,6 +19,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
             // Decided again for the sake of a lost answer: at the time it was decided at first.
             nowMs: after?.znodes.lastTimeMs ?? options.platform.clock.wallMs(),
             sizeInBytesMax: zookeeper.sizeInBytesMax,
+            changeBytesMax: zookeeper.changeBytesMax,
             lastZxid: zookeeper.lastZxid(image),
           });
           return { records, respond: (appended) => respond(appended?.baseOffset) };

@@ -1,5 +1,6 @@
 import type { MetadataRecord } from '@milena/metadata';
 import type { CallMemory } from '@milena/replicated-state';
+import { CONTROLLER_LIMITS } from '../controller-server-options';
 
 const TYPES_OF_CLIENTS: ReadonlySet<string> = new Set<MetadataRecord['type']>([
   'ZookeeperSessionRecord',
@@ -16,7 +17,9 @@ const BYTES_PER_RECORD = 512;
 export function callMemory(records: readonly MetadataRecord[]): CallMemory {
   if (!records.some(({ type }) => TYPES_OF_CLIENTS.has(type))) return { kind: 'metadata', cost: records.length };
   const bytes = records.reduce((sum, record) => sum + dataLength(record), 0);
-  return { kind: 'znodes', cost: records.length + Math.ceil(bytes / BYTES_PER_RECORD) };
+  // Without the cap, the largest write would evict itself from the recent calls, and a retry would apply it twice.
+  const countedBytes = Math.min(bytes, CONTROLLER_LIMITS.znodeChangeBytesMax);
+  return { kind: 'znodes', cost: records.length + Math.ceil(countedBytes / BYTES_PER_RECORD) };
 }
 
 function dataLength(record: MetadataRecord): number {

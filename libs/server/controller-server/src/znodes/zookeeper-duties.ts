@@ -6,6 +6,7 @@ import { ContainerManager } from './container-manager';
 import { RareWarning } from './rare-warning';
 import { SessionExpiry } from './session-expiry';
 import { WriteAdmission } from './write-admission';
+import { znodeWriteLimits } from './write-limits';
 
 /** Share of the room for znodes beyond which an operator should know. */
 const FULL_SHARE = 0.9;
@@ -16,6 +17,8 @@ export class ZookeeperDuties {
   readonly admission: WriteAdmission;
   /** `zookeeper.tree.bytes.max` */
   readonly sizeInBytesMax: number;
+  /** Most bytes that one WriteZnodes request may append to the log. */
+  readonly changeBytesMax: number;
   readonly #containers: ContainerManager;
   readonly #fullWarning: RareWarning;
   #epochStart = ZERO_OFFSET;
@@ -25,6 +28,7 @@ export class ZookeeperDuties {
     this.sessions = new SessionExpiry(controller);
     this.admission = new WriteAdmission(controller);
     this.sizeInBytesMax = server.number('zookeeper.tree.bytes.max');
+    this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
     this.#containers = new ContainerManager(controller, server.number('zookeeper.znode.container.check.interval.ms'));
     this.#fullWarning = new RareWarning(controller, 'znodes take nearly all the room of zookeeper.tree.bytes.max');
   }
