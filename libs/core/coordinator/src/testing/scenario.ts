@@ -61,6 +61,8 @@ interface Client {
 export class Scenario {
   readonly lines: string[] = [];
   isHolding = false;
+  /** The sum of all jumps of the wall clock. */
+  wallJumpMs = 0;
   consumerTimes = CONSUMER_TIMES;
   streamsTimes = STREAMS_TIMES;
   #settings: GroupSettings;
@@ -333,7 +335,7 @@ export class Scenario {
   }
 
   #now(): Moment {
-    return { monotonicMs: this.#nowMs, wallMs: WALL_START_MS + this.#nowMs };
+    return { monotonicMs: this.#nowMs, wallMs: WALL_START_MS + this.wallJumpMs + this.#nowMs };
   }
 }
 

@@ -33,7 +33,7 @@ const SETTING_NAMES: Readonly<Record<string, keyof GroupSettings>> = {
  * `streams-application`; `thread GROUP NAME PROCESS [instance=] [endpoint=]` joins; `tick GROUP NAME [epoch=] [has] [stop]`, with `has` it
  * says what it has, with `stop` that all have to end; `halt GROUP NAME [instance=] [away]`; `tasks GROUP` describes; `streams [delay=]
  * [interval=] [copies=]` sets how long the first thread waits, the time between two assignments and how many copies of stores there are;
- * `topic-deleted TOPIC`; `wait MS`; `hold` keeps writes uncommitted until `release [ERROR]`.
+ * `topic-deleted TOPIC`; `wait MS`; `jump MS` sets the wall clock forward or back; `hold` keeps writes uncommitted until `release [ERROR]`.
  */
 export function playTranscript(text: string): string {
   const output: string[] = [];
@@ -258,6 +258,9 @@ function administer(scenario: Scenario, command: Command): void {
       return;
     case 'wait':
       return scenario.wait(Number(target));
+    case 'jump':
+      scenario.wallJumpMs += Number(target);
+      return;
     case 'hold':
       scenario.isHolding = true;
       return;

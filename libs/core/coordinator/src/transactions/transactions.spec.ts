@@ -193,6 +193,17 @@ describe('a transactional id', () => {
     expect([later(99_999), later(1)]).toEqual(['CompleteAbort 100/1', 'nothing']);
   });
 
+  it('has its transactions time out as usual after the wall clock jumped forward and back', () => {
+    const scene = new Scene();
+    scene.wallMs += 900_000_000;
+    scene.init();
+    scene.wallMs -= 900_000_000;
+    scene.add(100, 0);
+    scene.wallMs += 60_001;
+    scene.apply(() => abortTimedOut(scene.image, scene.wallMs));
+    expect(scene.shown).toBe('PrepareAbort 100/1');
+  });
+
   it('tells whether its open transaction has partitions', () => {
     const scene = new Scene();
     scene.init();

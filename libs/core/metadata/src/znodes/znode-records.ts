@@ -33,7 +33,7 @@ export type ZnodeChange =
 /** What one request changed; all of it has one zxid, the offset of this record plus one. In a snapshot it tells the time only. */
 export interface ZnodeTransactionRecord {
   readonly type: 'ZnodeTransactionRecord';
-  /** Ms since 1970; never less than in records before. */
+  /** The active controller's wall clock, in ms since 1970. It may be less than in earlier records. */
   readonly timeMs: number;
   readonly changes: readonly ZnodeChange[];
 }

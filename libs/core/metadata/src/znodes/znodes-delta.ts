@@ -1,4 +1,4 @@
-import { invariant, type Offset } from '@milena/model';
+import type { Offset } from '@milena/model';
 import type { ZnodeEvent } from './stored-znode';
 import type {
   EndZookeeperSessionRecord,
@@ -31,7 +31,6 @@ export class ZnodesDelta {
   }
 
   transact({ timeMs, changes }: ZnodeTransactionRecord, offset: Offset): void {
-    invariant(timeMs >= this.image.lastTimeMs, 'time never goes back for znodes', { timeMs, offset });
     const moment = { zxid: offset + 1, timeMs };
     this.image = changes.reduce(
       (image, change) => image.changed(change, moment, this.events),

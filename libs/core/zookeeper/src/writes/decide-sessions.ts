@@ -68,7 +68,7 @@ export function decidePerished(znodes: ZnodesImage, nowMs: number, countMax: num
   }
   if (perished.length === 0) return [];
   const changes = perished.sort().map((path) => ({ kind: 'delete', path }) as const);
-  return [{ type: 'ZnodeTransactionRecord', timeMs: Math.max(nowMs, znodes.lastTimeMs), changes }];
+  return [{ type: 'ZnodeTransactionRecord', timeMs: nowMs, changes }];
 }
 
 function hasPerished({ lifetime, children, childrenCreated, mtimeMs }: StoredZnode, nowMs: number): boolean {

@@ -43,7 +43,7 @@ export function decideWrites(
   { clients }: WriteZnodesRequest,
   { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid }: WriteSettings,
 ): WriteDecision {
-  const draft = new WritesDraft(before, Math.max(nowMs, before.lastTimeMs), { sizeInBytesMax, changeBytesMax });
+  const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;

@@ -20,6 +20,7 @@ import {
 } from '@milena/platform';
 import {
   createMemoryNetwork,
+  createProcessTime,
   createRecordingLogger,
   createSeededRandom,
   createVirtualTime,
@@ -46,6 +47,8 @@ export type Answer<Response> = { readonly response: Response } | { readonly fail
 /** Controllers of a fake quorum behind a network in memory, and brokers that are nothing but ports and calls. */
 export class TestCluster {
   readonly time = createVirtualTime();
+  /** Clock and timers of all controllers; `jump` sets their wall clock. */
+  readonly controllerTime = createProcessTime(this.time);
   readonly network = createMemoryNetwork({ clock: this.time.clock, timers: this.time.timers });
   readonly quorum = new FakeQuorum(this.time.timers);
   readonly logger = createRecordingLogger();
@@ -71,7 +74,7 @@ export class TestCluster {
   #addController(nodeId: number): void {
     const process = this.network.join(`controller${nodeId}`);
     const server = process.server(CONTROLLER_PORT);
-    const { clock, timers } = this.time;
+    const { clock, timers } = this.controllerTime;
     const controller = createControllerServer({
       platform: {
         clock,

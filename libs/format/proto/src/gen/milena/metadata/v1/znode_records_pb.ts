@@ -86,7 +86,7 @@ export const EndZookeeperSessionRecordSchema: GenMessage<EndZookeeperSessionReco
  */
 export type ZnodeTransactionRecord = Message<"milena.metadata.v1.ZnodeTransactionRecord"> & {
   /**
-   * When, in milliseconds since 1970; never less than in records before.
+   * The active controller's wall clock, in milliseconds since 1970. It may be less than in earlier records.
    *
    * @generated from field: int64 time_ms = 1;
    */
