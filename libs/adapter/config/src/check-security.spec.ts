@@ -5,6 +5,8 @@ const NODE =
 const PUBLISHED = 'listeners=OUT://:9092,INTERNAL://localhost:9094';
 const MAP = 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL';
 const SHIM = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://:2181,GRPC://localhost:1 ${MAP},ZOOKEEPER:SASL_PLAINTEXT`;
+const SHARED_SASL =
+  'listeners=SASL_PLAINTEXT://:9092 security.inter.broker.protocol=SASL_PLAINTEXT sasl.enabled.mechanisms=SCRAM-SHA-256';
 const USERS = 'listener.name.zookeeper.digest-md5.sasl.jaas.config=Module\trequired\tuser_ann="pencil";';
 
 function problems(keys: string): string {
@@ -19,6 +21,8 @@ describe('a configuration', () => {
     `${PUBLISHED} ${MAP},OUT:PLAINTEXT allow.unauthenticated.network.access=true`,
     `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP}`,
     `${SHIM} ${USERS}`,
+    `${SHARED_SASL} ${MAP}`,
+    `${SHARED_SASL} allow.unauthenticated.network.access=true`,
   ])('may have %s', (keys) => expect(problems(keys)).toBe(''));
 
   it.each([
@@ -28,6 +32,13 @@ describe('a configuration', () => {
       `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP} inter.service.plaintext=accepted`,
       /INTERNAL.*anybody/,
     ],
+    [SHARED_SASL, /not with SASL: SASL_PLAINTEXT.*anybody/],
+    [`listeners=SSL://:9092 security.inter.broker.protocol=SSL ${MAP}`, /SSL.*anybody/],
+    [
+      `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP} listener.name.internal.ssl.client.auth=none`,
+      /INTERNAL.*anybody/,
+    ],
+    [`${MAP},CONTROLLER:SASL_SSL`, /CONTROLLER has no SASL/],
     ['admin.listeners=GRPC://localhost:1,HTTP://0.0.0.0:2', /HTTP.*anybody/],
     [`${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`, /sends its secret/],
     [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],

@@ -2,6 +2,7 @@ import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
 import { protocolMap, SECURITY_PROTOCOLS, type ListenerSecurity } from './listener-security';
 import type { NodeConfig } from './node-config';
+import { servicesUseTls } from './service-security';
 
 type Key = Parameters<ServerConfig['origin']>[0];
 type Finding = readonly [key: Key, message: string];
@@ -33,16 +34,25 @@ function* ofNode({ server, zookeeper }: NodeConfig): Iterable<Finding> {
     yield ['authorizer.class.name', `must be ${STANDARD_AUTHORIZER}`];
 }
 
-function* ofServices({ server, listeners, security, serviceListeners }: NodeConfig): Iterable<Finding> {
+function* ofServices(config: NodeConfig): Iterable<Finding> {
+  const { server, listeners, security, serviceListeners } = config;
+  const peerName = server.string('inter.broker.listener.name').toUpperCase();
   const named = serviceListeners.filter((name) => protocolMap(server).has(name)).map(security);
   for (const { name, hasSasl } of [...named, security('MONITOR')])
-    if (hasSasl) yield [MAP, `${name} has no SASL; use ${name}:SSL`];
-  if (new Set(named.map(({ hasTls }) => hasTls)).size > 1)
+    if (hasSasl && name !== peerName) yield [MAP, `${name} has no SASL; use ${name}:SSL`];
+  if (new Set(named.map(({ name }) => servicesUseTls(config, name))).size > 1)
     yield [MAP, `${serviceListeners.join(' and ')} must be secured alike`];
   for (const own of [listeners.controller, listeners.peer]) {
-    if (own === undefined || (security(own.name).hasTls && server.string('inter.service.plaintext') === 'refused'))
-      continue;
-    yield* unlessPrivate(server, own.name, own.bind);
+    if (own === undefined) continue;
+    if (servicesUseTls(config, own.name) && server.string('inter.service.plaintext') === 'refused') continue;
+    const { hasSasl, clientAuth } = security(own.name);
+    // A listener that is open to Kafka clients too is reported by ofClients.
+    if (own === listeners.peer && !hasSasl && clientAuth !== 'required') continue;
+    for (const [key, message] of unlessPrivate(server, own.name, own.bind))
+      yield [
+        key,
+        hasSasl ? `brokers authenticate each other with TLS certificates, not with SASL: ${message}` : message,
+      ];
   }
 }
 

@@ -11,3 +11,4 @@ export type { ZookeeperConfig } from './zookeeper-config';
 export type { ZookeeperTls } from './zookeeper-tls';
 export { STANDARD_AUTHORIZER } from './check-security';
 export type { ListenerSecurity } from './listener-security';
+export { servicesUseTls } from './service-security';

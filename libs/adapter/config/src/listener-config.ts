@@ -15,9 +15,9 @@ export interface NodeListener {
 
 /** The listeners of a node by what they serve. */
 export interface ListenerConfig {
-  /** Kafka's protocol, for clients. At least one on a broker. */
+  /** Kafka's protocol, for clients. On a broker it includes `peer`. */
   readonly clients: readonly NodeListener[];
-  /** gRPC, for other brokers; set on a broker. */
+  /** The inter-broker listener, which serves gRPC as well as Kafka's protocol; set on a broker. */
   readonly peer: NodeListener | undefined;
   /** gRPC, for voters, observers and brokers; set on a controller. */
   readonly controller: NodeListener | undefined;
@@ -47,7 +47,7 @@ export function listenerConfig(server: ServerConfig, hostname: string, problems:
   const listeners = bound.map((item) => nodeListener(item, advertised, hostname, server, problems));
   const controller = listeners.find(({ name }) => controllerNames.includes(name));
   const peer = listeners.find(({ name }) => name === peerName && name !== controller?.name);
-  const clients = listeners.filter(({ name }) => name !== peerName && !controllerNames.includes(name));
+  const clients = listeners.filter(({ name }) => (isBroker || name !== peerName) && !controllerNames.includes(name));
   if (bound.length > 0)
     checkRoles({ isBroker, isController, peerName, controllerNames }, { clients, peer, controller }, server, problems);
   return { clients, peer, controller };
@@ -109,16 +109,8 @@ function checkRoles(names: RoleNames, found: ListenerConfig, server: ServerConfi
     report(server, 'listeners', message, problems);
   }
   if (isBroker && found.peer === undefined) {
-    const message = `the broker role needs the listener ${peerName} (inter.broker.listener.name) for other brokers, as in ${peerName}://localhost:9094`;
+    const message = `has no inter-broker listener ${peerName}; add it, or set inter.broker.listener.name to a listener that is not in controller.listener.names`;
     report(server, 'listeners', message, problems);
-  }
-  if (isBroker && found.clients.length === 0) {
-    report(
-      server,
-      'listeners',
-      'the broker role needs a listener for clients, as in PLAINTEXT://localhost:9092',
-      problems,
-    );
   }
   if (!isBroker && found.clients.length > 0) {
     const message = `${found.clients.map(({ name }) => name).join(', ')} would serve clients, and this node has no broker role`;

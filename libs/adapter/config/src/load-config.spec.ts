@@ -42,7 +42,10 @@ describe('loadConfig', () => {
 
   it('listens on localhost unless told otherwise', () => {
     const { listeners } = configOf(BROKER);
-    expect(listeners.clients.map(({ bind }) => bind)).toEqual([{ host: 'localhost', port: 9092 }]);
+    expect(listeners.clients.map(({ bind }) => bind)).toEqual([
+      { host: 'localhost', port: 9092 },
+      { host: 'localhost', port: 9094 },
+    ]);
     expect(listeners.peer?.bind).toEqual({ host: 'localhost', port: 9094 });
     expect(listeners.controller).toBeUndefined();
     expect(configOf(CONTROLLER).listeners.controller?.advertised).toEqual({ host: 'localhost', port: 9093 });
@@ -88,7 +91,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
 `;
     const { listeners, roles, quorum } = configOf(content);
     expect(roles).toEqual({ broker: true, controller: true, gateway: false, zookeeper: false });
-    expect(listeners.clients.map(({ name }) => name)).toEqual(['PLAINTEXT']);
+    expect(listeners.clients.map(({ name }) => name)).toEqual(['PLAINTEXT', 'INTERNAL']);
     expect([listeners.peer?.name, listeners.controller?.name]).toEqual(['INTERNAL', 'CONTROLLER']);
     expect(quorum.voters).toEqual([{ id: 1, endpoint: { host: 'localhost', port: 9093 } }]);
   });
@@ -235,8 +238,13 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     ],
     [
       'no peer listener',
-      `${BROKER}listeners=PLAINTEXT://:9092\n`,
-      'server.properties:6: listeners: the broker role needs the listener INTERNAL (inter.broker.listener.name) for other brokers, as in INTERNAL://localhost:9094',
+      `${BROKER}listeners=PLAINTEXT://:9092\nsecurity.inter.broker.protocol=SSL\n`,
+      'server.properties:6: listeners: has no inter-broker listener SSL; add it, or set inter.broker.listener.name to a listener that is not in controller.listener.names',
+    ],
+    [
+      'two keys that name the inter-broker listener',
+      `${BROKER}security.inter.broker.protocol=PLAINTEXT\ninter.broker.listener.name=PLAINTEXT\n`,
+      'server.properties:6: security.inter.broker.protocol: cannot be set together with inter.broker.listener.name',
     ],
     [
       'an address nobody can reach',

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { problemText, resolveServerConfig, type ConfigEntry, type ConfigProblem } from '@milena/config-schema';
 import { securityProblems } from './check-security';
 import { environmentEntries } from './environment-entries';
+import { withInterBrokerListenerName } from './inter-broker-listener';
 import { ListenerOverrides } from './listener-overrides';
 import { nodeConfig, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
@@ -41,7 +42,8 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const resolved = resolveServerConfig(overrides.others);
   if (!resolved.ok) return { ok: false, problems: resolved.problems.map(problemText) };
   const problems: ConfigProblem[] = [...overrides.problems];
-  const config = nodeConfig(resolved.config, { ...sources, overrides }, problems);
+  const server = withInterBrokerListenerName(resolved.config, problems);
+  const config = nodeConfig(server, { ...sources, overrides }, problems);
   if (problems.length === 0) problems.push(...securityProblems(config));
   if (problems.length > 0) return { ok: false, problems: problems.map(problemText) };
   return { ok: true, config, warnings: resolved.warnings.map(problemText) };

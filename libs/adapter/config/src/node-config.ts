@@ -6,6 +6,7 @@ import { listenerSecurity, type ListenerSecurity } from './listener-security';
 import { checkNodeId } from './node-id';
 import { quorumConfig, type QuorumConfig } from './quorum-config';
 import { serviceEndpoints, type ServiceEndpoints } from './service-endpoints';
+import { withServiceClientAuth } from './service-security';
 import { zookeeperConfig, type ZookeeperConfig } from './zookeeper-config';
 
 /** What a process does, at least one of these. */
@@ -69,6 +70,7 @@ export function nodeConfig(
   checkNodeId(server, problems);
   const zookeeper = zookeeperConfig(server, problems);
   const ofControllers = zookeeper === undefined ? server.list('controller.listener.names').slice(0, 1) : [];
+  const listeners = listenerConfig(server, hostname, problems);
   return {
     file,
     nodeId: server.number('node.id'),
@@ -81,12 +83,12 @@ export function nodeConfig(
     dataFolders,
     metadataFolder: resolve(server.string('metadata.log.dir') ?? firstFolder),
     rack: server.string('broker.rack'),
-    listeners: listenerConfig(server, hostname, problems),
+    listeners,
     endpoints: serviceEndpoints(server, problems),
     quorum: quorumConfig(server, problems),
     zookeeper,
     server,
-    security: (listener) => listenerSecurity(server, overrides, listener),
+    security: (listener) => withServiceClientAuth(listenerSecurity(server, overrides, listener), listeners, overrides),
     serviceListeners: [...ofControllers, server.string('inter.broker.listener.name')].map((name) => name.toUpperCase()),
   };
 }

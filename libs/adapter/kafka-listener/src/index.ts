@@ -1,4 +1,4 @@
-export { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
+export { createKafkaListener, type KafkaListener, type KafkaListenerOptions, type SharedPort } from './kafka-listener';
 export type { AnswerFrame, FrameHandler, KafkaConnection } from './kafka-connection';
 export { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
 export { ListenFailure } from './listen-failure';

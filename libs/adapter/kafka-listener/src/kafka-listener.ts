@@ -9,6 +9,7 @@ import { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits
 import { FrameBuffers } from './frame-buffers';
 import type { FrameHandler, ConnectionInfo } from './kafka-connection';
 import { ListenFailure } from './listen-failure';
+import { PendingConnections } from './pending-connections';
 import { RefusalLog } from './refusal-log';
 import { SendTurns } from './send-turns';
 import { ServedConnection } from './served-connection';
@@ -46,10 +47,20 @@ export interface KafkaListenerOptions {
   readonly meter: Meter;
 }
 
+/** How the server that owns a port passes connections to a Kafka listener (decision 59). */
+export interface SharedPort {
+  /** Counts a new connection until it closes, or until the returned function reports that its protocol is known. */
+  track(socket: Socket): () => void;
+  /** Takes over a paused connection whose first bytes are in the socket's read buffer. `secured` is its TLS handshake, if any. */
+  accept(socket: Socket, secured: Secured | undefined): void;
+}
+
 /** A TCP listener for Kafka's protocol. */
 export interface KafkaListener {
   /** Starts accepting; the endpoint with the real port. Rejects with ListenFailure. */
   start(): Promise<Endpoint>;
+  /** Instead of `start`: opens no port, and serves the connections that the owner of the port passes on. */
+  startShared(): SharedPort;
   /** Other bounds on the number of connections; those that are open stay. */
   limitConnections(limits: ConnectionCounts): void;
   /** Breaks connections at once. */
@@ -76,11 +87,13 @@ class Listener implements KafkaListener {
   readonly #starved = new Set<ServedConnection>();
   readonly #turnedAway = new Set<Socket>();
   readonly #shaking = new Set<Socket>();
+  readonly #pending = new PendingConnections();
   readonly #unfinished: UnfinishedRequests<ServedConnection>;
   readonly #refusals: RefusalLog;
   readonly #accepted: Counter;
   readonly #countTraffic: (inBytes: number, outBytes: number) => void;
   #nextConnectionId = 1;
+  #isStopped = false;
   #sweep: NodeJS.Timeout | undefined;
   #trim: NodeJS.Timeout | undefined;
   #allClosed: (() => void) | undefined;
@@ -128,11 +141,30 @@ class Listener implements KafkaListener {
     this.#server.on('error', (error) =>
       this.#options.logger.warn('accepting a connection failed', { error: error.message }),
     );
-    this.#sweep = setInterval(() => this.#enforceTimeouts(), this.#sweepIntervalMs()).unref();
-    this.#trim = setInterval(() => this.#trimBuffers(), TRIM_INTERVAL_MS).unref();
+    this.#startTimers();
     const endpoint = { host, port: (this.#server.address() as AddressInfo).port };
     this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
     return endpoint;
+  }
+
+  startShared(): SharedPort {
+    this.#startTimers();
+    return {
+      track: (socket) => {
+        this.#pending.add(socket, unmapped(socket.remoteAddress ?? ''), this.#limits);
+        return () => this.#pending.remove(socket);
+      },
+      accept: (socket, secured) => {
+        if (this.#isStopped || socket.destroyed) return void socket.destroy();
+        socket.allowHalfOpen = true;
+        this.#accept(socket.setKeepAlive(true), secured);
+      },
+    };
+  }
+
+  #startTimers(): void {
+    this.#sweep = setInterval(() => this.#enforceTimeouts(), this.#sweepIntervalMs()).unref();
+    this.#trim = setInterval(() => this.#trimBuffers(), TRIM_INTERVAL_MS).unref();
   }
 
   limitConnections({ connectionsMax, connectionsPerAddressMax }: ConnectionCounts): void {
@@ -144,6 +176,7 @@ class Listener implements KafkaListener {
   }
 
   async stop(drainMs: number): Promise<void> {
+    this.#isStopped = true;
     this.#server.close();
     for (const socket of [...this.#turnedAway, ...this.#shaking]) socket.destroy();
     for (const connection of [...this.#connections]) connection.drain();
@@ -159,13 +192,13 @@ class Listener implements KafkaListener {
     clearTimeout(cutOff);
   }
 
-  #accept(accepted: Socket): void {
+  #accept(accepted: Socket, secured?: Secured): void {
     const address = accepted.remoteAddress && unmapped(accepted.remoteAddress);
     if (address === undefined || this.#refuses(address)) return void accepted.destroy();
     const waitMs = this.#options.turnAwayAfterMs?.(address) ?? 0;
     if (waitMs > 0) return this.#turnAway(accepted, waitMs);
     this.#perAddress.add(address);
-    if (this.#handshake === undefined) this.#serve({ socket: accepted }, address);
+    if (secured !== undefined || this.#handshake === undefined) this.#serve(secured ?? { socket: accepted }, address);
     else void this.#secure(accepted, address, this.#handshake);
   }
 
@@ -190,8 +223,9 @@ class Listener implements KafkaListener {
     const connection = this.#connection(info, onLogin);
     this.#connections.add(connection);
     this.#accepted.add(1);
-    const { socket } = attachReader(accepted, this.#readBuffer, (chunk) => connection.receive(chunk));
+    const { socket, buffered } = attachReader(accepted, this.#readBuffer, (chunk) => connection.receive(chunk));
     connection.attach(socket, () => this.#forget(connection, address));
+    if (buffered !== undefined) connection.receive(buffered);
   }
 
   #turnAway(socket: Socket, afterMs: number): void {
@@ -231,8 +265,9 @@ class Listener implements KafkaListener {
   }
 
   #refusal(address: string): string | undefined {
-    if (this.#connections.size + this.#shaking.size >= this.#limits.connectionsMax) return 'too many connections';
-    const fromAddress = this.#perAddress.of(address);
+    const count = this.#connections.size + this.#shaking.size + this.#pending.size;
+    if (count >= this.#limits.connectionsMax) return 'too many connections';
+    const fromAddress = this.#perAddress.of(address) + this.#pending.countOf(address);
     return fromAddress >= this.#limits.connectionsPerAddressMax ? 'too many connections from this address' : undefined;
   }
 

@@ -18,19 +18,21 @@ interface ServerSocketInternals {
  * Takes over a socket accepted with `pauseOnConnect` so that it reads into `buffer`, which all sockets of a listener
  * may share because bytes are handed on within the read. `net.createServer` has no such option, while a client socket
  * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work, the
- * accepted socket is used as it is and reads through its stream. The returned socket is paused.
+ * accepted socket is used as it is and reads through its stream. The returned socket is paused. `buffered` is
+ * what the accepted socket had already read, if the returned socket does not deliver it.
  */
 export function attachReader(
   accepted: Socket,
   buffer: Buffer,
   onBytes: OnBytes,
-): { readonly socket: Socket; readonly path: ReadPath } {
+): { readonly socket: Socket; readonly path: ReadPath; readonly buffered?: Buffer } {
   const internals = accepted as unknown as ServerSocketInternals;
   const handle = internals._handle;
   if (typeof handle !== 'object' || handle === null || !('useUserBuffer' in handle)) {
     return { socket: attachStream(accepted, onBytes), path: 'stream' };
   }
   if ('encrypted' in accepted) return attachDecrypted(accepted, handle as LendingHandle, buffer, onBytes);
+  const buffered = accepted.readableLength > 0 ? (accepted.read(accepted.readableLength) as Buffer) : undefined;
   const socket = new Socket({
     handle,
     allowHalfOpen: true,
@@ -47,7 +49,7 @@ export function attachReader(
   (socket as unknown as ServerSocketInternals)._server = internals._server;
   internals._server = null;
   internals._handle = null;
-  return { socket, path: 'reused buffer' };
+  return { socket, path: 'reused buffer', ...(buffered && { buffered }) };
 }
 
 /** The same by public API alone: a new buffer for each read. */

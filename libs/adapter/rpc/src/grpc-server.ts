@@ -25,6 +25,7 @@ import {
   type UnaryHandler,
 } from '@milena/platform';
 import { Health } from '@milena/proto';
+import type { Secured } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
@@ -39,7 +40,8 @@ import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
 import { acceptServerStream } from './server-stream';
 import { answerUnary, respondWith } from './server-unary';
-import { sortConnection, type Sorting } from './sort-connection';
+import type { SharedProtocol } from './shared-protocol';
+import { sortConnection, type SortedConnection, type Sorting } from './sort-connection';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
 export interface GrpcServerOptions extends Sorting {
@@ -49,6 +51,8 @@ export interface GrpcServerOptions extends Sorting {
   readonly port: number;
   /** Asked before every call of a registered method; all are admitted without it. Health and reflection are for everybody. */
   readonly admits?: (method: string, caller: CallContext) => boolean;
+  /** Decides whether a TLS connection may make calls at all, for a handshake that also accepts clients of a shared protocol. */
+  readonly admitsConnection?: (secured: Secured) => boolean;
   /** Asked before the message of a registered unary method is read; its handler is told the principal. */
   readonly identify?: Identify;
   /** Served beside the registered methods. */
@@ -76,6 +80,8 @@ export interface GrpcServerOptions extends Sorting {
 
 /** A gRPC server that other code registers methods with. It offers reflection (v1 and v1alpha) of all it serves. */
 export interface GrpcServer extends ServiceHost {
+  /** Serves a second protocol on the same port. Call it before `start`. */
+  share(protocol: SharedProtocol): void;
   /** Starts listening; resolves to where. Rejects with the system's error, its code EADDRINUSE when the port is taken. */
   start(): Promise<Endpoint>;
   /** Stops accepting, lets calls under way end for at most `graceMs`, then breaks the connections. May be started again. */
@@ -83,6 +89,7 @@ export interface GrpcServer extends ServiceHost {
 }
 
 const MIB = 1024 * 1024;
+const CONNECTIONS_MAX = 10_000;
 /** Tools ask one question at a time; short ones have long answers, which nobody may pile up on 128 streams at once. */
 const REFLECTION_QUEUED_BYTES_MAX = 256 * 1024;
 
@@ -122,6 +129,7 @@ class RegisteringServer implements GrpcServer {
   readonly #observe: ObserveCall;
   readonly #logger: Logger;
   #listening: Listening | undefined;
+  #shared: SharedProtocol | undefined;
 
   constructor(readonly options: GrpcServerOptions) {
     const { tracer = noTracer, meter = noMeter, logger = silentLogger, startsTraces = false } = options;
@@ -143,6 +151,11 @@ class RegisteringServer implements GrpcServer {
     this.#streams.set(method, accept);
   }
 
+  share(protocol: SharedProtocol): void {
+    invariant(this.#listening === undefined, 'a port is shared before the server starts');
+    this.#shared = protocol;
+  }
+
   async start(): Promise<Endpoint> {
     invariant(this.#listening === undefined, 'the server listens already');
     const grpc = new Server(grpcOptions(this.options));
@@ -160,17 +173,19 @@ class RegisteringServer implements GrpcServer {
       this.#registerStream(grpc, connections, served);
     }
     const injector = grpc.createConnectionInjector(ServerCredentials.createInsecure());
-    const sockets = createServer((socket) => {
-      this.#watch(socket, connections);
-      this.options.onAccepted?.(socket);
-      sortConnection(socket, this.options, ({ socket: sorted, tls, isFramed }) => {
-        const connection = connections.identify(sorted, tls);
+    const sockets = createServer((accepted) =>
+      this.#accept(accepted, connections, ({ socket, secured, protocol }) => {
+        const connection = connections.identify(
+          socket,
+          secured && { principal: secured.principal, uris: secured.uris },
+        );
         if (connection === undefined) return;
-        if (isFramed) this.#serveFramed(sorted, connection, maxQueuedBytes);
-        else injector.injectConnection(sorted.setTimeout(0));
-      });
-    });
-    sockets.maxConnections = this.options.maxConnections ?? 10_000;
+        if (protocol === 'framed') this.#serveFramed(socket, connection, maxQueuedBytes);
+        else injector.injectConnection(socket.setTimeout(0));
+      }),
+    );
+    // Node would also count the connections of a shared protocol, which has its own limits.
+    if (this.#shared === undefined) sockets.maxConnections = this.options.maxConnections ?? CONNECTIONS_MAX;
     this.#listening = { grpc, sockets, connections };
     try {
       return await this.#listen(sockets);
@@ -196,6 +211,28 @@ class RegisteringServer implements GrpcServer {
     grpc.forceShutdown();
     connections.destroyAll();
     await closed;
+  }
+
+  /** Passes a new connection to `serveCalls` or to the shared protocol, or closes it. */
+  #accept(accepted: Socket, connections: PeerConnections, serveCalls: (sorted: SortedConnection) => void): void {
+    const { onAccepted, admitsConnection, maxConnections = CONNECTIONS_MAX } = this.options;
+    const shared = this.#shared;
+    this.#watch(accepted, connections);
+    onAccepted?.(accepted);
+    const untrack = shared?.track(accepted);
+    sortConnection(accepted, { ...this.options, isOtherPlaintext: shared?.hasTls === false }, (sorted) => {
+      const { socket, secured, protocol } = sorted;
+      untrack?.();
+      if (shared !== undefined && protocol === 'other') {
+        if (shared.hasTls !== (secured !== undefined)) return void socket.destroy();
+        connections.remove(accepted);
+        // The stream is still inside its read callback, and the other protocol may move the socket's handle.
+        return process.nextTick(() => shared.accept(socket.setTimeout(0), secured));
+      }
+      const isFull = connections.identifiedCount >= maxConnections;
+      if (isFull || (secured !== undefined && admitsConnection?.(secured) === false)) return void socket.destroy();
+      serveCalls(sorted);
+    });
   }
 
   #admits(method: string, caller: CallContext): boolean {

@@ -25,6 +25,16 @@ export class PeerConnections {
     socket.once('close', () => this.#sockets.delete(socket));
   }
 
+  /** Another protocol has taken over the socket. */
+  remove(socket: Socket): void {
+    this.#sockets.delete(socket);
+  }
+
+  /** Number of open connections that carry calls. */
+  get identifiedCount(): number {
+    return this.#byPeer.size;
+  }
+
   /** It is known who is on it; undefined, and it is closed, when it cannot be told from another. */
   identify(socket: Socket, tls: CallContext['tls']): PeerConnection | undefined {
     const { remoteAddress: host, remotePort: port } = socket;

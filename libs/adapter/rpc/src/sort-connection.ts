@@ -1,11 +1,13 @@
 import type { Socket } from 'node:net';
-import type { Handshake, TlsPeer } from '@milena/tls';
+import type { Handshake, Secured } from '@milena/tls';
 import { PREFACE } from './framed/framing';
 
 /** How long a connection may be silent before it has said what it is for. */
 const SILENCE_MS_MAX = 30_000;
 /** The first byte of a ClientHello. */
 const TLS_HANDSHAKE = 0x16;
+/** The first byte of HTTP/2's connection preface, `PRI * HTTP/2.0`. */
+const HTTP2_PREFACE = 0x50;
 
 /** What a server takes. */
 export interface Sorting {
@@ -18,9 +20,9 @@ export interface Sorting {
 /** A connection, with all its bytes unread; its timeout is still set. */
 export interface SortedConnection {
   readonly socket: Socket;
-  readonly tls: TlsPeer | undefined;
-  /** Else it is taken for HTTP/2. */
-  readonly isFramed: boolean;
+  /** The result of the TLS handshake; undefined for a plaintext connection. */
+  readonly secured: Secured | undefined;
+  readonly protocol: 'http2' | 'framed' | 'other';
 }
 
 function onFirstByte(socket: Socket, take: (byte: number | undefined) => void): void {
@@ -31,19 +33,30 @@ function onFirstByte(socket: Socket, take: (byte: number | undefined) => void): 
   });
 }
 
-/** Tells by first bytes what a new connection speaks; `serve` is not called for one that is refused, or ends before. */
+/** A Kafka request begins with its size. The first byte of either preface would make that size more than 1 GiB. */
+function protocolOf(firstByte: number | undefined): SortedConnection['protocol'] {
+  if (firstByte === PREFACE[0]) return 'framed';
+  return firstByte === HTTP2_PREFACE ? 'http2' : 'other';
+}
+
+/**
+ * Detects the protocol of a new connection from its first byte, after the TLS handshake if there is one. `serve` is not called
+ * for a connection that fails the handshake or ends before. `isOtherPlaintext` exempts the protocol `other` from TLS.
+ */
 export function sortConnection(
   plain: Socket,
-  { handshake, takesPlaintext = false }: Sorting,
+  { handshake, takesPlaintext = false, isOtherPlaintext }: Sorting & { readonly isOtherPlaintext: boolean },
   serve: (sorted: SortedConnection) => void,
 ): void {
   onFirstByte(plain, (byte) => {
-    if (handshake === undefined || (takesPlaintext && byte !== TLS_HANDSHAKE))
-      return serve({ socket: plain, tls: undefined, isFramed: byte === PREFACE[0] });
+    const protocol = protocolOf(byte);
+    const allowsPlaintext = protocol === 'other' ? isOtherPlaintext : takesPlaintext;
+    if (handshake === undefined || (allowsPlaintext && byte !== TLS_HANDSHAKE))
+      return serve({ socket: plain, secured: undefined, protocol });
     void handshake(plain.setTimeout(0)).then((secured) => {
       if (secured === undefined) return;
-      const { socket, ...tls } = secured;
-      onFirstByte(socket, (inner) => serve({ socket, tls, isFramed: inner === PREFACE[0] }));
+      const { socket } = secured;
+      onFirstByte(socket, (inner) => serve({ socket, secured, protocol: protocolOf(inner) }));
     });
   });
 }

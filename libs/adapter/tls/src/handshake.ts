@@ -29,7 +29,10 @@ export const noHandshake: Handshake = (socket) => Promise.resolve({ socket, prin
 /** How a listener shakes hands. */
 export interface HandshakeOptions {
   readonly stores: KeyStores;
-  /** `required`, `requested` or `none`. A certificate that is shown must be good. */
+  /**
+   * `required`, `requested` or `none`, as in `ssl.client.auth`: an untrusted certificate fails the handshake. `optional` is like
+   * `requested`, but treats an untrusted certificate as no certificate.
+   */
   readonly clientAuth: string;
   /** For ALPN. */
   readonly protocols?: readonly string[];
@@ -48,7 +51,7 @@ const distrust = ({ authorizationError }: TLSSocket): string =>
 
 function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now }: HandshakeOptions): TlsPeer | string {
   const shown = socket.getPeerX509Certificate();
-  if (shown === undefined)
+  if (shown === undefined || (clientAuth === 'optional' && !socket.authorized))
     return clientAuth === 'required' ? 'it has no certificate' : { principal: undefined, uris: [] };
   if (!socket.authorized) return distrust(socket);
   // A session that is resumed brings along the verdict of its first handshake.

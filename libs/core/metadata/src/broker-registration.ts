@@ -48,3 +48,11 @@ export function isActiveBroker(
 export function hasDirectory(broker: Pick<BrokerRegistration, 'directoryIds'> | undefined, directory: Uuid): boolean {
   return broker !== undefined && (directory === ZERO_UUID || broker.directoryIds.includes(directory));
 }
+
+/**
+ * The listener at which a broker serves other services: the one with this name, or else the last one, because a broker registers
+ * its inter-broker listener last. As in Kafka, a controller therefore works without `inter.broker.listener.name`.
+ */
+export function interBrokerListener({ listeners }: BrokerRegistration, name: string): BrokerListener | undefined {
+  return listeners.find((listener) => listener.name === name) ?? listeners.at(-1);
+}

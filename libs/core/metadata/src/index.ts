@@ -8,6 +8,7 @@ export type { ControllerRegistration } from './controller-registration';
 export {
   hasDirectory,
   isActiveBroker,
+  interBrokerListener,
   type BrokerListener,
   type BrokerRegistration,
   type SecurityProtocol,

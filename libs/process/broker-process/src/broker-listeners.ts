@@ -1,8 +1,8 @@
 import type { ListenerConfig } from '@milena/config';
 import type { BrokerListener } from '@milena/metadata';
 
-/** What a broker registers: its listeners for clients and the one for its peers, as others reach them. */
+/** The advertised listeners that a broker registers. The inter-broker listener comes last: see `interBrokerListener`. */
 export function brokerListeners({ clients, peer }: ListenerConfig): readonly BrokerListener[] {
-  const listeners = peer === undefined ? clients : [...clients, peer];
+  const listeners = peer === undefined ? clients : [...clients.filter((listener) => listener !== peer), peer];
   return listeners.map(({ name, advertised, securityProtocol }) => ({ name, ...advertised, securityProtocol }));
 }

@@ -41,6 +41,8 @@ export interface BrokerServers {
   readonly grpc: GrpcServer;
   readonly health: HealthService;
   readonly listeners: readonly KafkaListener[];
+  /** The member of `listeners` that gets its connections from the port of `grpc`. */
+  readonly interBrokerListener: KafkaListener;
   readonly channels: readonly ActiveControllerChannel[];
 }
 
@@ -104,8 +106,12 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     staysWithoutLogs: hasOtherRoles(config),
   });
   const listeners = clientListeners(options, broker);
+  const interBrokerListener = listeners[config.listeners.clients.indexOf(peer)];
+  invariant(interBrokerListener !== undefined, 'the inter-broker listener serves clients', { listener: peer.name });
+  grpc.share(security.kafkaClients(peer.name, interBrokerListener.startShared()));
   registerIdleGauges(platform.meter);
-  return { broker, metadataLog, grpc, health, listeners, channels: [controllerChannel, lifecycleChannel] };
+  const channels = [controllerChannel, lifecycleChannel];
+  return { broker, metadataLog, grpc, health, listeners, interBrokerListener, channels };
 }
 
 function clientListeners(
@@ -119,7 +125,7 @@ function clientListeners(
     const beforeLogin = { requestBytesMax: keys().number('sasl.server.max.receive.size'), timeoutMs: LOGIN_WITHIN_MS };
     return createKafkaListener({
       ...{ name, ...bind, turnAwayAfterMs, logger, meter },
-      handshake: security.handshake(name),
+      handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
       handle: async (frame, connection, turn) => {
         await gate.passed();
         return broker.handleRequest(frame, connection, turn);
@@ -134,9 +140,10 @@ function hasOtherRoles({ roles }: NodeConfig): boolean {
 }
 
 /** Opens the peer listener, then those for clients; throws an error that names the port that is taken. */
-export async function listen({ grpc, listeners }: BrokerServers, { listeners: { peer } }: NodeConfig): Promise<void> {
+export async function listen(servers: BrokerServers, { listeners: { peer } }: NodeConfig): Promise<void> {
+  const { grpc, listeners, interBrokerListener } = servers;
   await grpc.start().catch((cause: unknown) => {
     throw new Error(listenErrorText(cause, peer?.bind ?? { host: '', port: 0 }), { cause });
   });
-  for (const listener of listeners) await listener.start();
+  for (const listener of listeners) if (listener !== interBrokerListener) await listener.start();
 }

@@ -1,11 +1,15 @@
-import type { NodeConfig } from '@milena/config';
+import type { Socket } from 'node:net';
+import type { TLSSocket } from 'node:tls';
+import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { Logger } from '@milena/platform';
-import type { GrpcConnectorOptions, GrpcServerOptions } from '@milena/rpc';
+import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@milena/rpc';
 import { mayCall, principalMapper, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
 import { AuditLog } from './audit-log';
 import { Logins } from './logins';
 import { Passwords } from './passwords';
+
+const SERVICE_TLS_VERSION = 'TLSv1.3';
 
 /** How a process secures what it listens on and what it calls. Methods throw, naming the listener, when its keys cannot be used. */
 export class NodeSecurity {
@@ -24,15 +28,14 @@ export class NodeSecurity {
     const { hasTls, clientAuth, keys } = this.config.security(listener);
     if (!hasTls) return undefined;
     return naming(listener, () => {
-      const mapper = principalMapper(keys().string('ssl.principal.mapping.rules'));
-      if (!mapper.ok) throw new Error(`ssl.principal.mapping.rules: ${mapper.error.message}`);
+      const principalOf = this.#principalMapper(listener);
       const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }));
       return paced(
         createHandshake({
           stores,
           clientAuth,
           ...(protocols && { protocols }),
-          principalOf: mapper.value,
+          principalOf,
           onRefused: this.#onRefused(listener),
         }),
       );
@@ -48,17 +51,24 @@ export class NodeSecurity {
   }
 
   /** Of a listener for services: they show a certificate, and each call needs one of its roles. */
-  serving(listener: string): Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'admits'> {
-    if (!this.config.security(listener).hasTls) return {};
-    const demands = {
-      clientAuth: 'required',
-      protocols: ['h2'],
-      principalOf: String,
-      onRefused: this.#onRefused(listener),
-    };
+  serving(listener: string): Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'admitsConnection' | 'admits'> {
+    if (!servicesUseTls(this.config, listener)) {
+      if (this.config.security(listener).hasSasl)
+        this.logger.warn('inter-broker requests are not authenticated: SASL applies to Kafka clients only', {
+          listener,
+        });
+      return {};
+    }
     const takesPlaintext = this.config.server.string('inter.service.plaintext') !== 'refused';
     return {
-      handshake: naming(listener, () => createHandshake({ ...demands, stores: this.#serviceStores(listener) })),
+      handshake: naming(listener, () => this.#sharedHandshake(listener)),
+      admitsConnection: ({ socket, principal, onLogin }) => {
+        if (principal === undefined) return this.#reject(listener, socket, 'the caller has no trusted certificate');
+        if ((socket as TLSSocket).getProtocol() !== SERVICE_TLS_VERSION)
+          return this.#reject(listener, socket, `services must use ${SERVICE_TLS_VERSION}`);
+        onLogin?.();
+        return true;
+      },
       takesPlaintext,
       admits: (api, { peer: remoteAddress, tls }) => {
         if (tls === undefined ? takesPlaintext : mayCall(tls.uris, api)) return true;
@@ -75,6 +85,24 @@ export class NodeSecurity {
     };
   }
 
+  /** Applies the rules for Kafka clients to the connections that pass the handshake of `serving` and speak Kafka's protocol. */
+  kafkaClients(listener: string, port: Omit<SharedProtocol, 'hasTls'>): SharedProtocol {
+    const { hasTls, clientAuth } = this.config.security(listener);
+    const principalOf = clientAuth === 'none' ? undefined : naming(listener, () => this.#principalMapper(listener));
+    return {
+      hasTls,
+      track: (socket) => port.track(socket),
+      accept: (socket, secured) => {
+        const subject = secured?.principal;
+        if (secured === undefined || subject === undefined) return port.accept(socket, secured);
+        const principal = principalOf?.(subject);
+        if (principalOf === undefined || principal !== undefined) return port.accept(socket, { ...secured, principal });
+        this.#reject(listener, socket, `no rule of ssl.principal.mapping.rules fits ${subject}`);
+        socket.destroy();
+      },
+    };
+  }
+
   /** For calls to other services. */
   calling(): Pick<GrpcConnectorOptions, 'tls'> {
     const { serviceListeners, security, server } = this.config;
@@ -85,9 +113,42 @@ export class NodeSecurity {
     return { tls: { options: (host) => clientOptions(stores, host), onFailed } };
   }
 
+  /**
+   * One handshake for services and Kafka clients, because the protocol is known only afterwards. It always requests a certificate,
+   * and its principal is the certificate's subject.
+   */
+  #sharedHandshake(listener: string): Handshake {
+    const { hasTls, hasSasl, clientAuth, keys } = this.config.security(listener);
+    const versions = [...keys().list('ssl.enabled.protocols'), SERVICE_TLS_VERSION].join();
+    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? versions : keys().text(key));
+    const ofClients = clientAuth === 'none' ? 'optional' : clientAuth;
+    const handshake = createHandshake({
+      stores: new KeyStores(text, this.logger.child({ listener })),
+      clientAuth: hasTls ? ofClients : 'required',
+      protocols: ['h2'],
+      principalOf: String,
+      onRefused: this.#onRefused(listener),
+    });
+    // An election must not wait for the rate limit.
+    if (listener === this.config.listeners.controller?.name) return handshake;
+    const limited = paced(handshake);
+    return (socket) => limited(socket, { isLoginAhead: hasSasl });
+  }
+
+  #principalMapper(listener: string): (subject: string) => string | undefined {
+    const mapper = principalMapper(this.config.security(listener).keys().string('ssl.principal.mapping.rules'));
+    if (!mapper.ok) throw new Error(`ssl.principal.mapping.rules: ${mapper.error.message}`);
+    return mapper.value;
+  }
+
+  #reject(listener: string, { remoteAddress: host = '', remotePort: port = 0 }: Socket, reason: string): false {
+    this.#onRefused(listener)({ remoteAddress: `${host.includes(':') ? `[${host}]` : host}:${port}`, reason });
+    return false;
+  }
+
   #serviceStores(listener: string): KeyStores {
     const keys = this.config.security(listener).keys();
-    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? 'TLSv1.3' : keys.text(key));
+    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? SERVICE_TLS_VERSION : keys.text(key));
     return new KeyStores(text, this.logger.child({ listener }));
   }
 

@@ -1,4 +1,4 @@
-import type { BrokerRegistration } from '@milena/metadata';
+import { interBrokerListener, type BrokerRegistration } from '@milena/metadata';
 import type { Connector, Timers } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 
@@ -15,7 +15,7 @@ export interface ProbeOptions {
 
 /** Whether the broker's peer port refuses connections. Silence, or a listener we do not know, is no proof of death. */
 export async function isPortGone({ broker, listenerName, probes, connector, timers }: ProbeOptions): Promise<boolean> {
-  const listener = broker.listeners.find(({ name }) => name === listenerName);
+  const listener = interBrokerListener(broker, listenerName);
   if (listener === undefined) return false;
   const { host, port } = listener;
   for (let probe = 1; ; probe++) {

@@ -1,6 +1,6 @@
 import { describeReplicaLogsRpc, type ReplicaLogState } from '@milena/cluster-protocol';
 import type { ReplicaLogEnd } from '@milena/controller';
-import type { MetadataImage } from '@milena/metadata';
+import { interBrokerListener, type MetadataImage } from '@milena/metadata';
 import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { ActingController } from './acting-controller';
 import { CONTROLLER_LIMITS } from './controller-server-options';
@@ -50,7 +50,8 @@ async function logsOfBroker(
   partitions: readonly TopicPartition[],
 ): Promise<readonly ReplicaLogState[]> {
   const listenerName = config.server.string('inter.broker.listener.name');
-  const listener = latestImage.broker(brokerId)?.listeners.find(({ name }) => name === listenerName);
+  const broker = latestImage.broker(brokerId);
+  const listener = broker && interBrokerListener(broker, listenerName);
   if (listener === undefined) return [];
   const { recoveredAtOnceMax, recoveryCallTimeoutMs: timeoutMs } = CONTROLLER_LIMITS;
   const channel = connector.connect({ host: listener.host, port: listener.port }, 'recovery');

@@ -1,5 +1,5 @@
 import type { Rpc } from '@milena/cluster-protocol';
-import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
+import { interBrokerListener, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
 import { failure, type Result } from '@milena/model';
 import type { Connector } from '@milena/platform';
 import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
@@ -63,7 +63,7 @@ export class BrokerCalls {
     this.#channels.close();
   }
 
-  #peerListener({ listeners }: BrokerRegistration): BrokerRegistration['listeners'][number] | undefined {
-    return listeners.find(({ name }) => name === this.options.peerListenerName);
+  #peerListener(broker: BrokerRegistration): BrokerRegistration['listeners'][number] | undefined {
+    return interBrokerListener(broker, this.options.peerListenerName);
   }
 }

@@ -131,7 +131,9 @@ export class ProjectedTree implements ZnodeTree {
     if (shownBefore?.epoch === shownAfter?.epoch) return;
     if (shownBefore !== undefined) this.#hide(this.#brokerIds, '/brokers/ids', String(shownBefore.id), change, onEvent);
     if (shownAfter === undefined) return;
-    const listeners = shownAfter.listeners.filter(({ name }) => name !== this.#hiddenListener);
+    const listeners = shownAfter.listeners.filter(
+      ({ name }, _, all) => name !== this.#hiddenListener || all.length === 1,
+    );
     const body = (): Buffer => brokerBody({ ...shownAfter, listeners }, change.timestampMs);
     const znode = new DataZnode(change, body, brokerSessionId(shownAfter.epoch));
     this.#brokerIds.add(String(shownAfter.id), znode, change);

@@ -60,7 +60,6 @@ export const SECURITY_IDLE_KEYS = idleKeys(
     'sasl.oauthbearer.scope.claim.name': { type: 'string', default: 'scope' },
     'sasl.oauthbearer.token.endpoint.url': { type: 'string' },
     'sasl.server.callback.handler.class': { type: 'class' },
-    'security.inter.broker.protocol': { type: 'string', default: 'PLAINTEXT' },
     'security.providers': { type: 'string' },
     'ssl.allow.dn.changes': { type: 'boolean', default: 'false' },
     'ssl.allow.san.changes': { type: 'boolean', default: 'false' },

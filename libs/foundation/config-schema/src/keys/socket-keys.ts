@@ -30,8 +30,16 @@ export const SOCKET_KEYS = {
     default: 'INTERNAL',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Listener that brokers use among themselves.',
-    differs: 'Brokers talk gRPC among themselves, so this is a listener of its own that clients are never shown.',
+    doc: 'Listener that brokers use among themselves. It also serves Kafka clients.',
+    differs:
+      'Brokers use gRPC on this listener, and authenticate each other with TLS certificates, never with SASL. The default is INTERNAL if the broker has such a listener, and otherwise `security.inter.broker.protocol`.',
+  },
+  'security.inter.broker.protocol': {
+    type: 'string',
+    default: 'PLAINTEXT',
+    scope: 'broker',
+    update: 'read-only',
+    doc: 'Selects the inter-broker listener that is named after this security protocol. Set this key or `inter.broker.listener.name`, not both.',
   },
   'socket.request.max.bytes': {
     type: 'int',

@@ -1,0 +1,174 @@
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { connect, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
+import { STANDARD_AUTHORIZER } from '@milena/config';
+import { apiVersions, createTopics, metadata, produce } from '@milena/kafka-protocol';
+import { errorName, type Endpoint } from '@milena/model';
+import { encodeBatch } from '@milena/record-batch';
+import { createGrpcConnector } from '@milena/rpc';
+import { SecurityFolder } from '../src/commands/security/security-folder';
+import type { ClientSecurity } from '../src/kafka/client-security';
+import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
+import { InProcessCluster } from './in-process-cluster';
+
+jest.setTimeout(60_000);
+
+const TIMEOUT_MS = 30_000;
+const HEALTH = '/grpc.health.v1.Health/Check';
+const REPLICA_RPC = '/milena.replica.v1.ReplicaService/OffsetForLeaderEpoch';
+
+const path = mkdtempSync(join(tmpdir(), 'milena-certificates-'));
+const folder = new SecurityFolder(path);
+const opened: { close(): void }[] = [];
+let cluster: InProcessCluster;
+
+const TLS_KEYS = {
+  'listener.security.protocol.map': 'CONTROLLER:SSL',
+  'ssl.keystore.type': 'PEM',
+  'ssl.keystore.location': folder.path('node.pem'),
+  'ssl.truststore.type': 'PEM',
+  'ssl.truststore.location': folder.path('ca.crt'),
+  'ssl.principal.mapping.rules': 'RULE:^CN=([^,]*)$/$1/',
+};
+const ACL_KEYS = { 'authorizer.class.name': STANDARD_AUTHORIZER, 'super.users': 'User:admin' };
+const PLAIN_KEYS = {
+  'sasl.enabled.mechanisms': 'PLAIN',
+  'sasl.jaas.config': 'PlainLoginModule required user_admin="secret";',
+};
+const sasl = { mechanism: 'PLAIN', username: 'admin', password: 'secret' } as const;
+
+beforeAll(async () => {
+  await folder.make();
+  await folder.issue('node', { roles: ['broker', 'controller'], hosts: ['127.0.0.1'] });
+  await folder.issue('admin', { roles: [] });
+});
+afterEach(async () => {
+  for (const each of opened.splice(0)) each.close();
+  await cluster.stop();
+});
+afterAll(() => rmSync(path, { recursive: true }));
+
+/** TLS with the certificate of `name`, or with none. */
+function tlsAs(name?: string, more: ConnectionOptions = {}): Required<Pick<ClientSecurity, 'tls'>> {
+  const options = (): ConnectionOptions => {
+    const pem = name === undefined ? undefined : readFileSync(folder.path(`${name}.pem`));
+    return { host: '127.0.0.1', ca: readFileSync(folder.path('ca.crt')), ...(pem && { key: pem, cert: pem }), ...more };
+  };
+  return { tls: { options } };
+}
+
+async function client(endpoint: Endpoint, security: ClientSecurity = {}): Promise<KafkaClient> {
+  const connected = await connectToBroker(endpoint, TIMEOUT_MS, security);
+  opened.push(connected);
+  return connected;
+}
+
+/** `ok`, the gRPC status, or `closed` if the server sent neither. */
+async function call(endpoint: Endpoint, method: string, { tls }: ClientSecurity = {}): Promise<string> {
+  const channel = createGrpcConnector({ ...(tls && { tls }) }).connect(endpoint, 'spec');
+  const outcome = await channel.unary(method, new Uint8Array(), { timeoutMs: TIMEOUT_MS });
+  channel.close();
+  if (outcome.ok) return 'ok';
+  return outcome.error.status === 'PERMISSION_DENIED' ? outcome.error.status : 'closed';
+}
+
+async function createTopic(admin: KafkaClient, brokerIds: readonly number[]): Promise<string> {
+  const assignments = [{ partitionIndex: 0, brokerIds }];
+  const configs = [{ name: 'min.insync.replicas', value: `${brokerIds.length}` }];
+  const topics = [{ name: 'events', numPartitions: -1, replicationFactor: -1, assignments, configs }];
+  const created = await admin.request(createTopics, { topics, timeoutMs: TIMEOUT_MS }, { timeoutMs: TIMEOUT_MS });
+  return errorName(created.topics[0]!.errorCode);
+}
+
+/** Starts three brokers, and produces with acks=all to a partition that needs all of them. Resolves to the leader. */
+async function replicate(listener: string, keys: Record<string, string>, security: ClientSecurity): Promise<Endpoint> {
+  await cluster.startController();
+  const endpoints = await Promise.all([1, 2, 3].map((id) => cluster.startBroker(id, listener, keys)));
+  const leader = await client(endpoints[0]!, security);
+  expect(await createTopic(leader, [1, 2, 3])).toBe('NONE');
+  const { brokers } = await leader.request(metadata, { topics: [] });
+  expect(brokers).toMatchObject(endpoints);
+  const records = encodeBatch({
+    baseOffset: 0,
+    partitionLeaderEpoch: -1,
+    timestamp: Date.now(),
+    records: [{ value: Buffer.alloc(500_000) }],
+  });
+  const topicData = [{ name: 'events', partitionData: [{ index: 0, records }] }];
+  const request = { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData };
+  const { responses } = await leader.request(produce, request, { versionMax: 9, timeoutMs: TIMEOUT_MS });
+  expect(responses[0]!.partitionResponses).toMatchObject([{ errorCode: 0, baseOffset: 0 }]);
+  return endpoints[0]!;
+}
+
+async function rawSocket({ host, port }: Endpoint): Promise<Socket> {
+  const socket = connect({ host, port, allowHalfOpen: true }).on('error', () => undefined);
+  opened.push({ close: () => void socket.destroy() });
+  await once(socket, 'connect');
+  return socket;
+}
+
+describe('the only listener of a broker serves clients and replication', () => {
+  it('with PLAINTEXT, which is the default inter-broker listener', async () => {
+    cluster = new InProcessCluster({});
+    const broker = await replicate('PLAINTEXT', {}, {});
+    const request = apiVersions.encodeRequest({ apiVersion: 0, correlationId: 7, clientId: null }, {});
+    const halfClosed = (await rawSocket(broker)).end(Buffer.concat([Buffer.from([0, 0, 0, request.length]), request]));
+    const [response] = (await once(halfClosed, 'data')) as [Buffer];
+    expect(response.readInt32BE(4)).toBe(7);
+  });
+
+  it('with SSL, where a certificate is a user for Kafka and needs a role for gRPC', async () => {
+    cluster = new InProcessCluster({ ...TLS_KEYS, ...ACL_KEYS });
+    const keys = { 'inter.broker.listener.name': 'SSL', 'ssl.client.auth': 'requested' };
+    const broker = await replicate('SSL', keys, tlsAs('admin', { maxVersion: 'TLSv1.2' }));
+    expect(await createTopic(await client(broker, tlsAs()), [1])).toBe('TOPIC_AUTHORIZATION_FAILED');
+    expect(await createTopic(await client(broker, tlsAs('node')), [1])).toBe('TOPIC_AUTHORIZATION_FAILED');
+    await expect(client(broker)).rejects.toThrow();
+    expect(await call(broker, HEALTH, tlsAs('node'))).toBe('ok');
+    expect(await call(broker, REPLICA_RPC, tlsAs('admin'))).toBe('PERMISSION_DENIED');
+    for (const caller of [{}, tlsAs(), tlsAs('node', { maxVersion: 'TLSv1.2' })])
+      expect(await call(broker, HEALTH, caller)).toBe('closed');
+  });
+
+  it('with SASL_SSL, where no certificate replaces SASL and gRPC needs a trusted one', async () => {
+    cluster = new InProcessCluster({ ...TLS_KEYS, ...ACL_KEYS, ...PLAIN_KEYS });
+    const broker = await replicate('SASL_SSL', { 'security.inter.broker.protocol': 'SASL_SSL' }, { ...tlsAs(), sasl });
+    await expect(createTopic(await client(broker, tlsAs('admin')), [1])).rejects.toThrow('closed the connection');
+    const otherCa = new SecurityFolder(folder.path('other'));
+    await otherCa.make();
+    await otherCa.issue('node', { roles: ['broker'] });
+    await client(broker, { ...tlsAs('other/node'), sasl });
+    for (const caller of [{}, tlsAs(), tlsAs('other/node')]) expect(await call(broker, HEALTH, caller)).toBe('closed');
+  });
+
+  it('with SASL_PLAINTEXT, where brokers use TLS because the controller listener does', async () => {
+    cluster = new InProcessCluster({ ...TLS_KEYS, ...ACL_KEYS, 'sasl.enabled.mechanisms': 'SCRAM-SHA-512' });
+    await cluster.startController();
+    const keys = { 'security.inter.broker.protocol': 'SASL_PLAINTEXT' };
+    const broker = await cluster.startBroker(1, 'SASL_PLAINTEXT', keys);
+    const unknownUser = { sasl: { ...sasl, mechanism: 'SCRAM-SHA-512' } } as const;
+    await expect(client(broker, unknownUser)).rejects.toThrow(/user admin/);
+    await expect(createTopic(await client(broker), [1])).rejects.toThrow('closed the connection');
+    await expect(client(broker, tlsAs('node'))).rejects.toThrow();
+    expect(await call(broker, HEALTH, tlsAs('node'))).toBe('ok');
+    expect(await call(broker, HEALTH)).toBe('closed');
+  });
+});
+
+describe.each(['max.connections', 'max.connections.per.ip'])('%s on a shared listener', (limit) => {
+  it('closes the oldest silent connection, limits Kafka clients, and does not lock out brokers', async () => {
+    cluster = new InProcessCluster({});
+    await cluster.startController();
+    const broker = await cluster.startBroker(1, 'PLAINTEXT', { [limit]: '2' });
+    const oldest = once((await rawSocket(broker)).resume(), 'end');
+    await rawSocket(broker);
+    await client(broker);
+    await oldest;
+    await expect(client(broker)).rejects.toThrow();
+    expect(await call(broker, HEALTH)).toBe('ok');
+  });
+});
