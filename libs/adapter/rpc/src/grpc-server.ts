@@ -40,8 +40,7 @@ import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
 import { acceptServerStream } from './server-stream';
 import { answerUnary, respondWith } from './server-unary';
-import type { SharedProtocol } from './shared-protocol';
-import { sortConnection, type SortedConnection, type Sorting } from './sort-connection';
+import { sortConnection, type SharedProtocol, type SortedConnection, type Sorting } from './sort-connection';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
 export interface GrpcServerOptions extends Sorting {
