@@ -5,14 +5,25 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import { STANDARD_AUTHORIZER } from '@milena/config';
-import { apiVersions, createTopics, metadata, produce } from '@milena/kafka-protocol';
-import { errorName, type Endpoint } from '@milena/model';
+import {
+  apiVersions,
+  createAcls,
+  createTopics,
+  describeAcls,
+  describeCluster,
+  describeQuorum,
+  incrementalAlterConfigs,
+  metadata,
+  produce,
+} from '@milena/kafka-protocol';
+import { numberedAcl } from '@milena/metadata';
+import { errorName, offset, timestampMs, type Endpoint } from '@milena/model';
 import { encodeBatch } from '@milena/record-batch';
 import { createGrpcConnector } from '@milena/rpc';
 import { SecurityFolder } from '../src/commands/security/security-folder';
 import type { ClientSecurity } from '../src/kafka/client-security';
 import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
-import { InProcessCluster } from './in-process-cluster';
+import { CLUSTER_ID, CONTROLLER_ID, InProcessCluster } from './in-process-cluster';
 
 jest.setTimeout(60_000);
 
@@ -92,9 +103,9 @@ async function replicate(listener: string, keys: Record<string, string>, securit
   const { brokers } = await leader.request(metadata, { topics: [] });
   expect(brokers).toMatchObject(endpoints);
   const records = encodeBatch({
-    baseOffset: 0,
+    baseOffset: offset(0),
     partitionLeaderEpoch: -1,
-    timestamp: Date.now(),
+    timestamp: timestampMs(Date.now()),
     records: [{ value: Buffer.alloc(500_000) }],
   });
   const topicData = [{ name: 'events', partitionData: [{ index: 0, records }] }];
@@ -170,5 +181,57 @@ describe.each(['max.connections', 'max.connections.per.ip'])('%s on a shared lis
     await oldest;
     await expect(client(broker)).rejects.toThrow();
     expect(await call(broker, HEALTH)).toBe('ok');
+  });
+});
+
+describe('the controller listener serves admin clients (KIP-919)', () => {
+  const controllers = { endpointType: 2, includeClusterAuthorizedOperations: false };
+  const metadataLog = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
+
+  /** Resolves when a broker has registered, so the controller is active. */
+  async function activeController(keys: Record<string, string>, listener: string): Promise<Endpoint> {
+    cluster = new InProcessCluster(keys);
+    const controller = await cluster.startController();
+    await cluster.startBroker(1, listener, { 'inter.broker.listener.name': listener });
+    return controller;
+  }
+
+  it('describes the controllers and the quorum, changes any broker, and offers no API of a broker', async () => {
+    const controller = await activeController({}, 'PLAINTEXT');
+    const admin = await client(controller);
+    expect(await admin.request(describeCluster, controllers)).toMatchObject({
+      ...{ errorCode: 0, endpointType: 2, clusterId: CLUSTER_ID, controllerId: CONTROLLER_ID },
+      brokers: [{ brokerId: CONTROLLER_ID, ...controller }],
+    });
+    const mismatched = await admin.request(describeCluster, { ...controllers, endpointType: 1 });
+    expect(errorName(mismatched.errorCode)).toBe('MISMATCHED_ENDPOINT_TYPE');
+    const quorum = await admin.request(describeQuorum, metadataLog);
+    expect(quorum.topics[0]!.partitions).toMatchObject([{ errorCode: 0, leaderId: CONTROLLER_ID }]);
+    const configs = [{ name: 'max.connections', configOperation: 0, value: '77' }];
+    const resources = [{ resourceType: 4, resourceName: '1', configs }];
+    const altered = await admin.request(incrementalAlterConfigs, { resources, validateOnly: false });
+    expect(altered.responses).toMatchObject([{ errorCode: 0 }]);
+    await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('speaks no version of Metadata');
+  });
+
+  it('requires a certificate whatever ssl.client.auth says, and authorizes its user with ACLs', async () => {
+    const keys = { ...TLS_KEYS, ...ACL_KEYS, 'listener.name.controller.ssl.client.auth': 'none' };
+    const controller = await activeController(keys, 'SSL');
+    for (const stranger of [{}, tlsAs()]) await expect(client(controller, stranger)).rejects.toThrow();
+    const [admin, operator] = [await client(controller, tlsAs('admin')), await client(controller, tlsAs('operator'))];
+    const outcomes = async (): Promise<string[]> => [
+      errorName((await operator.request(describeQuorum, metadataLog)).errorCode),
+      errorName((await operator.request(describeCluster, controllers)).errorCode),
+    ];
+    expect(await outcomes()).toEqual(['CLUSTER_AUTHORIZATION_FAILED', 'CLUSTER_AUTHORIZATION_FAILED']);
+    const acl = numberedAcl({
+      ...({ resourceType: 'CLUSTER', resourceName: 'kafka-cluster', patternType: 'LITERAL' } as const),
+      ...({ principal: 'User:operator', host: '*', operation: 'DESCRIBE', permissionType: 'ALLOW' } as const),
+    });
+    const denied = await operator.request(createAcls, { creations: [acl] });
+    expect(errorName(denied.results[0]!.errorCode)).toBe('CLUSTER_AUTHORIZATION_FAILED');
+    expect((await admin.request(createAcls, { creations: [acl] })).results).toMatchObject([{ errorCode: 0 }]);
+    expect((await operator.request(describeAcls, acl)).resources).toHaveLength(1);
+    expect(await outcomes()).toEqual(['NONE', 'CLUSTER_AUTHORIZATION_FAILED']);
   });
 });

@@ -17,6 +17,7 @@ import {
 import type { ServiceNode } from '@milena/service-process';
 import { rehearse } from './rehearsal/rehearse';
 import { RehearsalSchedule } from './rehearsal/rehearsal-schedule';
+import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
@@ -105,16 +106,17 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     serviceHost: server,
     onFatal,
   });
-  return new RunningController(
-    { platform, connector, metadataLog, clusterId: () => Promise.resolve(storage.clusterId) },
-    { server, health, controller, config, bind: listener.bind },
-  );
+  const { clusterId } = storage;
+  const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
+  const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
+  return new RunningController(node, { server, health, controller, adminClients, config, bind: listener.bind });
 }
 
 interface Parts {
   readonly server: GrpcServer;
   readonly health: HealthService;
   readonly controller: ControllerServer;
+  readonly adminClients: AdminClients;
   readonly config: NodeConfig;
   readonly bind: Endpoint;
 }
@@ -168,6 +170,7 @@ class RunningController implements ControllerProcess {
     this.parts.health.setServing(WHOLE_SERVER, false);
     this.parts.controller.stop();
     await this.node.metadataLog.stop();
+    await this.parts.adminClients.stop(DRAIN_MS);
     await this.parts.server.stop(DRAIN_MS);
     await this.#rehearsal.stop();
   }

@@ -37,3 +37,11 @@ export interface BrokerContext {
   /** Resolves once `image()` contains `offset` of the metadata log: true, or false when the time ran out first. */
   waitForMetadata(offset: number, timeoutMs: number): Promise<boolean>;
 }
+
+/** The part of BrokerContext that a controller has too. Handlers that need no more also serve the controller listener (KIP-919). */
+export interface NodeContext extends Pick<
+  BrokerContext,
+  'nodeId' | 'clusterId' | 'platform' | 'controllerChannel' | 'quorum' | 'image' | 'waitForMetadata'
+> {
+  readonly config: Pick<BrokerConfig, 'nodeId' | 'server'>;
+}

@@ -1,7 +1,7 @@
 import type { Api, RequestOf, ResponseInputOf } from '@milena/kafka-protocol';
 import type { TraceContext, Turn } from '@milena/platform';
 import type { Access } from '@milena/security';
-import type { BrokerContext } from '../broker-context';
+import type { BrokerContext, NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 import type { ClientTelemetry } from '../client-metrics/client-telemetry';
 import type { ClientThrottle } from '../client-quotas/client-throttle';
@@ -18,9 +18,12 @@ export interface AdvertisedApi {
   readonly maxVersion: number;
 }
 
-/** One request under way: who sent it in which version, and what may be used to answer it. */
-export interface RequestContext {
-  readonly broker: BrokerContext;
+/** One request in flight at a broker or a controller: who sent it in which version, and what may be used to answer it. */
+export interface NodeRequestContext {
+  /** The node that received the request. */
+  readonly broker: NodeContext;
+  /** The kind of listener that received the request (KIP-919). */
+  readonly endpointType: 'broker' | 'controller';
   readonly ports: ApiPorts;
   /** Carries the principal on whose behalf everything is done. */
   readonly connection: ClientConnection;
@@ -33,27 +36,35 @@ export interface RequestContext {
   /** Its place among the requests of its connection. */
   readonly turn: Turn;
   readonly advertisedApis: readonly AdvertisedApi[];
+  readonly throttle: ClientThrottle;
+  /** Parent for what the request causes elsewhere; undefined when tracing is off. */
+  readonly trace: TraceContext | undefined;
+}
+
+/** One request in flight at a broker. */
+export interface RequestContext extends NodeRequestContext {
+  readonly broker: BrokerContext;
   readonly topicAutoCreation: TopicAutoCreation;
   readonly clientTelemetry: ClientTelemetry;
   readonly fetchSessions: FetchSessions;
   readonly disconnectedMembers: DisconnectedMembers;
-  readonly throttle: ClientThrottle;
-  /** Parent for what the request causes elsewhere; undefined when tracing is off. */
-  readonly trace: TraceContext | undefined;
 }
 
 /**
  * How one Kafka API is carried out. Expected failures are error codes in the response; throwing closes the connection.
  * Undefined means that no response is sent.
  */
-export interface ApiHandler<A extends Api = Api> {
+export interface ApiHandler<A extends Api = Api, Context extends NodeRequestContext = RequestContext> {
   readonly api: A;
   /** Begins while requests before it wait for their answers; all others see what those have done. */
   readonly overlaps?: true;
   handle(
     request: RequestOf<A>,
-    context: RequestContext,
+    context: Context,
   ): Promise<ResponseInputOf<A> | undefined> | ResponseInputOf<A> | undefined;
   /** Answer to a version that is advertised but not served; only for an API that has such versions. */
   refuseVersion?(request: RequestOf<A>): ResponseInputOf<A>;
 }
+
+/** A handler that works on a controller as well as on a broker. */
+export type NodeApiHandler<A extends Api = Api> = ApiHandler<A, NodeRequestContext>;

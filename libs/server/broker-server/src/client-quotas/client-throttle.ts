@@ -1,6 +1,6 @@
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
-import type { BrokerContext } from '../broker-context';
+import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 import { quotaBudgets, type Budgets } from './budgets';
 import { clientLimit, type ClientQuotaKey } from './client-limit';
@@ -32,7 +32,7 @@ export class ClientThrottle {
   readonly #wasted: Budgets;
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
 
-  constructor(private readonly broker: Pick<BrokerContext, 'config' | 'platform' | 'image'>) {
+  constructor(private readonly broker: Pick<NodeContext, 'config' | 'platform' | 'image'>) {
     this.#budgets = quotaBudgets(broker.config.server);
     this.#wasted = quotaBudgets(broker.config.server);
   }

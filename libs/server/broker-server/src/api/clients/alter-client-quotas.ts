@@ -2,7 +2,7 @@ import { alterClientQuotasRpc } from '@milena/cluster-protocol';
 import { alterClientQuotas, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { QUOTA_ENTITY_TYPES, type QuotaEntity, type QuotaEntityType } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -12,7 +12,7 @@ type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 const TIMEOUT_MS = 30_000;
 
 /** AlterClientQuotas: decided by the active controller, entity by entity. */
-export const alterClientQuotasApi: ApiHandler<typeof alterClientQuotas> = {
+export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
   api: alterClientQuotas,
   async handle({ entries, validateOnly }, context) {
     const { principal } = context.connection;

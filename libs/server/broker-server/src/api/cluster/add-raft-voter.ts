@@ -1,6 +1,6 @@
 import { addVoterRpc } from '@milena/cluster-protocol';
 import { addRaftVoter } from '@milena/kafka-protocol';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { controllerListenerName } from './controller-listener-name';
 import { changeVoters, voterChangeRefused } from './voter-change';
 
@@ -8,7 +8,7 @@ import { changeVoters, voterChangeRefused } from './voter-change';
  * AddRaftVoter: carried out by the leader of the metadata log (KIP-853). A voter has one endpoint here, the one of the
  * controllers' listener.
  */
-export const addRaftVoterApi: ApiHandler<typeof addRaftVoter> = {
+export const addRaftVoterApi: NodeApiHandler<typeof addRaftVoter> = {
   api: addRaftVoter,
   handle({ clusterId, timeoutMs, voterId, voterDirectoryId, listeners, ackWhenCommitted }, context) {
     if (clusterId !== null && clusterId !== context.broker.clusterId)

@@ -1,6 +1,6 @@
 import { describeCluster, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
-import { errorCode, type ErrorName } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import { errorCode, NO_NODE } from '@milena/model';
+import type { ApiHandler, NodeApiHandler } from '../api-handler';
 import { clientEndpoint, controllerForClients, liveEndpoints } from './client-endpoints';
 
 const BROKERS = 1;
@@ -10,12 +10,7 @@ const CONTROLLERS = 2;
 export const describeClusterApi: ApiHandler<typeof describeCluster> = {
   api: describeCluster,
   handle({ endpointType, includeFencedBrokers, includeClusterAuthorizedOperations }, { broker, connection, access }) {
-    if (endpointType === CONTROLLERS) {
-      return refused('MISMATCHED_ENDPOINT_TYPE', 'this is a broker, not a controller');
-    }
-    if (endpointType !== BROKERS) {
-      return refused('UNSUPPORTED_ENDPOINT_TYPE', `endpoint type ${endpointType} is not known`);
-    }
+    if (endpointType !== BROKERS) return wrongEndpointType({ requested: endpointType, actual: BROKERS });
     const image = broker.image();
     const shown = image.brokers().flatMap((registration) => {
       if (registration.fenced && !includeFencedBrokers) return [];
@@ -38,8 +33,42 @@ export const describeClusterApi: ApiHandler<typeof describeCluster> = {
   },
 };
 
-/** The type in a refusal is that of whoever answers, not the one asked for. */
-function refused(error: ErrorName, errorMessage: string): ResponseInputOf<typeof describeCluster> {
-  const endpointType = BROKERS;
-  return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage, endpointType, clusterId: '', brokers: [] };
+/** DescribeCluster on the controller listener: the registered controllers, and which of them is active (KIP-919). */
+export function describeControllersApi(leaderId: () => number | undefined): NodeApiHandler<typeof describeCluster> {
+  return {
+    api: describeCluster,
+    handle({ endpointType, includeClusterAuthorizedOperations }, { broker, access }) {
+      if (endpointType !== CONTROLLERS) return wrongEndpointType({ requested: endpointType, actual: CONTROLLERS });
+      const controllers = broker
+        .image()
+        .controllers()
+        .flatMap(({ id, listeners: [listener] }) =>
+          listener === undefined ? [] : [{ brokerId: id, host: listener.host, port: listener.port, rack: null }],
+        );
+      return {
+        throttleTimeMs: 0,
+        errorCode: 0,
+        endpointType,
+        clusterId: broker.clusterId,
+        controllerId: controllers.find(({ brokerId }) => brokerId === leaderId())?.brokerId ?? NO_NODE,
+        brokers: controllers,
+        clusterAuthorizedOperations: includeClusterAuthorizedOperations
+          ? access.operationBits('CLUSTER')
+          : NO_AUTHORIZED_OPERATIONS,
+      };
+    },
+  };
+}
+
+/** The error response has the type of the endpoint that sends it, not the requested one. */
+function wrongEndpointType({
+  requested,
+  actual,
+}: Record<'requested' | 'actual', number>): ResponseInputOf<typeof describeCluster> {
+  const mismatch = actual === BROKERS ? 'this is a broker, not a controller' : 'this is a controller, not a broker';
+  const error =
+    requested === BROKERS || requested === CONTROLLERS
+      ? { errorCode: errorCode('MISMATCHED_ENDPOINT_TYPE'), errorMessage: mismatch }
+      : { errorCode: errorCode('UNSUPPORTED_ENDPOINT_TYPE'), errorMessage: `endpoint type ${requested} is not known` };
+  return { throttleTimeMs: 0, ...error, endpointType: actual, clusterId: '', brokers: [] };
 }

@@ -1,7 +1,7 @@
 import { describeQuorumRpc } from '@milena/cluster-protocol';
 import { describeQuorum, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, METADATA_PARTITION, ZERO_UUID } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { controllerListenerName } from './controller-listener-name';
 
 /** How long the quorum may take to answer. */
@@ -13,7 +13,7 @@ type TopicResponse = Response['topics'][number];
 type ReplicaResponse = TopicResponse['partitions'][number]['currentVoters'][number];
 
 /** DescribeQuorum: asked of the leader of the metadata log, for only it knows how far the others are. */
-export const describeQuorumApi: ApiHandler<typeof describeQuorum> = {
+export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   api: describeQuorum,
   async handle({ topics }, { broker, trace }) {
     if (!asksForMetadataLog(topics)) return { errorCode: 0, topics: topics.map(unknownTopic), nodes: [] };

@@ -1,6 +1,6 @@
 import { unregisterBrokerRpc } from '@milena/cluster-protocol';
 import { unregisterBroker } from '@milena/kafka-protocol';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -8,7 +8,7 @@ import { errorFields } from '../error-fields';
 const TIMEOUT_MS = 30_000;
 
 /** UnregisterBroker: decided by the active controller; answered when the broker is gone from this broker's own image. */
-export const unregisterBrokerApi: ApiHandler<typeof unregisterBroker> = {
+export const unregisterBrokerApi: NodeApiHandler<typeof unregisterBroker> = {
   api: unregisterBroker,
   async handle({ brokerId }, context) {
     const { principal } = context.connection;

@@ -1,6 +1,6 @@
 import { unregisterControllerRpc } from '@milena/cluster-protocol';
 import { unregisterController } from '@milena/kafka-protocol';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -8,7 +8,7 @@ import { errorFields } from '../error-fields';
 const TIMEOUT_MS = 30_000;
 
 /** UnregisterController: decided by the active controller. */
-export const unregisterControllerApi: ApiHandler<typeof unregisterController> = {
+export const unregisterControllerApi: NodeApiHandler<typeof unregisterController> = {
   api: unregisterController,
   async handle({ controllerId }, context) {
     const request = { principal: context.connection.principal, controllerId, timeoutMs: TIMEOUT_MS };

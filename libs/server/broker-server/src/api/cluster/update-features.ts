@@ -2,7 +2,7 @@ import { updateFeaturesRpc } from '@milena/cluster-protocol';
 import type { FeatureUpgradeType } from '@milena/controller';
 import { updateFeatures, type RequestOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -10,7 +10,7 @@ import { errorFields } from '../error-fields';
 const UPGRADE_TYPES: readonly FeatureUpgradeType[] = ['UPGRADE', 'SAFE_DOWNGRADE', 'UNSAFE_DOWNGRADE'];
 
 /** UpdateFeatures: decided by the active controller, all updates or none; answered when this broker's own image has them. */
-export const updateFeaturesApi: ApiHandler<typeof updateFeatures> = {
+export const updateFeaturesApi: NodeApiHandler<typeof updateFeatures> = {
   api: updateFeatures,
   async handle(request, context) {
     const { featureUpdates, timeoutMs, validateOnly } = request;

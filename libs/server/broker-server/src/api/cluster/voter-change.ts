@@ -1,6 +1,6 @@
 import type { addVoterRpc, removeVoterRpc, Rpc } from '@milena/cluster-protocol';
 import { errorCode, type ErrorName } from '@milena/model';
-import type { RequestContext } from '../api-handler';
+import type { NodeRequestContext } from '../api-handler';
 
 type VoterChangeResponse = ReturnType<(typeof addVoterRpc | typeof removeVoterRpc)['decodeResponse']>;
 
@@ -19,7 +19,7 @@ export interface VoterChangeAnswer {
  * over it is followed by another that is asked again: `alreadyMade` is what that one says if the change stands.
  */
 export async function changeVoters<Request, Response extends VoterChangeResponse>(
-  { broker, trace }: Pick<RequestContext, 'broker' | 'trace'>,
+  { broker, trace }: Pick<NodeRequestContext, 'broker' | 'trace'>,
   rpc: Rpc<Request, Response>,
   request: Request,
   { timeoutMs, alreadyMade }: { readonly timeoutMs: number; readonly alreadyMade: ErrorName },

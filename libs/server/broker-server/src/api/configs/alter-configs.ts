@@ -2,11 +2,11 @@ import { alterConfigsRpc } from '@milena/cluster-protocol';
 import type { ConfigReplacement } from '@milena/controller';
 import { alterConfigs } from '@milena/kafka-protocol';
 import { success } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { alteredConfigs } from './altered-configs';
 
 /** AlterConfigs: replaces all that topics and brokers carry, decided by the active controller. */
-export const alterConfigsApi: ApiHandler<typeof alterConfigs> = {
+export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
   api: alterConfigs,
   async handle({ resources, validateOnly }, context) {
     const requested = resources.map(({ resourceType, resourceName, configs }) => {

@@ -2,7 +2,7 @@ import type { Rpc } from '@milena/cluster-protocol';
 import type { AlterConfigsResponse } from '@milena/controller';
 import { configResourceKey, type ConfigResource } from '@milena/metadata';
 import { errorCode, failure, type Result } from '@milena/model';
-import type { RequestContext } from '../api-handler';
+import type { NodeRequestContext } from '../api-handler';
 import { configurableType } from './config-resource-number';
 import { changeMetadata } from '../controller-call';
 
@@ -35,7 +35,7 @@ interface ResourceResponse {
 
 /** Has the controller change the configuration of resources; an outcome for each, in the order of the request. */
 export async function alteredConfigs<Change>(
-  context: RequestContext,
+  context: NodeRequestContext,
   rpc: Rpc<ChangeRequest<Change>, AlterConfigsResponse>,
   requested: readonly RequestedResource<Change>[],
   validateOnly: boolean,
@@ -60,21 +60,21 @@ export async function alteredConfigs<Change>(
   });
 }
 
-/** A broker is asked for its own configuration and that of all; its tools go to the broker they mean. */
+/** A broker is asked for its own configuration and that of all; its tools go to the broker they mean. A controller changes any. */
 function addressedResource(
   { resourceType, resourceName: name }: Pick<ResourceResponse, 'resourceType' | 'resourceName'>,
-  { broker: { nodeId } }: RequestContext,
+  { broker: { nodeId }, endpointType }: NodeRequestContext,
 ): Result<ConfigResource> {
   const type = configurableType(resourceType);
   if (!type.ok) return type;
-  if (type.value === 'BROKER' && name !== '' && name !== String(nodeId)) {
+  if (endpointType === 'broker' && type.value === 'BROKER' && name !== '' && name !== String(nodeId)) {
     return failure('INVALID_REQUEST', `this is broker ${nodeId}, which cannot change broker '${name}'`);
   }
   return { ok: true, value: { type: type.value, name } };
 }
 
 async function decided<Change>(
-  context: RequestContext,
+  context: NodeRequestContext,
   rpc: Rpc<ChangeRequest<Change>, AlterConfigsResponse>,
   resources: readonly Change[],
   validateOnly: boolean,

@@ -11,9 +11,9 @@ import {
 import { topicNameRefusal } from '@milena/controller';
 import { describeConfigs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode, failure, success, unreachable, type Result } from '@milena/model';
-import type { BrokerContext } from '../../broker-context';
+import type { NodeContext } from '../../broker-context';
 import { serverConfigLayers } from '../../cluster/server-config-layers';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { configurableType } from './config-resource-number';
 
 type Request = RequestOf<typeof describeConfigs>;
@@ -41,7 +41,7 @@ const UNKNOWN_TYPE = 0;
  * they come from. A broker describes itself only; the empty name is what was set for all brokers. A resource is described
  * once, however often named.
  */
-export const describeConfigsApi: ApiHandler<typeof describeConfigs> = {
+export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
   api: describeConfigs,
   handle(request, { broker }) {
     const resources = new Map(
@@ -52,7 +52,7 @@ export const describeConfigsApi: ApiHandler<typeof describeConfigs> = {
   },
 };
 
-function resourceResponse(resource: RequestedResource, request: Request, broker: BrokerContext): ResourceResponse {
+function resourceResponse(resource: RequestedResource, request: Request, broker: NodeContext): ResourceResponse {
   const { resourceType, resourceName, configurationKeys } = resource;
   const described = linesOf(resource, broker);
   if (!described.ok) {
@@ -66,7 +66,7 @@ function resourceResponse(resource: RequestedResource, request: Request, broker:
 
 function linesOf(
   { resourceType, resourceName: name }: RequestedResource,
-  broker: BrokerContext,
+  broker: NodeContext,
 ): Result<readonly ConfigLine[]> {
   const type = configurableType(resourceType);
   if (!type.ok) return type;
@@ -87,7 +87,7 @@ function linesOf(
   }
 }
 
-function topicLines(name: string, broker: BrokerContext): Result<readonly ConfigLine[]> {
+function topicLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
   const image = broker.image();
   if (image.topicByName(name) === undefined) {
     const refusal = topicNameRefusal(name);
@@ -97,7 +97,7 @@ function topicLines(name: string, broker: BrokerContext): Result<readonly Config
   return success(topicConfigLines(image.config({ type: 'TOPIC', name }), serverConfigLayers(image, broker.config)));
 }
 
-function brokerLines(name: string, broker: BrokerContext): Result<readonly ConfigLine[]> {
+function brokerLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
   const layers = serverConfigLayers(broker.image(), broker.config);
   if (name === '') return success(clusterConfigLines(layers.cluster));
   if (name === String(broker.nodeId)) return success(brokerConfigLines(layers));

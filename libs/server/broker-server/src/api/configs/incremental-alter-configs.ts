@@ -2,7 +2,7 @@ import { incrementalAlterConfigsRpc } from '@milena/cluster-protocol';
 import type { ConfigChange, ConfigChanges, ConfigOperation } from '@milena/controller';
 import { incrementalAlterConfigs, type RequestOf } from '@milena/kafka-protocol';
 import { errorCode, success } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { alteredConfigs } from './altered-configs';
 
 type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number];
@@ -14,7 +14,7 @@ const OPERATIONS: readonly ConfigOperation[] = ['SET', 'DELETE', 'APPEND', 'SUBT
  * IncrementalAlterConfigs: changes single keys, decided by the active controller. An operation that does not exist fails the
  * whole request, as Kafka has it: nobody can tell what its sender meant by the rest.
  */
-export const incrementalAlterConfigsApi: ApiHandler<typeof incrementalAlterConfigs> = {
+export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterConfigs> = {
   api: incrementalAlterConfigs,
   async handle({ resources, validateOnly }, context) {
     const unknown = resources.flatMap(({ configs }) => configs).find((change) => operationOf(change) === undefined);

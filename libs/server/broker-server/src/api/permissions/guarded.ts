@@ -1,14 +1,13 @@
+import type { Api } from '@milena/kafka-protocol';
 import { errorName, invariant } from '@milena/model';
 import { withoutSecrets } from '@milena/security';
-import type { ApiHandler } from '../api-handler';
+import type { ApiHandler, NodeRequestContext } from '../api-handler';
 import { CLUSTER_PERMISSIONS } from './of-cluster';
 import { GROUP_PERMISSIONS } from './of-groups';
 import { TOPIC_PERMISSIONS } from './of-topics';
 import { TRANSACTION_PERMISSIONS } from './of-transactions';
 
 const PERMISSIONS = [...TOPIC_PERMISSIONS, ...GROUP_PERMISSIONS, ...TRANSACTION_PERMISSIONS, ...CLUSTER_PERMISSIONS];
-
-type Handle = ApiHandler['handle'];
 
 function errorsIn(answer: unknown): readonly string[] {
   if (typeof answer !== 'object' || answer === null) return [];
@@ -18,7 +17,10 @@ function errorsIn(answer: unknown): readonly string[] {
 }
 
 /** A handler that sees only what its caller may do, where there is an authorizer. No broker starts with one that has no line. */
-export function guarded(handler: ApiHandler): ApiHandler {
+export function guarded<Context extends NodeRequestContext>(
+  handler: ApiHandler<Api, Context>,
+): ApiHandler<Api, Context> {
+  type Handle = ApiHandler<Api, Context>['handle'];
   const { api } = handler;
   const permission = PERMISSIONS.find((each) => each.api.key === api.key);
   invariant(permission !== undefined, 'every API says what it needs', { api: api.name });

@@ -17,7 +17,11 @@ const changing = (operation: Operation, ...apis: api.Api[]) =>
 
 /** The cluster, configurations, and security itself. */
 export const CLUSTER_PERMISSIONS: readonly AnyPermission[] = [
-  ...anybody(api.apiVersions, api.saslHandshake, api.saslAuthenticate, api.describeCluster),
+  ...anybody(api.apiVersions, api.saslHandshake, api.saslAuthenticate),
+  // Kafka requires ALTER from a client that lists the controllers, and nothing from one that lists the brokers.
+  to(api.describeCluster).needs((_, { access, endpointType }) =>
+    endpointType === 'controller' ? access.denial('ALTER', 'CLUSTER') : undefined,
+  ),
   ...anybody(api.getTelemetrySubscriptions, api.pushTelemetry),
   // Refused to everybody.
   ...anybody(api.createDelegationToken, api.renewDelegationToken, api.expireDelegationToken),

@@ -1,6 +1,6 @@
 import * as api from '@milena/kafka-protocol';
 import { errorCode, ZERO_UUID } from '@milena/model';
-import type { RequestContext } from '../api-handler';
+import type { NodeRequestContext } from '../api-handler';
 import { group, isSeen, to, topic, topicOf, type AnyPermission, type Check, type TopicItem } from './permission';
 
 const DENIED = { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
@@ -23,7 +23,7 @@ function offsetsSeen<
 >(
   topics: readonly Topic[] = [],
   named: readonly TopicItem[] | null | undefined,
-  context: RequestContext,
+  context: NodeRequestContext,
 ): readonly Topic[] {
   const names = new Set(named?.map((each) => topicOf(each, context)));
   const nothing = {
@@ -63,7 +63,7 @@ type Assignment = { readonly topicPartitions: readonly TopicItem[] } | null | un
 /** A group is described whole or not at all. */
 function groupsSeen<
   Group extends { readonly members: readonly object[]; readonly topology?: Parameters<typeof topicsOfTopology>[0] },
->({ groups }: { readonly groups: readonly Group[] }, context: RequestContext) {
+>({ groups }: { readonly groups: readonly Group[] }, context: NodeRequestContext) {
   const assigned = ({ assignment, targetAssignment }: { assignment?: Assignment; targetAssignment?: Assignment }) =>
     [assignment, targetAssignment].flatMap((each) => each?.topicPartitions ?? []);
   const isHidden = ({ members, topology }: Group) =>

@@ -1,7 +1,7 @@
 import { ANSWERED_ITEMS, refusalOf, type Api, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import { ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { Operation } from '@milena/security';
-import type { RequestContext } from '../api-handler';
+import type { NodeRequestContext } from '../api-handler';
 import { CloseConnection } from '../close-connection';
 
 type Answer<A extends Api> = Promise<ResponseInputOf<A> | undefined>;
@@ -11,12 +11,12 @@ type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;
 /** Stands before a handler, which is `next`: refuses a request, hands on a part of it, or shows a part of the answer. */
 export type Guard<A extends Api = Api> = (
   request: RequestOf<A>,
-  context: RequestContext,
+  context: NodeRequestContext,
   next: (request: RequestOf<A>) => Answer<A>,
 ) => Answer<A>;
 
 /** Undefined where something is allowed, else its error. */
-export type Check<Asked> = (asked: Asked, context: RequestContext) => ErrorName | undefined;
+export type Check<Asked> = (asked: Asked, context: NodeRequestContext) => ErrorName | undefined;
 
 /** What an API needs: guards in the order in which they are asked. Without any it is for everybody. */
 export class Permission<A extends Api> {
@@ -47,7 +47,11 @@ export class Permission<A extends Api> {
   /** Refuses items of one of its lists, and hands the rest on. */
   each<List extends keyof RequestOf<A> & string>(
     list: List,
-    check: (item: ItemOf<RequestOf<A>[List]>, context: RequestContext, request: RequestOf<A>) => ErrorName | undefined,
+    check: (
+      item: ItemOf<RequestOf<A>[List]>,
+      context: NodeRequestContext,
+      request: RequestOf<A>,
+    ) => ErrorName | undefined,
   ): this {
     const answered = Object.keys(ANSWERED_ITEMS[this.api.name] ?? {}).filter((name) => name in this.api.response);
     return this.by(async (request, context, next) => {
@@ -69,7 +73,11 @@ export class Permission<A extends Api> {
 
   /** Changes what the caller may not see of an answer. */
   shows(
-    shown: (answer: ResponseInputOf<A>, context: RequestContext, request: RequestOf<A>) => Partial<ResponseInputOf<A>>,
+    shown: (
+      answer: ResponseInputOf<A>,
+      context: NodeRequestContext,
+      request: RequestOf<A>,
+    ) => Partial<ResponseInputOf<A>>,
   ): this {
     return this.by(async (request, context, next) => {
       const answer = await next(request);
@@ -77,7 +85,7 @@ export class Permission<A extends Api> {
     });
   }
 
-  #refusal(request: RequestOf<A>, { apiVersion }: RequestContext, error: ErrorName): ResponseInputOf<A> {
+  #refusal(request: RequestOf<A>, { apiVersion }: NodeRequestContext, error: ErrorName): ResponseInputOf<A> {
     if (request['acks'] === 0) throw new CloseConnection(`${error}, and no answer is wanted`);
     return refusalOf(this.api, apiVersion, request, error);
   }
@@ -94,7 +102,7 @@ export type TopicItem =
   string | ({ readonly [Field in 'name' | 'topic' | 'topicName']?: string | null } & { readonly topicId?: Uuid });
 
 /** The name of the topic that is meant; undefined for an id that none has. */
-export function topicOf(item: TopicItem, { broker }: RequestContext): string | undefined {
+export function topicOf(item: TopicItem, { broker }: NodeRequestContext): string | undefined {
   if (typeof item === 'string') return item;
   const { topicId = ZERO_UUID, name, topic: called = name, topicName = called } = item;
   return topicName || topicId === ZERO_UUID ? (topicName ?? '') : broker.image().topicById(topicId)?.name;
@@ -109,7 +117,7 @@ export const topic =
   };
 
 /** Whether a topic may stand in a list. */
-export const isSeen = (item: TopicItem, context: RequestContext): boolean =>
+export const isSeen = (item: TopicItem, context: NodeRequestContext): boolean =>
   context.access.may('DESCRIBE', 'TOPIC', topicOf(item, context) ?? '');
 
 /** Of a group by its id, or of what names one. */

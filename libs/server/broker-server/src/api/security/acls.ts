@@ -11,7 +11,7 @@ import {
   type NumberedAcl,
 } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
-import type { ApiHandler, RequestContext } from '../api-handler';
+import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -23,7 +23,7 @@ const TIMEOUT_MS = 30_000;
 const valuesOf = <Value>(results: readonly Result<Value>[]): Value[] =>
   results.flatMap((each) => (each.ok ? [each.value] : []));
 
-function checked(filter: AclFilter, { access }: RequestContext): Result<AclFilter> {
+function checked(filter: AclFilter, { access }: NodeRequestContext): Result<AclFilter> {
   if (!access.isChecked) return DISABLED;
   return isAclFilter(filter)
     ? success(filter)
@@ -31,7 +31,7 @@ function checked(filter: AclFilter, { access }: RequestContext): Result<AclFilte
 }
 
 async function alter(
-  context: RequestContext,
+  context: NodeRequestContext,
   change: Pick<AlterAclsRequest, 'creations' | 'deletions'>,
 ): Promise<Result<readonly Acl[]>> {
   if (change.creations.length + change.deletions.length === 0) return success([]);
@@ -44,7 +44,7 @@ async function alter(
 }
 
 /** DescribeAcls: from the asked broker's own image. */
-export const describeAclsApi: ApiHandler<typeof describeAcls> = {
+export const describeAclsApi: NodeApiHandler<typeof describeAcls> = {
   api: describeAcls,
   handle(request, context) {
     const filter = checked(request, context);
@@ -59,7 +59,7 @@ export const describeAclsApi: ApiHandler<typeof describeAcls> = {
 };
 
 /** CreateAcls: those that are well formed are made together by the active controller. */
-export const createAclsApi: ApiHandler<typeof createAcls> = {
+export const createAclsApi: NodeApiHandler<typeof createAcls> = {
   api: createAcls,
   async handle({ creations }, context) {
     const parsed = creations.map((creation) => (context.access.isChecked ? parseAcl(creation) : DISABLED));
@@ -69,7 +69,7 @@ export const createAclsApi: ApiHandler<typeof createAcls> = {
 };
 
 /** DeleteAcls: likewise. An ACL is told with every filter that means it. */
-export const deleteAclsApi: ApiHandler<typeof deleteAcls> = {
+export const deleteAclsApi: NodeApiHandler<typeof deleteAcls> = {
   api: deleteAcls,
   async handle(request, context) {
     const filters = request.filters.map((filter) => checked(filter, context));

@@ -1,7 +1,7 @@
 import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
 import { alterUserScramCredentials, type RequestOf } from '@milena/kafka-protocol';
 import { failure, type Result } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 import { scramMechanism } from './scram-mechanism';
@@ -15,7 +15,7 @@ const TIMEOUT_MS = 30_000;
  * AlterUserScramCredentials: decided by the active controller. The salted password would do in place of the password, so it
  * ends here: what goes on only proves to know it.
  */
-export const alterUserScramCredentialsApi: ApiHandler<typeof alterUserScramCredentials> = {
+export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramCredentials> = {
   api: alterUserScramCredentials,
   async handle(request, context) {
     const refused = refusedUsers(request);

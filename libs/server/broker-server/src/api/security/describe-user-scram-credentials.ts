@@ -1,12 +1,12 @@
 import { describeUserScramCredentials } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 import { SCRAM_MECHANISMS } from './scram-mechanism';
 
 /** DescribeUserScramCredentials: mechanisms and iterations from the asked broker's own image, never a key. */
-export const describeUserScramCredentialsApi: ApiHandler<typeof describeUserScramCredentials> = {
+export const describeUserScramCredentialsApi: NodeApiHandler<typeof describeUserScramCredentials> = {
   api: describeUserScramCredentials,
   handle({ users }, { broker }) {
     const image = broker.image();

@@ -89,7 +89,7 @@ export class SaslSession {
 }
 
 /** Gives the session of a connection; undefined on a listener without SASL. */
-export function createSaslSessions(broker: BrokerContext, ports: ApiPorts) {
+export function createSaslSessions(broker: Pick<BrokerContext, 'platform' | 'image'>, ports: ApiPorts) {
   const byListener = new Map<string, SaslLogins | undefined>();
   const sessions = new WeakMap<ClientConnection, SaslSession>();
   return (connection: ClientConnection): SaslSession | undefined => {

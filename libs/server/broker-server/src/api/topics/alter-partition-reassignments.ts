@@ -1,6 +1,6 @@
 import { alterPartitionReassignmentsRpc } from '@milena/cluster-protocol';
 import { alterPartitionReassignments } from '@milena/kafka-protocol';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -8,7 +8,7 @@ import { errorFields } from '../error-fields';
  * AlterPartitionReassignments: decided by the active controller; answered when the moves have begun, or have been taken
  * back, in this broker's own image.
  */
-export const alterPartitionReassignmentsApi: ApiHandler<typeof alterPartitionReassignments> = {
+export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitionReassignments> = {
   api: alterPartitionReassignments,
   async handle({ topics, timeoutMs, allowReplicationFactorChange }, context) {
     const answer = await changeMetadata(context, alterPartitionReassignmentsRpc, {

@@ -2,7 +2,7 @@ import { electLeadersRpc } from '@milena/cluster-protocol';
 import type { ElectionType } from '@milena/controller';
 import { electLeaders } from '@milena/kafka-protocol';
 import { errorCode, failure } from '@milena/model';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 
@@ -10,7 +10,7 @@ import { errorFields } from '../error-fields';
 const ELECTION_TYPES: readonly ElectionType[] = ['PREFERRED', 'UNCLEAN'];
 
 /** ElectLeaders: held by the active controller; answered when this broker's own image has the new leaders. */
-export const electLeadersApi: ApiHandler<typeof electLeaders> = {
+export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
   api: electLeaders,
   async handle({ electionType: type, topicPartitions, timeoutMs }, context) {
     const electionType = ELECTION_TYPES[type];

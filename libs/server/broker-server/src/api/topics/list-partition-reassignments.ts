@@ -1,6 +1,6 @@
 import { listPartitionReassignments, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
 import type { MetadataImage, TopicImage } from '@milena/metadata';
-import type { ApiHandler } from '../api-handler';
+import type { NodeApiHandler } from '../api-handler';
 
 type ListRequest = RequestOf<typeof listPartitionReassignments>;
 type TopicResponse = ResponseInputOf<typeof listPartitionReassignments>['topics'][number];
@@ -9,7 +9,7 @@ type TopicResponse = ResponseInputOf<typeof listPartitionReassignments>['topics'
  * ListPartitionReassignments, from this broker's own image. Partitions at rest are left out, and so is what does not
  * exist, as Kafka does: a reassignment that is over cannot be told from one that never was.
  */
-export const listPartitionReassignmentsApi: ApiHandler<typeof listPartitionReassignments> = {
+export const listPartitionReassignmentsApi: NodeApiHandler<typeof listPartitionReassignments> = {
   api: listPartitionReassignments,
   handle({ topics }, { broker }) {
     return { throttleTimeMs: 0, errorCode: 0, errorMessage: null, topics: moving(broker.image(), topics) };

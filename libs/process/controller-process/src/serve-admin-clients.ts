@@ -1,0 +1,66 @@
+import { createControllerApiHandler } from '@milena/broker-server/controller-apis';
+import type { NodeConfig } from '@milena/config';
+import type { ControllerServer } from '@milena/controller-server';
+import { connectionLimits, createKafkaListener } from '@milena/kafka-listener';
+import { invariant, type Uuid } from '@milena/model';
+import type { NodeSecurity } from '@milena/node-security';
+import { deriveScramKeys } from '@milena/platform-node';
+import { createActiveControllerChannel, createQuorumLeaderChannel } from '@milena/raft-driver';
+import type { GrpcServer } from '@milena/rpc';
+import { clientConnectionsMax, type ServiceNode } from '@milena/service-process';
+
+/** The parts of a controller process that its Kafka APIs use. */
+export interface AdminClientsOptions {
+  readonly config: NodeConfig;
+  readonly security: NodeSecurity;
+  readonly clusterId: Uuid;
+  readonly node: ServiceNode;
+  readonly controller: ControllerServer;
+  /** The server of the controller listener; it must not be started yet. */
+  readonly server: GrpcServer;
+}
+
+/** The Kafka side of the controller listener. */
+export interface AdminClients {
+  /** Lets requests in flight finish for at most `drainMs`, then closes the connections. */
+  stop(drainMs: number): Promise<void>;
+}
+
+/** Serves Kafka's admin clients on the controller listener (KIP-919). */
+export function serveAdminClients(options: AdminClientsOptions): AdminClients {
+  const { config, security, clusterId, node, controller, server } = options;
+  const { platform, connector, metadataLog } = node;
+  const { nodeId, listeners } = config;
+  invariant(listeners.controller !== undefined, 'a controller has a controller listener', { nodeId });
+  const { name, bind } = listeners.controller;
+  const quorumAccess = { platform, connector, metadataLog, bootstrap: config.quorum.bootstrap };
+  const controllerChannel = createActiveControllerChannel(quorumAccess);
+  const quorum = createQuorumLeaderChannel(quorumAccess);
+  const handleRequest = createControllerApiHandler(
+    {
+      ...{ nodeId, clusterId, config, platform, controllerChannel, quorum },
+      image: () => controller.committedImage(),
+      leaderId: () => metadataLog.leader().leaderId,
+      // Admin clients send changes to the active controller, whose image has a change before it responds.
+      waitForMetadata: (offset) => Promise.resolve(controller.committedImage().provenance.offset >= offset),
+    },
+    { deriveScramKeys, audit: security.audit },
+  );
+  const listener = createKafkaListener({
+    ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
+    // A controller that has not caught up with the metadata log lacks ACLs, and must not authorize anything.
+    handle: (frame, connection, turn) =>
+      controller.isReady()
+        ? handleRequest(frame, connection, turn)
+        : Promise.reject(new Error('the controller knows no leader, or has not caught up with the metadata log')),
+    limits: connectionLimits(config.server, clientConnectionsMax(config)),
+  });
+  server.share(security.kafkaClients(name, listener.startShared()));
+  return {
+    async stop(drainMs) {
+      await listener.stop(drainMs);
+      controllerChannel.close();
+      quorum.close();
+    },
+  };
+}

@@ -1,0 +1,1 @@
+export { createControllerApiHandler } from '../api/create-controller-api-handler';
