@@ -6,9 +6,9 @@ import type { Uuid } from '@milena/model';
 export interface BrokerConfig {
   readonly nodeId: number;
   readonly clusterId: Uuid;
-  /** What is registered with the controller: the Kafka listeners and the peer listener, as others reach them. */
+  /** What is registered with the controller: the advertised listeners, with the inter-broker listener last. */
   readonly listeners: readonly BrokerListener[];
-  /** Listener at which peers reach each other over gRPC; never shown to clients (`inter.broker.listener.name`). */
+  /** Listener at which peers reach each other over gRPC; it also serves clients (`inter.broker.listener.name`). */
   readonly interBrokerListenerName: string;
   readonly rack?: string;
   /** Kafka's keys, checked and with their defaults. */
