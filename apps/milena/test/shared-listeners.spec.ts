@@ -214,6 +214,13 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('speaks no version of Metadata');
   });
 
+  it('requires the operator role if the controller has no authorizer', async () => {
+    const controller = await activeController(TLS_KEYS, 'SSL');
+    await expect(client(controller, tlsAs('admin'))).rejects.toThrow();
+    const operator = await client(controller, tlsAs('operator'));
+    expect(await operator.request(describeCluster, controllers)).toMatchObject({ errorCode: 0 });
+  });
+
   it('requires a certificate whatever ssl.client.auth says, and authorizes its user with ACLs', async () => {
     const keys = { ...TLS_KEYS, ...ACL_KEYS, 'listener.name.controller.ssl.client.auth': 'none' };
     const controller = await activeController(keys, 'SSL');

@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { Logger } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@milena/rpc';
-import { mayCall, principalMapper, type Audit } from '@milena/security';
+import { mayCall, principalMapper, roleUri, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
 import { AuditLog } from './audit-log';
 import { Logins } from './logins';
@@ -89,12 +89,19 @@ export class NodeSecurity {
   kafkaClients(listener: string, port: Omit<SharedProtocol, 'hasTls'>): SharedProtocol {
     const { hasTls, clientAuth } = this.config.security(listener);
     const principalOf = clientAuth === 'none' ? undefined : naming(listener, () => this.#principalMapper(listener));
+    const { listeners, server } = this.config;
+    // Otherwise every application with a certificate could administer a cluster that has ACLs on its brokers only.
+    const needsOperator = listener === listeners.controller?.name && !server.string('authorizer.class.name');
     return {
       hasTls,
       track: (socket) => port.track(socket),
       accept: (socket, secured) => {
         const subject = secured?.principal;
         if (secured === undefined || subject === undefined) return port.accept(socket, secured);
+        if (needsOperator && !secured.uris.includes(roleUri('operator'))) {
+          this.#reject(listener, socket, 'the controller has no authorizer, and the certificate has no operator role');
+          return void socket.destroy();
+        }
         const principal = principalOf?.(subject);
         if (principalOf === undefined || principal !== undefined) return port.accept(socket, { ...secured, principal });
         this.#reject(listener, socket, `no rule of ssl.principal.mapping.rules fits ${subject}`);
