@@ -81,7 +81,7 @@ export { encodeWatchEvent, type WatchEvent, type WatchEventType } from './protoc
 export { wchcText, wchpText, wchsText } from './protocol/watch-listing';
 export type { ZookeeperError } from './protocol/zookeeper-error';
 export type { ZnodeStat } from './protocol/znode-stat';
-export { isProjected } from './projection/projected-paths';
+export { isKafkaChroot } from './projection/kafka-mount';
 export type { LeaderChangeInLog, ProjectedTreeOptions } from './projection/projected-tree';
 export type { ProjectedChange } from './projection/projected-topics';
 export {

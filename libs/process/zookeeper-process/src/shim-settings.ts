@@ -22,6 +22,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
       totalBytesMax: server.number('zookeeper.watch.bytes.max'),
     },
     hiddenListener: server.string('inter.broker.listener.name').toUpperCase(),
+    kafkaChroot: server.string('zookeeper.kafka.chroot'),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,
       secureClientPort: -1,

@@ -15,6 +15,9 @@ export interface FollowedTreeOptions {
   readonly snapshotTriggers: SnapshotTriggers;
   readonly clusterId: string;
   readonly hiddenListener: string;
+  readonly kafkaChroot: string;
+  /** Called when a client's znode at `conflict` unmounts Kafka's metadata, and with undefined when it is mounted again. */
+  readonly onMountChange: (conflict: string | undefined) => void;
   /** Whether anybody wants to hear what happens. */
   readonly isWatched: () => boolean;
   /**
@@ -39,8 +42,8 @@ export class FollowedTree {
   #takesZnodes = false;
 
   constructor(private readonly options: FollowedTreeOptions) {
-    const { platform, metadataLog, clusterId, hiddenListener, snapshotTriggers: triggers } = options;
-    this.tree = new ClientTree({ clusterId, hiddenListener });
+    const { platform, metadataLog, clusterId, hiddenListener, kafkaChroot, snapshotTriggers: triggers } = options;
+    this.tree = new ClientTree({ clusterId, hiddenListener, kafkaChroot });
     this.#follower = new MetadataFollower({
       platform,
       metadataLog,
@@ -90,7 +93,10 @@ export class FollowedTree {
   #apply(apply: (onEvent: OnZnodeEvent | undefined) => void): void {
     const events: ZnodeEvent[] = [];
     const before = this.tree.znodes;
+    const hadConflict = this.tree.mountConflict !== undefined;
     apply(this.options.isWatched() ? (event) => events.push(event) : undefined);
+    const { mountConflict } = this.tree;
+    if ((mountConflict !== undefined) !== hadConflict) this.options.onMountChange(mountConflict);
     if (events.length > 0) this.options.onEvents(events, before);
     const { lastZxid } = this.tree;
     for (const waiter of [...this.#waiters]) if (waiter.zxid <= lastZxid) waiter.done(true);

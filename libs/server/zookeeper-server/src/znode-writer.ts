@@ -41,6 +41,8 @@ export class ZnodeWriter {
   constructor(
     private readonly callController: CallController,
     private readonly timers: Timers,
+    /** `zookeeper.kafka.chroot` */
+    private readonly kafkaChroot: string,
   ) {}
 
   /** Writes for a client, which asks again only when it has the outcome. */
@@ -81,7 +83,7 @@ export class ZnodeWriter {
     const called = this.#waiting.splice(0, clients.length);
     this.#calledCount = called.length;
     const timeoutMs = Math.max(...called.map(({ client }) => client.timeoutMs));
-    const response = await this.callController(writeZnodesRpc, { clients }, timeoutMs);
+    const response = await this.callController(writeZnodesRpc, { clients, kafkaChroot: this.kafkaChroot }, timeoutMs);
     const answered = response?.clients.length ?? 0;
     // Those at the end that found no room go first in the next call; the first of a call always has room.
     if (answered > 0) this.#waiting.unshift(...called.splice(answered));

@@ -92,7 +92,11 @@ class Server implements ZookeeperServer {
       renewal: this.#renewal,
       statistics: this.#statistics,
       callController,
-      writer: new ZnodeWriter(createCallController(controllerChannel.series(), platform), platform.timers),
+      writer: new ZnodeWriter(
+        createCallController(controllerChannel.series(), platform),
+        platform.timers,
+        settings.kafkaChroot,
+      ),
       askLeaderPosition: createAskLeaderPosition(controllerChannel, platform),
       service: (acceptsReadOnly) => this.#service(acceptsReadOnly),
       tree: () => this.#tree(),
@@ -112,6 +116,8 @@ class Server implements ZookeeperServer {
       snapshotTriggers,
       clusterId,
       hiddenListener: settings.hiddenListener,
+      kafkaChroot: settings.kafkaChroot,
+      onMountChange: (conflict) => this.#onMountChange(conflict),
       isWatched: () => this.#watches.count > 0,
       onEvents: (events, before) => this.#fire(events, before),
     });
@@ -174,6 +180,19 @@ class Server implements ZookeeperServer {
   #tree(): ClientTree {
     invariant(this.#followed !== undefined, 'requests are taken when there is a tree');
     return this.#followed.tree;
+  }
+
+  /** No watch event describes this change, so clients must reconnect and set their watches again. */
+  #onMountChange(conflict: string | undefined): void {
+    const { platform, settings } = this.#options;
+    const facts = { chroot: settings.kafkaChroot, path: conflict };
+    if (conflict === undefined) platform.logger.info('mounted Kafka metadata', facts);
+    else
+      platform.logger.warn(
+        "failed to mount Kafka metadata: delete the client's znode or change zookeeper.kafka.chroot",
+        facts,
+      );
+    for (const client of this.#clients.all()) client.close('Kafka metadata was mounted or unmounted');
   }
 
   #fire(events: readonly ZnodeEvent[], before: ZnodesImage): void {
@@ -246,6 +265,11 @@ class Server implements ZookeeperServer {
     meter.gauge('zookeeper_server_sessions', 'Sessions with a connection.', () => this.#clients.sessionCount);
     meter.gauge('zookeeper_server_watches', 'Watches set.', () => this.#watches.count);
     meter.gauge('zookeeper_server_znodes', 'Znodes in the tree.', () => this.#followed?.tree.znodeCount ?? 0);
+    meter.gauge(
+      'zookeeper_server_kafka_chroot_conflict',
+      "1 while a client's znode keeps Kafka's metadata unmounted.",
+      () => (this.#followed?.tree.mountConflict === undefined ? 0 : 1),
+    );
     meter.gauge('zookeeper_server_last_zxid', 'Newest zxid in the tree.', () => this.#followed?.tree.lastZxid ?? 0);
   }
 }

@@ -12,6 +12,8 @@ export interface ZookeeperSettings {
   readonly watchLimits: WatchLimits;
   /** Name of the listener that brokers use among themselves, which no client is shown. */
   readonly hiddenListener: string;
+  /** Where Kafka's metadata is mounted: a path, or `none`. */
+  readonly kafkaChroot: string;
   /** What `conf` answers, by ZooKeeper's names. */
   readonly configuration: Readonly<Record<string, string | number>>;
   /** What `envi` answers, by ZooKeeper's names. */

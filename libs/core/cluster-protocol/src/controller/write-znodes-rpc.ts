@@ -28,8 +28,11 @@ export const writeZnodesRpc = defineRpc(
   'controller.v1.ControllerService/WriteZnodes',
   {
     schema: WriteZnodesRequestSchema,
-    toWire: ({ clients }: WriteZnodesRequest) => ({ clients: clients.map(writesToWire) }),
-    fromWire: ({ clients }): WriteZnodesRequest => ({ clients: clients.map(writesFromWire) }),
+    toWire: ({ clients, ...chroot }: WriteZnodesRequest) => ({ clients: clients.map(writesToWire), ...chroot }),
+    fromWire: ({ clients, kafkaChroot }): WriteZnodesRequest => ({
+      clients: clients.map(writesFromWire),
+      ...(kafkaChroot === undefined ? {} : { kafkaChroot }),
+    }),
   },
   {
     schema: WriteZnodesResponseSchema,

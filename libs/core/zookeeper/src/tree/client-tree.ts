@@ -1,14 +1,13 @@
-import { noZnodes, type ZnodesImage } from '@milena/metadata';
-import { isProjected } from '../projection/projected-paths';
+import { noZnodes, znodeName, type ZnodesImage } from '@milena/metadata';
+import { DataZnode } from '../projection/data-znode';
+import { KafkaMount, sharedParentAcl } from '../projection/kafka-mount';
 import type { ProjectedChange } from '../projection/projected-topics';
 import { ProjectedTree, type LeaderChangeInLog, type ProjectedTreeOptions } from '../projection/projected-tree';
 import { clientSessionId } from '../sessions/session-id';
 import { ClientZnode } from './client-znode';
+import { BEFORE_THE_LOG } from './log-change';
 import { sharedZnode } from './shared-znode';
 import type { OnZnodeEvent, Znode, ZnodeTree } from './znode';
-
-/** Where znodes of both kinds lie side by side. */
-const SHARED: readonly string[] = ['/', '/zookeeper'];
 
 /** The ephemeral znodes of one session. */
 export interface OwnedZnodes {
@@ -17,16 +16,23 @@ export interface OwnedZnodes {
   readonly paths: readonly string[];
 }
 
-/**
- * The tree that clients see: what they made, and beside it Kafka's state as the metadata log has it, which they can only read
- * (`isProjected`).
- */
+/** What a tree needs to know beside the log. */
+export interface ClientTreeOptions extends ProjectedTreeOptions {
+  /** `zookeeper.kafka.chroot`; `/` by default. */
+  readonly kafkaChroot?: string;
+}
+
+/** The tree that clients see: the znodes that they created, and Kafka's metadata, read-only, where `KafkaMount` puts it. */
 export class ClientTree implements ZnodeTree {
   readonly #projected: ProjectedTree;
+  readonly #configuredMount: KafkaMount;
+  #mount: KafkaMount;
   #znodes = noZnodes;
 
-  constructor(options: ProjectedTreeOptions) {
+  constructor(options: ClientTreeOptions) {
     this.#projected = new ProjectedTree(options);
+    this.#configuredMount = new KafkaMount(options.kafkaChroot);
+    this.#mount = this.#configuredMount;
   }
 
   get lastZxid(): number {
@@ -38,27 +44,42 @@ export class ClientTree implements ZnodeTree {
     return this.#znodes;
   }
 
+  /** The path of a client's znode that keeps Kafka's metadata from being mounted. */
+  get mountConflict(): string | undefined {
+    return this.#mount === this.#configuredMount ? undefined : this.#configuredMount.conflictIn(this.#znodes);
+  }
+
   get znodeCount(): number {
-    return this.#projected.znodeCount + this.#znodes.znodeCount - SHARED.length;
+    return this.#znodes.znodeCount + this.#countShown('/');
   }
 
   get ephemeralCount(): number {
-    return this.#projected.ephemeralCount + this.#znodes.ephemeralCount;
+    return this.#znodes.ephemeralCount + (this.#mount.prefix === undefined ? 0 : this.#projected.ephemeralCount);
   }
 
   find(path: string): Znode | undefined {
-    if (isProjected(path)) return this.#projected.find(path);
-    if (this.#znodes.znode(path) === undefined) return undefined;
-    const own = new ClientZnode(this.#znodes, path);
-    const projected = SHARED.includes(path) ? this.#projected.find(path) : undefined;
-    if (projected === undefined) return own;
-    const shown = projected.childNames().filter((name) => isProjected(path === '/' ? `/${name}` : `${path}/${name}`));
-    return sharedZnode({ own, projected, shown });
+    if (this.#mount.isReserved(path)) return this.#findProjected(path);
+    const own = this.#isStored(path) ? new ClientZnode(this.#znodes, path) : undefined;
+    if (!this.#mount.isSharedParent(path)) return own;
+    return sharedZnode({
+      own: own ?? this.#unstoredParent(path),
+      projected: this.#findProjected(path),
+      shown: this.#mount
+        .childrenOf(path)
+        .filter((child) => !this.#isStored(child) && this.find(child) !== undefined)
+        .map(znodeName),
+      countShown: () => this.#countShown(path),
+    });
   }
 
   /** Sessions that own ephemeral znodes, those that stand for brokers included. */
   *ephemerals(): Iterable<OwnedZnodes> {
-    yield* this.#projected.ephemerals();
+    const { prefix } = this.#mount;
+    if (prefix !== undefined) {
+      for (const { sessionId, paths } of this.#projected.ephemerals()) {
+        yield { sessionId, paths: paths.map((path) => prefix + path) };
+      }
+    }
     for (const { id, ephemerals } of this.#znodes.sessions()) {
       if (ephemerals.size > 0) yield { sessionId: clientSessionId(id), paths: [...ephemerals].sort() };
     }
@@ -67,12 +88,49 @@ export class ClientTree implements ZnodeTree {
   /** Takes in a batch of records. Events come after everything they tell of is there. */
   apply(applied: ProjectedChange, onEvent?: OnZnodeEvent): void {
     this.#znodes = applied.image.znodes;
-    this.#projected.apply(applied, onEvent);
-    if (onEvent !== undefined) applied.delta.znodeEvents.forEach(onEvent);
+    this.#mount = this.#configuredMount.effectiveFor(this.#znodes);
+    this.#projected.apply(applied, this.#mounted(onEvent));
+    if (onEvent === undefined) return;
+    for (const event of applied.delta.znodeEvents) {
+      // A shared parent exists whether or not it is stored.
+      if (event.type === 'NodeDataChanged' || !this.#mount.isSharedParent(event.path)) onEvent(event);
+    }
   }
 
   /** Takes in a change of leader. */
   applyLeaderChange(leaderChange: LeaderChangeInLog, onEvent?: OnZnodeEvent): void {
-    this.#projected.applyLeaderChange(leaderChange, onEvent);
+    this.#projected.applyLeaderChange(leaderChange, this.#mounted(onEvent));
+  }
+
+  /** Moves the events of the projection to where it is mounted. */
+  #mounted(onEvent: OnZnodeEvent | undefined): OnZnodeEvent | undefined {
+    const { prefix } = this.#mount;
+    if (onEvent === undefined || prefix === undefined) return undefined;
+    return ({ type, path }) => onEvent({ type, path: prefix + path });
+  }
+
+  #isStored(path: string): boolean {
+    return this.#znodes.znode(path) !== undefined;
+  }
+
+  #findProjected(path: string): Znode | undefined {
+    const projectedPath = this.#mount.projectedPath(path);
+    return projectedPath === undefined ? undefined : this.#projected.find(projectedPath);
+  }
+
+  #unstoredParent(path: string): Znode {
+    const { history } = new DataZnode(BEFORE_THE_LOG);
+    const acl = sharedParentAcl(this.#znodes, path);
+    return { history, acl, data: () => undefined, childCount: 0, childNames: () => [], descendantCount: 0 };
+  }
+
+  /** Counts the znodes that are not stored, at and below a shared parent or a reserved path. */
+  #countShown(path: string): number {
+    if (!this.#mount.isSharedParent(path)) {
+      const projected = this.#findProjected(path);
+      return projected === undefined ? 0 : 1 + projected.descendantCount;
+    }
+    const below = this.#mount.childrenOf(path).reduce((sum, child) => sum + this.#countShown(child), 0);
+    return below + (this.#isStored(path) ? 0 : 1);
   }
 }

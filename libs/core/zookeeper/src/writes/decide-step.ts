@@ -5,7 +5,7 @@ import type { ClientIdentity, StepResult } from '../protocol/reply';
 import type { CreateRequest, RequestOf, TransactionStep } from '../protocol/request';
 import type { ZnodeStat } from '../protocol/znode-stat';
 import type { ZookeeperError } from '../protocol/zookeeper-error';
-import { isProjected } from '../projection/projected-paths';
+import { sharedParentAcl, type KafkaMount } from '../projection/kafka-mount';
 import { isZnodePath } from '../tree/znode-path';
 import { ClientZnode } from '../tree/client-znode';
 import { exceedsQuota } from '../tree/quota';
@@ -26,6 +26,8 @@ const BUILT_IN: readonly string[] = ['/', '/zookeeper', '/zookeeper/quota'];
 export interface StepContext {
   readonly sessionId: number;
   readonly identities: readonly ClientIdentity[];
+  /** Where the client's shim shows Kafka's metadata. */
+  readonly mount: KafkaMount;
 }
 
 /** A step that may not be done. */
@@ -40,6 +42,34 @@ function refused(error: ZookeeperError): RefusedStep {
 
 /** Carries out one step on a draft, or says why not; the checks come in ZooKeeper's order. */
 export function decideStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
+  return withSharedParents(draft, step.path, context, (prepared) => applyStep(prepared, step, context));
+}
+
+/**
+ * Stores the shared parents on a path that are not stored yet, then runs `decide`. A rejected step stores none of them.
+ */
+function withSharedParents<Result extends { readonly step: string }>(
+  draft: ZnodeDraft,
+  path: string,
+  { mount }: StepContext,
+  decide: (draft: ZnodeDraft) => Result | RefusedStep,
+): Result | RefusedStep {
+  const missing = mount.sharedParentsOn(path).filter((each) => draft.znodes.znode(each) === undefined);
+  if (missing.length === 0) return decide(draft);
+  const attempt = draft.attempt();
+  for (const each of missing) {
+    const parent = attempt.znodes.existing(parentPath(each) ?? '/');
+    if (parent.lifetime.sessionId !== undefined) return refused('NoChildrenForEphemerals');
+    const acl = sharedParentAcl(attempt.znodes, each);
+    if (!attempt.make({ kind: 'create', path: each, data: undefined, acl, lifetime: {} }))
+      return refused('QuotaExceeded');
+  }
+  const result = decide(attempt);
+  if (result.step !== 'error') draft.adopt(attempt);
+  return result;
+}
+
+function applyStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
   switch (step.operation) {
     case 'create':
     case 'create2':
@@ -65,13 +95,13 @@ function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext)
   const acl = keptAcl(request.acl, context.identities);
   if (acl === undefined) return refused('InvalidACL');
   const parentName = slash === 0 ? '/' : request.path.slice(0, slash);
-  if (isProjected(parentName)) return refused('NoAuth');
+  if (context.mount.isReserved(parentName)) return refused('NoAuth');
   const parent = draft.znodes.znode(parentName);
   if (parent === undefined) return refused('NoNode');
   if (!isAllowed(parent.acl, 'create', context.identities)) return refused('NoAuth');
   const path = isSequential(request.flags) ? `${request.path}${sequenceText(parent.childrenCreated)}` : request.path;
   if (!isZnodePath(path) || path.split('/').length - 1 > DEPTH_MAX) return refused('BadArguments');
-  if (isProjected(path)) return refused('NoAuth');
+  if (context.mount.isReserved(path)) return refused('NoAuth');
   if (draft.znodes.znode(path) !== undefined) return refused('NodeExists');
   if (parent.lifetime.sessionId !== undefined) return refused('NoChildrenForEphemerals');
   if (lifetime.sessionId !== undefined && !hasRoomForEphemeral(draft, lifetime.sessionId))
@@ -116,14 +146,14 @@ function remove(
   context: StepContext,
 ): StepResult | RefusedStep {
   if (!path.includes('/') || path.includes('\0') || BUILT_IN.includes(path)) return refused('BadArguments');
-  if (isProjected(path)) return refused('NoAuth');
+  if (context.mount.isReserved(path)) return refused('NoAuth');
   const parent = draft.znodes.znode(parentPath(path) ?? '/');
   if (parent === undefined) return refused('NoNode');
   if (!isAllowed(parent.acl, 'delete', context.identities)) return refused('NoAuth');
   const znode = draft.znodes.znode(path);
   if (znode === undefined) return refused('NoNode');
   if (!isVersion(version, znode.version)) return refused('BadVersion');
-  if (znode.children.size > 0) return refused('NotEmpty');
+  if (znode.children.size > 0 || context.mount.isSharedParent(path)) return refused('NotEmpty');
   return draft.make({ kind: 'delete', path }) ? { step: 'delete' } : refused('QuotaExceeded');
 }
 
@@ -148,12 +178,14 @@ function check(
   return isVersion(version, found.version) ? { step: 'check' } : refused('BadVersion');
 }
 
+type SetAclResult = { readonly step: 'setAcl'; readonly stat: ZnodeStat } | RefusedStep;
+
 /** Replaces the access control list of a znode. */
-export function decideSetAcl(
-  draft: ZnodeDraft,
-  request: RequestOf<'setAcl'>,
-  context: StepContext,
-): { readonly step: 'setAcl'; readonly stat: ZnodeStat } | RefusedStep {
+export function decideSetAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
+  return withSharedParents(draft, request.path, context, (prepared) => setAcl(prepared, request, context));
+}
+
+function setAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
   if (!isZnodePath(request.path)) return refused('BadArguments');
   const acl = keptAcl(request.acl, context.identities);
   if (acl === undefined) return refused('InvalidACL');
@@ -168,10 +200,10 @@ function existing(
   draft: ZnodeDraft,
   path: string,
   permission: 'read' | 'write' | 'admin',
-  { identities }: StepContext,
+  { identities, mount }: StepContext,
 ): StoredZnode | RefusedStep {
   if (!isZnodePath(path)) return refused('BadArguments');
-  if (isProjected(path)) return refused('NoAuth');
+  if (mount.isReserved(path)) return refused('NoAuth');
   const znode = draft.znodes.znode(path);
   if (znode === undefined) return refused('NoNode');
   return isAllowed(znode.acl, permission, identities) ? znode : refused('NoAuth');

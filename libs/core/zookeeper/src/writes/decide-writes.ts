@@ -1,4 +1,5 @@
 import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
+import { KafkaMount } from '../projection/kafka-mount';
 import { encodeReply, type Reply } from '../protocol/reply';
 import { answerWrite, readWrite, type ReadWrite } from './answer-write';
 import type { StepContext } from './decide-step';
@@ -40,14 +41,15 @@ export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: Cli
 /** Decides the requests of clients in order: each is a transaction of its own, with a zxid of its own, and sees those before it. */
 export function decideWrites(
   before: ZnodesImage,
-  { clients }: WriteZnodesRequest,
+  { clients, kafkaChroot }: WriteZnodesRequest,
   { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid }: WriteSettings,
 ): WriteDecision {
   const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
+  const mount = new KafkaMount(kafkaChroot).effectiveFor(before);
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
-    decided.push(draft.decide(client));
+    decided.push(draft.decide(client, mount));
   }
   const { records } = draft;
   return {
@@ -94,7 +96,7 @@ class WritesDraft {
   }
 
   /** Decides what one client asks for; nothing comes behind the end of its session. */
-  decide({ session, identities, packets }: ClientWrites): DecidedClient {
+  decide({ session, identities, packets }: ClientWrites, mount: KafkaMount): DecidedClient {
     const state = sessionState(this.znodes, session);
     if (state !== 'live') return { sessionState: state, replies: [] };
     const { sessionId } = session;
@@ -102,7 +104,7 @@ class WritesDraft {
     for (const packet of packets) {
       const { xid, request } = readWrite(packet);
       const isEnd = request?.operation === 'closeSession';
-      const reply = isEnd ? this.#end(sessionId) : this.#transact(request, { sessionId, identities });
+      const reply = isEnd ? this.#end(sessionId) : this.#transact(request, { sessionId, identities, mount });
       replies.push({ xid, zxid: provisionalZxid(this.records.length), reply });
       if (isEnd) break;
     }

@@ -41,6 +41,8 @@ export interface ClientWrites {
 /** What clients of one server change, decided in this order. */
 export interface WriteZnodesRequest {
   readonly clients: readonly ClientWrites[];
+  /** The server's `zookeeper.kafka.chroot`, which determines the reserved paths; `/` by default. */
+  readonly kafkaChroot?: string;
 }
 
 /** What became of a session, as seen by one connection. */

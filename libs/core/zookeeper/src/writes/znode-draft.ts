@@ -47,7 +47,8 @@ export class ZnodeDraft {
 
   /** A draft of its own on top of this one, to be adopted when all of it may be done. */
   attempt(): ZnodeDraft {
-    return new ZnodeDraft(this.image, this.moment, this.room);
+    const changeBytesMax = this.room.changeBytesMax - this.#changeBytes;
+    return new ZnodeDraft(this.image, this.moment, { ...this.room, changeBytesMax });
   }
 
   adopt({ znodes, changes, changeBytes }: ZnodeDraft): void {

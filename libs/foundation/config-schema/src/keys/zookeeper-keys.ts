@@ -4,6 +4,18 @@ const differs = "ZooKeeper's key of zoo.cfg, under a prefix.";
 
 /** What ZooKeeper clients are allowed, by the shim and by the controller that decides their writes; the names in the texts are those of ZooKeeper's own configuration. */
 export const ZOOKEEPER_KEYS = {
+  'zookeeper.kafka.chroot': {
+    type: 'string',
+    default: '/',
+    form: {
+      pattern: /^(none|\/|(?!\/zookeeper(\/|$))(\/[\w-][\w.-]{0,62}){1,16})$/,
+      text: 'none, or a path such as / or /kafka that is outside /zookeeper',
+    },
+    scope: 'zookeeper',
+    update: 'read-only',
+    doc: "Where the shim shows Kafka's metadata as read-only znodes (/brokers/ids, /controller and so on); none shows no metadata and reserves no path for Kafka. Set the same value on every shim.",
+    differs: 'Not a Kafka or ZooKeeper key.',
+  },
   'zookeeper.tick.time.ms': {
     type: 'int',
     default: '2000',

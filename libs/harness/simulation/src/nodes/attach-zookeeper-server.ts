@@ -16,6 +16,7 @@ const SETTINGS: ZookeeperSettings = {
   staleReadsMs: 2_000,
   watchLimits: { watcherBytesMax: 1_000_000, totalBytesMax: 10_000_000 },
   hiddenListener: 'INTERNAL',
+  kafkaChroot: '/',
   configuration: {},
   environment: {},
 };

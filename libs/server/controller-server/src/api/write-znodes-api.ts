@@ -1,5 +1,6 @@
 import { writeZnodesRpc } from '@milena/cluster-protocol';
-import { decideWrites, type WriteZnodesRequest, type WriteZnodesResponse } from '@milena/zookeeper';
+import { failure } from '@milena/model';
+import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesResponse } from '@milena/zookeeper';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from './controller-api';
 
@@ -10,6 +11,8 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
     const { zookeeper, options } = controller;
     const refusal = zookeeper.refusal();
     if (refusal !== undefined) return { ok: false, error: refusal };
+    if (!isKafkaChroot(request.kafkaChroot ?? '/'))
+      return failure('INVALID_REQUEST', 'kafka_chroot must be none or a path outside /zookeeper');
     const packets = request.clients.flatMap((client) => client.packets);
     const bytes = packets.reduce((sum, packet) => sum + packet.length, 0);
     return zookeeper.admission.admit({ changes: packets.length, bytes }, () => {

@@ -22,6 +22,7 @@ export const SCENE_SETTINGS: ZookeeperSettings = {
   staleReadsMs: 3_000,
   watchLimits: { watcherBytesMax: 10_000, totalBytesMax: 20_000 },
   hiddenListener: 'INTERNAL',
+  kafkaChroot: '/',
   configuration: { clientPort: 2181, tickTime: 500 },
   environment: { 'host.name': 'scene' },
 };
