@@ -96,6 +96,8 @@ function createObserver(
     logFolder: config.metadataFolder,
     // The logs of a broker lock their own folder.
     locksLogFolder: !config.roles.broker || !config.dataFolders.includes(config.metadataFolder),
+    // A shim that restarts without a quorum serves read-only sessions from its disk.
+    persistsCommittedOffset: config.endpoints.zookeeper !== undefined,
     connector,
     staticVoters: config.quorum.voters,
     bootstrapServers: config.quorum.bootstrap,

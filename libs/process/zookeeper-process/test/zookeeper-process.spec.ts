@@ -174,6 +174,25 @@ describe('a shim process', () => {
     expect(readServerPacket((await moved.packet())!)).toMatchObject({ xid: -8, error: 0 });
   });
 
+  it('serves read-only sessions from its own disk after a restart without a quorum', async () => {
+    const { append, driver } = await startQuorum();
+    await append([registration(1)]);
+    const first = await startShim(301);
+    await until(() => first.shim.isReady());
+    await first.shim.stop();
+    shims.pop();
+    await driver.stop();
+    const { port, shim } = await startShim(301);
+    await until(async () => (await (await dial(port)).word('isro')) === 'ro');
+    const [strict, client] = [await dial(port), await dial(port)];
+    strict.connect({});
+    expect([await strict.packet(), shim.isReady()]).toEqual([undefined, false]);
+    client.connect({ readOnly: true });
+    expect(readConnectAnswer((await client.packet())!)).toMatchObject({ readOnly: true });
+    client.request(1, 'exists', bodyOf.watchable('/brokers/ids/1'));
+    expect(readServerPacket((await client.packet())!)).toMatchObject({ xid: 1, error: 0 });
+  });
+
   it('names the port that is taken', async () => {
     const { port, shim } = await startShim(301);
     await shim.stop();

@@ -58,6 +58,8 @@ export interface MetadataFollowerOptions {
   readonly onLeaderChange?: (leader: LeaderInfo) => void;
   /** Told of every change of leader that is in the log, in its place among what is published. */
   readonly onCommittedLeaderChange?: (change: CommittedLeaderChange) => void;
+  /** See MetadataLogListener.onLocalReplayDone. */
+  readonly onLocalReplayDone?: () => void;
 }
 
 /** A committed batch with its records decoded. */
@@ -77,6 +79,7 @@ interface Waiter {
  * Taking in a batch that was traced makes the span `metadata apply` in the trace of the request that caused it.
  */
 export class MetadataFollower implements MetadataLogListener {
+  readonly onLocalReplayDone?: () => void;
   #image = emptyImage;
   /** Replayed but not yet published. */
   #backlog: MetadataDelta | undefined;
@@ -90,6 +93,7 @@ export class MetadataFollower implements MetadataLogListener {
 
   constructor(private readonly options: MetadataFollowerOptions) {
     this.#isCurrent = options.publishFrom === undefined;
+    if (options.onLocalReplayDone !== undefined) this.onLocalReplayDone = options.onLocalReplayDone;
     if (options.snapshots === undefined) return;
     const { logger, ...settings } = options.snapshots;
     this.#generator = new SnapshotGenerator({

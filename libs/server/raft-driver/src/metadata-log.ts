@@ -75,6 +75,11 @@ export interface MetadataLogListener {
    */
   onDelivered?(end: Offset): void;
   /**
+   * A listener with this method does not wait for a leader after a restart: it is given the records that this node's disk
+   * marks as committed, and then this call, once. There is no call if the disk has no such records.
+   */
+  onLocalReplayDone?(): void;
+  /**
    * This node leads `epoch`, its epoch's first record is committed, and everything before `startOffset`, the first offset
    * of the epoch, has been delivered (KAFKA-15345). From here on `append` may be called with this epoch. What a former
    * leader left undone is done in `trace`.

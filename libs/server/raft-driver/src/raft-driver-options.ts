@@ -24,6 +24,8 @@ export interface RaftDriverOptions {
   readonly logFolder: string;
   /** Takes the folder's lock: set it when no LogDirectory of this process locks the same folder. */
   readonly locksLogFolder?: boolean;
+  /** Makes an observer persist its committed offset as a voter does, for MetadataLogListener.onLocalReplayDone. */
+  readonly persistsCommittedOffset?: boolean;
   readonly connector: Connector;
   /** Where the quorum's RPCs are served; methods are registered when the driver is made. A voter needs it. */
   readonly serviceHost?: ServiceHost;

@@ -5,7 +5,7 @@ import { type BootstrapVoters, INITIAL_QUORUM_STATE, type KraftUpgrade } from '@
 import { encodeBatch } from '@milena/record-batch';
 import { Ballast } from './storage/ballast';
 import { bootstrapVoters, quorumStateFormat } from './storage/bootstrap-voters';
-import { CommittedMark } from './log/committed-mark';
+import { CommittedMark, openObserverMark } from './log/committed-mark';
 import { refuseForgottenVotes, refuseMissingVotes } from './storage/forgotten-votes';
 import { metadataFolder } from './storage/format-storage';
 import { LogRepair, type LostRecords } from './log-repair';
@@ -191,9 +191,11 @@ class Driver implements RaftDriver {
     this.#log = opened.log;
     if (mark !== undefined) refuseForgottenVotes(folder, restored, { mark, log: opened.log });
     if (opened.lost !== undefined) await beginPendingRepair(platform.disk, folder);
+    if (mark === undefined && this.#options.persistsCommittedOffset === true)
+      this.#mark = await this.#openObserverMark(folder, opened.log);
     if (this.#phase !== 'starting') return;
     this.#phase = 'running';
-    const parts = { log: opened.log, snapshots: opened.snapshots, mark, bootstrap, folder, mayFetchAgain };
+    const parts = { log: opened.log, snapshots: opened.snapshots, mark: this.#mark, bootstrap, folder, mayFetchAgain };
     if (opened.lost === undefined) this.#takePart(parts);
     else this.#fetchAgain(opened.lost, parts);
   }
@@ -248,6 +250,12 @@ class Driver implements RaftDriver {
     if (role === 'observer') return undefined;
     const { disk, timers } = platform;
     return CommittedMark.open({ disk, timers, folder, onFatal: (error) => this.#fail(error) });
+  }
+
+  #openObserverMark(folder: string, log: PartitionLog): Promise<CommittedMark> {
+    const { disk, timers } = this.#options.platform;
+    const onFatal = (error: unknown): void => this.#fail(error);
+    return openObserverMark({ disk, timers, folder, onFatal, syncLog: () => log.flush() }, log.logEndOffset);
   }
 
   /** Static voters are told apart by id alone: the quorum would count such a replica, and its vote would be asked for. */

@@ -10,7 +10,7 @@ export interface RaftPumpOptions {
   readonly driver: RaftDriverOptions;
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
-  /** Keeps what a voter must never lose; observers need none. */
+  /** Keeps what a voter must never lose; an observer has one only with `persistsCommittedOffset`. */
   readonly mark: CommittedMark | undefined;
   /** See SnapshotVerification. */
   readonly mayFetchAgain: boolean;

@@ -106,7 +106,13 @@ class Pump implements RaftPump {
     this.#wantedState = options.restored;
     this.#metrics = this.#measure();
     const onFatal = (error: unknown): void => this.#fail(error);
-    this.#delivery = createCommitDelivery({ log: raftLog, snapshots, timers, onFatal });
+    this.#delivery = createCommitDelivery({
+      log: raftLog,
+      snapshots,
+      timers,
+      onFatal,
+      committedAtStart: minOffset(options.mark?.offset ?? ZERO_OFFSET, log.logEndOffset),
+    });
     this.#queue = this.#orderEffects();
     this.#snapshots = this.#keepSnapshots();
     this.#flush = this.#mergeFlushes();
@@ -266,6 +272,7 @@ class Pump implements RaftPump {
           this.#contact.answered(response);
           const endBefore = log.logEndOffset;
           this.#input(() => this.#raft.response(correlationId, response));
+          if (log.logEndOffset < endBefore) this.#delivery.truncated(log.logEndOffset);
           this.#metrics.fetched(Math.max(0, log.logEndOffset - endBefore));
           if (response.type === 'fetch' && response.error === 'NONE') this.#options.onFetched?.(response);
         },
@@ -352,8 +359,10 @@ class Pump implements RaftPump {
 
   /** What is committed and on this disk must be found there again. */
   #noteCommitted(): void {
-    const { mark, log } = this.#options;
-    mark?.note(minOffset(this.#highWatermark ?? ZERO_OFFSET, log.recoveryPoint));
+    const { mark, log, driver } = this.#options;
+    // An observer's mark syncs the log before it is written.
+    const stored = driver.role === 'observer' ? log.logEndOffset : log.recoveryPoint;
+    mark?.note(minOffset(this.#highWatermark ?? ZERO_OFFSET, stored));
   }
 
   #enter(leadership: Leadership): void {

@@ -40,6 +40,7 @@ export class FollowedTree {
   readonly #waiters = new Set<Waiter>();
   #isClosed = false;
   #takesZnodes = false;
+  #isRestored = false;
 
   constructor(private readonly options: FollowedTreeOptions) {
     const { platform, metadataLog, clusterId, hiddenListener, kafkaChroot, snapshotTriggers: triggers } = options;
@@ -53,6 +54,9 @@ export class FollowedTree {
         this.#apply((onEvent) => this.tree.apply({ delta, image, change: changeOf(batch) }, onEvent));
       },
       onCommittedLeaderChange: (change) => this.#applyLeaderChange(change),
+      onLocalReplayDone: () => {
+        this.#isRestored = true;
+      },
     });
     this.#follower.start();
   }
@@ -60,6 +64,11 @@ export class FollowedTree {
   /** Whether the cluster has the feature by which the log holds znodes. */
   get takesZnodes(): boolean {
     return this.#takesZnodes;
+  }
+
+  /** Whether the tree has all that was known to be committed before this node restarted. False on a new node. */
+  get isRestored(): boolean {
+    return this.#isRestored;
   }
 
   /** Resolves to whether the tree reached `zxid` within `timeoutMs`. */

@@ -49,7 +49,8 @@ function answer(word: AnsweredWord, { settings, serving }: FourLetterFacts): str
     case 'envi':
       return `Environment:\n${settingsText({ 'zookeeper.version': settings.version, ...settings.environment })}`;
     case 'isro':
-      return serving?.status.mode === 'observer' ? 'rw' : 'ro';
+      if (serving === undefined) return 'null';
+      return serving.status.mode === 'read-only' ? 'ro' : 'rw';
     default:
       return serving === undefined ? NOT_SERVING : answerFrom(word, serving);
   }

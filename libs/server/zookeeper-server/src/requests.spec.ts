@@ -153,6 +153,6 @@ describe('four-letter words', () => {
   it('say so while nothing is served', () => {
     const scene = new ShimScene();
     expect(scene.server.answerWord('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
-    expect([scene.server.answerWord('ruok'), scene.server.answerWord('isro')]).toEqual(['imok', 'ro']);
+    expect([scene.server.answerWord('ruok'), scene.server.answerWord('isro')]).toEqual(['imok', 'null']);
   });
 });

@@ -77,7 +77,7 @@ class Server implements ZookeeperServer {
   constructor(options: ZookeeperServerOptions) {
     const { platform, settings, metadataLog, controllerChannel, sha1, logins } = options;
     this.#options = options;
-    this.#availability = new Availability(metadataLog, settings.staleReadsMs);
+    this.#availability = new Availability(metadataLog, settings);
     this.#watches = new WatchRegistry(settings.watchLimits);
     this.#statistics = new RequestStatistics(platform.meter);
     const callController = createCallController(controllerChannel, platform);
@@ -166,15 +166,9 @@ class Server implements ZookeeperServer {
   }
 
   #service(acceptsReadOnly: boolean): 'none' | 'full' | 'read-only' {
-    switch (this.#availability.state) {
-      case 'following':
-      case 'stale':
-        return 'full';
-      case 'starting':
-        return 'none';
-      case 'lost':
-        return acceptsReadOnly ? 'read-only' : 'none';
-    }
+    const { state, isReadOnly } = this.#availability;
+    if (isReadOnly && acceptsReadOnly) return 'read-only';
+    return state === 'following' || state === 'stale' ? 'full' : 'none';
   }
 
   #tree(): ClientTree {
@@ -203,8 +197,13 @@ class Server implements ZookeeperServer {
   #look(): void {
     const { clock, timers, logger } = this.#options.platform;
     const nowMs = clock.monotonicMs();
-    const before = this.#availability.state;
-    const state = this.#availability.check(nowMs, this.#followed?.tree.lastZxid);
+    const { state: before, isReadOnly: wasReadOnly } = this.#availability;
+    const isRestored = this.#followed?.isRestored === true;
+    const state = this.#availability.check(nowMs, { lastZxid: this.#tree().lastZxid, isRestored });
+    if (this.#availability.isReadOnly && !wasReadOnly) {
+      // A handshake that waits for a controller would delay the read-only session that its client can have now.
+      for (const client of this.#clients.all()) if (client.session === undefined) client.close('read-only mode begins');
+    }
     if (state !== before) {
       logger.info('service of zookeeper clients changed', { state, before });
       if ((state === 'following') !== (before === 'following')) this.#options.onFollowing(state === 'following');
@@ -230,8 +229,8 @@ class Server implements ZookeeperServer {
   }
 
   /** Whether a client that can only read would fare better with a new connection. */
-  #couldWrite({ attached }: Session): boolean {
-    return attached === undefined && this.isFollowing() && this.#parts.takesZnodes();
+  #couldWrite({ attached, isReadOnly }: Session): boolean {
+    return attached === undefined && this.isFollowing() && (isReadOnly || this.#parts.takesZnodes());
   }
 
   #status(): ServerStatus | undefined {
@@ -241,7 +240,7 @@ class Server implements ZookeeperServer {
     const clients = this.#clients.all();
     return {
       version: this.#options.settings.version,
-      mode: state === 'lost' ? 'read-only' : 'observer',
+      mode: this.#availability.isReadOnly ? 'read-only' : 'observer',
       latencyMs: this.#statistics.latencyMs,
       received: this.#statistics.received,
       sent: this.#statistics.sent,

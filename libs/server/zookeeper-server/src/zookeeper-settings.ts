@@ -4,7 +4,7 @@ import type { SessionTimeouts, WatchLimits } from '@milena/zookeeper';
 export interface ZookeeperSettings {
   /** As in `3.8.4-<revision>, built on <date>`. */
   readonly version: string;
-  /** ZooKeeper's tickTime: a session expires within one tick after its timeout. */
+  /** ZooKeeper's tickTime: a session expires within one tick after its timeout. It also determines when read-only mode begins. */
   readonly tickMs: number;
   readonly sessionTimeouts: SessionTimeouts;
   /** How long reads are answered after the quorum was lost. */

@@ -29,7 +29,7 @@ export interface ServerStatus {
 
 /** The answer to `srvr`. */
 export function srvrText(status: ServerStatus): string {
-  return `Zookeeper version: ${status.version}\n${countersText(status)}`;
+  return `${headerText(status)}${countersText(status)}`;
 }
 
 /** The answer to `stat`: the same with the clients. */
@@ -37,7 +37,7 @@ export function statText(status: ServerStatus): string {
   const clients = status.clients.map(
     ({ address, queued, received, sent }) => ` /${address}[1](queued=${queued},recved=${received},sent=${sent})\n`,
   );
-  return `Zookeeper version: ${status.version}\nClients:\n${clients.join('')}\n${countersText(status)}`;
+  return `${headerText(status)}Clients:\n${clients.join('')}\n${countersText(status)}`;
 }
 
 /** The answer to `cons`: the clients and their sessions. */
@@ -74,6 +74,11 @@ export function settingsText(settings: Readonly<Record<string, string | number>>
   return Object.entries(settings)
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
+}
+
+function headerText({ version, mode }: ServerStatus): string {
+  const notice = mode === 'read-only' ? 'READ-ONLY mode; serving only read-only clients\n' : '';
+  return `Zookeeper version: ${version}\n${notice}`;
 }
 
 function countersText(status: ServerStatus): string {

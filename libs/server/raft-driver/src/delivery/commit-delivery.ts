@@ -13,6 +13,8 @@ export interface CommitDelivery {
   /** What is true now. Nothing is told before `run`. */
   leadership(leadership: Leadership): void;
   committed(highWatermark: Offset): void;
+  /** The log was truncated to `end`. Fatal if a listener may have replayed records beyond it. */
+  truncated(end: Offset): void;
   /** Tells what is not told yet: a part now, the rest soon. Called by a listener, it tells soon. */
   run(): void;
   /** As `run`, but never inside this call. */
@@ -27,12 +29,15 @@ export function createCommitDelivery(options: {
   readonly log: RaftLog;
   readonly snapshots: SnapshotStore;
   readonly timers: Timers;
+  /** The committed offset that this node found on its disk. */
+  readonly committedAtStart: Offset;
   onFatal(error: unknown): void;
 }): CommitDelivery {
   const { log, snapshots, timers, onFatal } = options;
   const progresses: ListenerProgress[] = [];
   const batches = new CommittedBatches(log);
   let highWatermark: Offset = ZERO_OFFSET;
+  let { committedAtStart } = options;
   let leadership: Leadership | undefined;
   let state: 'idle' | 'running' | 'changed while running' | 'closed' = 'idle';
   let scheduled = false;
@@ -41,7 +46,8 @@ export function createCommitDelivery(options: {
 
   function tell(progress: ListenerProgress): void {
     if (leadership !== undefined && !progress.isLoading) progress.tellLeader(leadership);
-    progress.deliverChunk(highWatermark, isOpen);
+    if (progress.isReplaying) progress.replayChunk(committedAtStart, isOpen);
+    else progress.deliverChunk(highWatermark, isOpen);
     if (!isOpen()) progress.close();
     else if (leadership !== undefined && !progress.isLoading) progress.tellActive(leadership);
   }
@@ -49,7 +55,10 @@ export function createCommitDelivery(options: {
   /** Whether somebody has more to be told afterwards. */
   function tellAll(): boolean {
     for (const progress of progresses) if (isOpen()) tell(progress);
-    return state === 'changed while running' || progresses.some(({ nextOffset }) => nextOffset < highWatermark);
+    return (
+      state === 'changed while running' ||
+      progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark)
+    );
   }
 
   function run(): void {
@@ -85,6 +94,12 @@ export function createCommitDelivery(options: {
     },
     committed(offset) {
       highWatermark = offset;
+    },
+    truncated(end) {
+      if (end >= committedAtStart) return;
+      committedAtStart = end;
+      if (!progresses.some(({ listener }) => listener.onLocalReplayDone !== undefined)) return;
+      onFatal(new Error(`the quorum lost committed metadata from offset ${end} on; restart this node to follow it`));
     },
     run,
     runSoon,

@@ -1,4 +1,12 @@
-import { addOffset, invariant, type Offset, type OffsetAndEpoch, type TimestampMs, ZERO_OFFSET } from '@milena/model';
+import {
+  addOffset,
+  invariant,
+  maxOffset,
+  type Offset,
+  type OffsetAndEpoch,
+  type TimestampMs,
+  ZERO_OFFSET,
+} from '@milena/model';
 import type { Leadership, RaftLog } from '@milena/raft';
 import type { BatchView } from '@milena/record-batch';
 import type { CommittedBatches } from './committed-batches';
@@ -42,11 +50,19 @@ export class ListenerProgress {
   /** Epoch of the `onLeader` that no `onResigned` followed yet. */
   #activeEpoch: number | undefined;
   #loading: Loading | undefined;
+  #isReplaying: boolean;
 
   constructor(
     readonly listener: MetadataLogListener,
     private readonly sources: ListenerSources,
-  ) {}
+  ) {
+    this.#isReplaying = listener.onLocalReplayDone !== undefined;
+  }
+
+  /** Whether the listener is still to be given the committed records on this node's disk. */
+  get isReplaying(): boolean {
+    return this.#isReplaying;
+  }
 
   /** Everything before it was delivered. */
   get nextOffset(): Offset {
@@ -95,6 +111,15 @@ export class ListenerProgress {
     if (mayGoOn() && !this.isLoading) this.listener.onDelivered?.(this.#nextOffset);
   }
 
+  /** Delivers the next chunk of what is known to be committed without a leader: a snapshot, and the log before `committed`. */
+  replayChunk(committed: Offset, mayGoOn: () => boolean): void {
+    const snapshotEnd = this.#loading?.id.offset ?? this.#dueSnapshot()?.offset ?? ZERO_OFFSET;
+    this.deliverChunk(maxOffset(committed, snapshotEnd), mayGoOn);
+    if (!mayGoOn() || this.isLoading || this.#nextOffset < committed) return;
+    this.#isReplaying = false;
+    if (this.#nextOffset > 0) this.listener.onLocalReplayDone?.();
+  }
+
   #deliverBatches(highWatermark: Offset, mayGoOn: () => boolean): void {
     for (const batch of this.sources.batches.next(this.#nextOffset, highWatermark)) {
       if (!mayGoOn()) return;
@@ -105,14 +130,18 @@ export class ListenerProgress {
     }
   }
 
-  /** Whether a snapshot was due: to begin with, or because the log no longer holds what comes next. */
-  #beginSnapshot(highWatermark: Offset, mayGoOn: () => boolean): boolean {
+  /** The snapshot to deliver next: to begin with, or because the log no longer holds what comes next. */
+  #dueSnapshot(): OffsetAndEpoch | undefined {
     const { log, snapshots } = this.sources;
-    const { latest } = snapshots;
-    const isDue = this.#nextOffset === 0 || this.#nextOffset < log.startOffset();
-    if (!isDue || latest === undefined) return false;
+    return this.#nextOffset === 0 || this.#nextOffset < log.startOffset() ? snapshots.latest : undefined;
+  }
+
+  /** Whether a snapshot was due. */
+  #beginSnapshot(highWatermark: Offset, mayGoOn: () => boolean): boolean {
+    const latest = this.#dueSnapshot();
+    if (latest === undefined) return false;
     invariant(latest.offset <= highWatermark, 'a snapshot holds committed records only', { latest, highWatermark });
-    const snapshot = snapshots.load(latest);
+    const snapshot = this.sources.snapshots.load(latest);
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
     if (steps === undefined) this.#finishSnapshot(id, timestamp);

@@ -20,6 +20,7 @@ export class CommittedMark {
   readonly #file: DiskFile;
   readonly #timers: Timers;
   readonly #onFatal: (error: unknown) => void;
+  readonly #syncLog: (() => Promise<unknown>) | undefined;
   #written: Offset;
   #noted: Offset;
   #slot: number;
@@ -35,6 +36,7 @@ export class CommittedMark {
     this.path = pathIn(options.folder);
     this.#timers = options.timers;
     this.#onFatal = options.onFatal;
+    this.#syncLog = options.syncLog;
     const [first, second] = [readSlot(file, 0), readSlot(file, 1)];
     this.#written = maxOffset(first ?? ZERO_OFFSET, second ?? ZERO_OFFSET);
     this.#noted = this.#written;
@@ -62,7 +64,7 @@ export class CommittedMark {
     return this.#written;
   }
 
-  /** Everything before `committed` is committed and durable here; written a little later. */
+  /** Everything before `committed` is committed, and durable here unless there is `syncLog`; written a little later. */
   note(committed: Offset): void {
     if (committed <= this.#noted || this.#isClosed) return;
     this.#noted = committed;
@@ -76,6 +78,7 @@ export class CommittedMark {
   async write(): Promise<void> {
     const { file, mark } = { file: this.#file, mark: this.#noted };
     if (mark <= this.#written) return;
+    if (this.#syncLog !== undefined) await this.#syncLog();
     file.pwrite(slotOf(mark), this.#slot * SLOT_BYTES);
     await file.fdatasync();
     this.#written = mark;
@@ -100,8 +103,19 @@ export interface CommittedMarkOptions {
   readonly timers: Timers;
   /** The metadata log's folder. */
   readonly folder: string;
+  /** Called before each write of the mark, on a node that does not sync its log otherwise. */
+  readonly syncLog?: () => Promise<unknown>;
   /** A write or sync failed. */
   readonly onFatal: (error: unknown) => void;
+}
+
+/** Opens the mark of an observer. An observer may lose records, so a corrupt mark, or one beyond the log end, is discarded. */
+export async function openObserverMark(options: CommittedMarkOptions, logEndOffset: Offset): Promise<CommittedMark> {
+  const mark = await CommittedMark.open(options);
+  if (!mark.isDamaged && mark.offset <= logEndOffset) return mark;
+  await mark.close();
+  options.disk.removeFile(mark.path);
+  return CommittedMark.open(options);
 }
 
 /** The mark in a file that holds `content`; 0 when none can be read. For tools and the simulator. */

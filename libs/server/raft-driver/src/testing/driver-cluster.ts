@@ -103,6 +103,7 @@ export interface DriverClusterOptions {
   readonly voters: readonly number[];
   /** Whether the voters are those of the configuration, and formatted without a voter set (kraft.version 0). */
   readonly areStatic?: boolean;
+  readonly persistsCommittedOffset?: boolean;
   readonly seed?: number;
   readonly plantedBugs?: PlantedBugs;
   readonly logger?: Logger;
@@ -176,6 +177,7 @@ export class DriverCluster {
       role,
       logFolder: LOG_FOLDER,
       locksLogFolder: true,
+      persistsCommittedOffset: this.options.persistsCommittedOffset ?? false,
       connector: network.connector,
       ...(role === 'voter' ? { serviceHost: server, endpoint: endpointOf(nodeId) } : {}),
       bootstrapServers: bootstrapIds.map(endpointOf),
