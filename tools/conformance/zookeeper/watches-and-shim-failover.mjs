@@ -197,7 +197,7 @@ async function fourLetterWords(cluster) {
     mntr: /^(zk_\w+\t[^\n]*\n)+$/,
     conf: /^clientPort=\d+$/m,
     envi: /^Environment:\nzookeeper\.version=/,
-    cons: /^ \/[^\n]*sid=0x[0-9a-f]+,to=\d+\)$/m,
+    cons: /^ \/[^\n]*sid=0x[0-9a-f]+,lop=[A-Z2]+,est=\d+,to=\d+,lcxid=0x[0-9a-f]+,lzxid=0x[0-9a-f]+,lresp=\d+,llat=\d+,minlat=\d+,avglat=\d+,maxlat=\d+\)$/m,
     dump: /^SessionTracker dump:\nGlobal Sessions\(\d+\):\n(0x[0-9a-f]+\t\d+ms\n)+ephemeral nodes dump:\n/,
     wchs: /^\d+ connections watching \d+ paths\nTotal watches:\d+\n$/,
   };

@@ -74,8 +74,10 @@ export {
   srvrText,
   statText,
   type ClientStatus,
+  type ServerRole,
   type ServerStatus,
 } from './protocol/server-status';
+export { ConnectionStatistics } from './protocol/connection-statistics';
 export { dumpText, type ListedSessions } from './protocol/session-listing';
 export { encodeWatchEvent, type WatchEvent, type WatchEventType } from './protocol/watch-event';
 export { wchcText, wchpText, wchsText } from './protocol/watch-listing';

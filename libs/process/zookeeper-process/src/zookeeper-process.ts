@@ -21,6 +21,7 @@ import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
 import { createZookeeperListener, type ZookeeperListener } from '@milena/zookeeper-listener';
 import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-server';
+import { serverRole } from './server-role';
 import { listenerLimits, shimSettings } from './shim-settings';
 
 /** Name under which the health service speaks for all services. */
@@ -89,9 +90,10 @@ class RunningShim implements ZookeeperProcess {
       health: this.#health,
     });
     const logins = security.logins('ZOOKEEPER');
+    const settings = shimSettings(config);
     this.#server = createZookeeperServer({
       platform,
-      settings: shimSettings(config),
+      settings,
       metadataLog,
       snapshotTriggers: snapshotTriggers(config.server),
       controllerChannel: this.#channel,
@@ -100,6 +102,12 @@ class RunningShim implements ZookeeperProcess {
         isRequired: config.server.boolean('zookeeper.session.require.client.sasl.auth'),
         begin: (remoteAddress) => logins.beginDigest(remoteAddress),
       },
+      role: () =>
+        serverRole(metadataLog.describe(), {
+          nodeId: config.nodeId,
+          isController: config.roles.controller,
+          syncedSinceMs: platform.clock.wallMs() - settings.staleReadsMs,
+        }),
       onFollowing: (isFollowing) => this.#health.setServing(WHOLE_SERVER, isFollowing),
     });
     this.#listener = createZookeeperListener({

@@ -1,4 +1,4 @@
-import type { Session, WatchEvent } from '@milena/zookeeper';
+import type { ConnectionStatistics, Session, WatchEvent } from '@milena/zookeeper';
 import type { ClientChannel } from './client-channel';
 
 /** A client as those see it who keep or look after all of them. */
@@ -16,6 +16,7 @@ export interface AttachedClient {
   readonly sent: number;
   /** Requests that are not answered yet. */
   readonly outstanding: number;
+  readonly statistics: ConnectionStatistics;
   readonly channel: ClientChannel;
   /** Whether nothing more is sent to it. */
   readonly isClosing: boolean;

@@ -50,7 +50,7 @@ function answer(word: AnsweredWord, { settings, serving }: FourLetterFacts): str
       return `Environment:\n${settingsText({ 'zookeeper.version': settings.version, ...settings.environment })}`;
     case 'isro':
       if (serving === undefined) return 'null';
-      return serving.status.mode === 'read-only' ? 'ro' : 'rw';
+      return serving.status.role.mode === 'read-only' ? 'ro' : 'rw';
     default:
       return serving === undefined ? NOT_SERVING : answerFrom(word, serving);
   }

@@ -150,8 +150,10 @@ export class RequestQueue {
     if (closing !== undefined) this.client.close(closing);
   }
 
-  #answered({ operation, receivedMs }: WaitingRequest): void {
+  #answered({ header, operation, receivedMs }: WaitingRequest): void {
     if (operation === undefined) return;
-    this.parts.statistics.answered(operation, this.parts.platform.clock.monotonicMs() - receivedMs);
+    const sentMs = this.parts.platform.clock.monotonicMs();
+    this.parts.statistics.answered(operation, sentMs - receivedMs);
+    this.client.statistics.record({ operation, xid: header.xid, zxid: this.parts.tree().lastZxid, receivedMs, sentMs });
   }
 }

@@ -138,7 +138,7 @@ describe('four-letter words', () => {
     client.watch('getData', '/mine');
     client.watch('getChildren', '/mine');
     client.watch('getChildren', '/');
-    expect(scene.server.answerWord('cons')).toBe(` /10.0.0.1:1[1](queued=0,recved=5,sent=5,sid=${id},to=6000)\n\n`);
+    expect(scene.server.answerWord('cons')).toContain(` /10.0.0.1:1[1](queued=0,recved=5,sent=5,sid=${id},lop=GETC,`);
     expect(scene.server.answerWord('dump')).toMatch(
       new RegExp(
         `^SessionTracker dump:\nGlobal Sessions\\(1\\):\n${id}\t6000ms\n` +

@@ -1,4 +1,11 @@
-import { encodeWatchEvent, MalformedInput, sessionIdText, type Session, type WatchEvent } from '@milena/zookeeper';
+import {
+  ConnectionStatistics,
+  encodeWatchEvent,
+  MalformedInput,
+  sessionIdText,
+  type Session,
+  type WatchEvent,
+} from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 import type { ClientChannel, ClientConnection } from './client-channel';
 import { handshake } from './handshake';
@@ -10,6 +17,7 @@ const DEFERRED_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The connection of one client: its handshake, then its requests, with its watch events between the replies. */
 export class ServedClient implements AttachedClient, ClientConnection {
+  readonly statistics: ConnectionStatistics;
   #requests: RequestQueue | undefined;
   #isClosing = false;
   #isSessionClosed = false;
@@ -28,6 +36,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     readonly channel: ClientChannel,
     private readonly parts: ServerParts,
   ) {
+    this.statistics = new ConnectionStatistics(parts.platform.clock.wallMs());
     this.#lastHeardMs = parts.platform.clock.monotonicMs();
   }
 
@@ -174,6 +183,8 @@ export class ServedClient implements AttachedClient, ClientConnection {
       attach: (session) => {
         this.#requests = new RequestQueue(this, session, this.parts);
         this.parts.clients.attach(this, session.id);
+        const [zxid, sentMs] = [this.parts.tree().lastZxid, this.parts.platform.clock.monotonicMs()];
+        this.statistics.record({ operation: 'createSession', xid: 0, zxid, receivedMs: session.askedMs, sentMs });
       },
     });
   }

@@ -2,7 +2,14 @@ import type { ZnodeEvent, ZnodesImage } from '@milena/metadata';
 import { invariant } from '@milena/model';
 import type { Platform, Timer } from '@milena/platform';
 import type { CallSeries, ControllerCalls, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
-import { notWhitelisted, WatchRegistry, type ClientTree, type ServerStatus, type Session } from '@milena/zookeeper';
+import {
+  notWhitelisted,
+  WatchRegistry,
+  type ClientTree,
+  type ServerRole,
+  type ServerStatus,
+  type Session,
+} from '@milena/zookeeper';
 import { Availability, type FollowedLog } from './availability';
 import { createCallController } from './call-controller';
 import type { ClientChannel, ClientConnection } from './client-channel';
@@ -38,6 +45,8 @@ export interface ZookeeperServerOptions {
   readonly sha1: Sha1;
   /** Where the port has SASL. */
   readonly logins?: SaslLogins | undefined;
+  /** The role of this node in the metadata quorum, for the four-letter words. */
+  readonly role: () => ServerRole;
   /** Told when it begins or ceases to follow a live quorum. */
   readonly onFollowing: (isFollowing: boolean) => void;
 }
@@ -240,12 +249,13 @@ class Server implements ZookeeperServer {
     const clients = this.#clients.all();
     return {
       version: this.#options.settings.version,
-      mode: this.#availability.isReadOnly ? 'read-only' : 'observer',
+      role: this.#availability.isReadOnly ? { mode: 'read-only' } : this.#options.role(),
       latencyMs: this.#statistics.latencyMs,
       received: this.#statistics.received,
       sent: this.#statistics.sent,
-      clients: clients.map(({ channel, outstanding, received, sent, session }) => ({
+      clients: clients.map(({ channel, outstanding, received, sent, session, statistics }) => ({
         session,
+        statistics,
         address: channel.remoteAddress,
         queued: outstanding,
         received,

@@ -1,4 +1,5 @@
 import { sessionIdText } from '../sessions/session-id';
+import type { ConnectionStatistics } from './connection-statistics';
 
 /** One client, as `stat` and `cons` list it. */
 export interface ClientStatus {
@@ -7,15 +8,21 @@ export interface ClientStatus {
   readonly queued: number;
   readonly received: number;
   readonly sent: number;
+  readonly statistics: ConnectionStatistics;
   /** Undefined until hands are shaken. */
   readonly session: { readonly id: bigint; readonly timeoutMs: number } | undefined;
 }
+
+/** A server's role in the quorum. `syncedFollowers` counts the other voters that keep up with the leader. */
+export type ServerRole =
+  | { readonly mode: 'leader'; readonly syncedFollowers: number }
+  | { readonly mode: 'follower' | 'observer' | 'standalone' | 'read-only' };
 
 /** What the four-letter words tell of a server. */
 export interface ServerStatus {
   /** As in `3.8.4-<revision>, built on <date>`; tools take the numbers in front. */
   readonly version: string;
-  readonly mode: 'observer' | 'read-only';
+  readonly role: ServerRole;
   readonly latencyMs: { readonly min: number; readonly avg: number; readonly max: number };
   readonly received: number;
   readonly sent: number;
@@ -42,8 +49,8 @@ export function statText(status: ServerStatus): string {
 
 /** The answer to `cons`: the clients and their sessions. */
 export function consText({ clients }: Pick<ServerStatus, 'clients'>): string {
-  const lines = clients.map(({ address, queued, received, sent, session }) => {
-    const told = session === undefined ? '' : `,sid=${sessionIdText(session.id)},to=${session.timeoutMs}`;
+  const lines = clients.map(({ address, queued, received, sent, session, statistics }) => {
+    const told = session === undefined ? '' : `,sid=${sessionIdText(session.id)}${statistics.text(session.timeoutMs)}`;
     return ` /${address}[1](queued=${queued},recved=${received},sent=${sent}${told})\n`;
   });
   return `${lines.join('')}\n`;
@@ -51,10 +58,10 @@ export function consText({ clients }: Pick<ServerStatus, 'clients'>): string {
 
 /** The answer to `mntr`: one `zk_name<tab>value` a line. */
 export function mntrText(status: ServerStatus): string {
-  const { latencyMs } = status;
+  const { latencyMs, role } = status;
   const values: readonly (readonly [name: string, value: string | number])[] = [
     ['version', status.version],
-    ['server_state', status.mode],
+    ['server_state', role.mode],
     ['avg_latency', latencyMs.avg.toFixed(4)],
     ['max_latency', Math.round(latencyMs.max)],
     ['min_latency', Math.round(latencyMs.min)],
@@ -65,6 +72,7 @@ export function mntrText(status: ServerStatus): string {
     ['znode_count', status.znodeCount],
     ['watch_count', status.watchCount],
     ['ephemerals_count', status.ephemeralCount],
+    ...(role.mode === 'leader' ? [['synced_followers', role.syncedFollowers] as const] : []),
   ];
   return values.map(([name, value]) => `zk_${name}\t${value}\n`).join('');
 }
@@ -76,8 +84,8 @@ export function settingsText(settings: Readonly<Record<string, string | number>>
     .join('');
 }
 
-function headerText({ version, mode }: ServerStatus): string {
-  const notice = mode === 'read-only' ? 'READ-ONLY mode; serving only read-only clients\n' : '';
+function headerText({ version, role }: ServerStatus): string {
+  const notice = role.mode === 'read-only' ? 'READ-ONLY mode; serving only read-only clients\n' : '';
   return `Zookeeper version: ${version}\n${notice}`;
 }
 
@@ -90,7 +98,7 @@ function countersText(status: ServerStatus): string {
     `Connections: ${status.clients.length}`,
     `Outstanding: ${status.outstanding}`,
     `Zxid: 0x${status.zxid.toString(16)}`,
-    `Mode: ${status.mode}`,
+    `Mode: ${status.role.mode}`,
     `Node count: ${status.znodeCount}`,
     '',
   ].join('\n');

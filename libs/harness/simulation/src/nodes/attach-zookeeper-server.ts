@@ -44,6 +44,7 @@ export function attachZookeeperServer(options: AttachZookeeperServerOptions): vo
     snapshotTriggers: { recordBytesMax: Infinity, intervalMs: 0 },
     controllerChannel,
     sha1: (bytes) => bytes,
+    role: () => ({ mode: 'observer' }),
     onFollowing: () => undefined,
   });
   const host = network.server(ZOOKEEPER_PORT);

@@ -7,6 +7,7 @@ import {
   type VirtualTime,
 } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
+import type { ServerRole } from '@milena/zookeeper';
 import type { ClientChannel, ClientConnection } from '../client-channel';
 import type { SaslLogins } from '../sasl-login';
 import { createZookeeperServer, type ZookeeperServer } from '../zookeeper-server';
@@ -34,6 +35,7 @@ export class ShimScene {
   readonly following: boolean[] = [];
   /** Whether the shim hears of the quorum. */
   isHealthy = true;
+  role: ServerRole = { mode: 'observer' };
   #held: (() => void)[] | undefined;
   #clients = 0;
 
@@ -62,6 +64,7 @@ export class ShimScene {
       controllerChannel: cluster,
       sha1: (bytes) => Buffer.from(`sha1 of ${bytes.toString()}`),
       logins,
+      role: () => this.role,
       onFollowing: (isFollowing) => this.following.push(isFollowing),
     });
   }
