@@ -7,6 +7,7 @@ const MAP = 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL';
 const SHIM = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://:2181,GRPC://localhost:1 ${MAP},ZOOKEEPER:SASL_PLAINTEXT`;
 const SHARED_SASL =
   'listeners=SASL_PLAINTEXT://:9092 security.inter.broker.protocol=SASL_PLAINTEXT sasl.enabled.mechanisms=SCRAM-SHA-256';
+const TWO_PORTS = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://localhost:2181,ZOOKEEPER_SECURE://:2281,GRPC://localhost:1 ${MAP}`;
 const USERS = 'listener.name.zookeeper.digest-md5.sasl.jaas.config=Module\trequired\tuser_ann="pencil";';
 
 function problems(keys: string): string {
@@ -23,6 +24,7 @@ describe('a configuration', () => {
     `${SHIM} ${USERS}`,
     `${SHARED_SASL} ${MAP}`,
     `${SHARED_SASL} allow.unauthenticated.network.access=true`,
+    `${TWO_PORTS},ZOOKEEPER_SECURE:SSL listener.name.zookeeper_secure.ssl.client.auth=required`,
   ])('may have %s', (keys) => expect(problems(keys)).toBe(''));
 
   it.each([
@@ -44,6 +46,9 @@ describe('a configuration', () => {
     [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],
     [`${PUBLISHED} ${MAP},OUT:TLS`, /a security protocol is one of/],
     [SHIM, /ZOOKEEPER has no users/],
+    [TWO_PORTS, /ZOOKEEPER_SECURE needs TLS/],
+    [`${TWO_PORTS},ZOOKEEPER_SECURE:SSL`, /ZOOKEEPER_SECURE.*anybody/],
+    [`${TWO_PORTS},ZOOKEEPER_SECURE:SASL_SSL ${USERS}`, /ZOOKEEPER_SECURE has no users/],
     [`${SHIM} ${USERS} zookeeper.session.require.client.sasl.auth=false`, /ZOOKEEPER.*anybody/],
     ['authorizer.class.name=com.example.Mine', /StandardAuthorizer/],
   ])('may not have %s', (keys, told) => expect(problems(keys)).toMatch(told));

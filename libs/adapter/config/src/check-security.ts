@@ -57,11 +57,14 @@ function* ofServices(config: NodeConfig): Iterable<Finding> {
 }
 
 function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, security }: NodeConfig): Iterable<Finding> {
-  const others = Object.entries({ GRPC: admin?.grpc, HTTP: admin?.http, ZOOKEEPER: zookeeper?.client });
+  if (zookeeper?.secureClient !== undefined && !security('ZOOKEEPER_SECURE').hasTls)
+    yield [MAP, 'the listener ZOOKEEPER_SECURE needs TLS; add ZOOKEEPER_SECURE:SSL or ZOOKEEPER_SECURE:SASL_SSL'];
+  const ofShim = { ZOOKEEPER: zookeeper?.client, ZOOKEEPER_SECURE: zookeeper?.secureClient };
+  const others = Object.entries({ GRPC: admin?.grpc, HTTP: admin?.http, ...ofShim });
   for (const [name, bind] of [...listeners.clients.map(({ name, bind }) => [name, bind] as const), ...others]) {
     if (bind === undefined) continue;
     const listener = security(name);
-    const isZookeeper = bind === zookeeper?.client;
+    const isZookeeper = Object.values(ofShim).includes(bind);
     if (listener.hasSasl) yield* isZookeeper ? ofDigest(listener) : ofSasl(listener);
     const needsLogin =
       listener.hasSasl && (!isZookeeper || server.boolean('zookeeper.session.require.client.sasl.auth'));
@@ -80,11 +83,11 @@ function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Ite
   ];
 }
 
-function* ofDigest({ keys }: ListenerSecurity): Iterable<Finding> {
+function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
   if (!/\suser_\S/.test(keys('DIGEST-MD5').text('sasl.jaas.config') ?? ''))
     yield [
       MAP,
-      'ZOOKEEPER has no users; name them as user_NAME="PASSWORD" in listener.name.zookeeper.digest-md5.sasl.jaas.config',
+      `${name} has no users; name them as user_NAME="PASSWORD" in listener.name.${name.toLowerCase()}.digest-md5.sasl.jaas.config`,
     ];
 }
 

@@ -6,8 +6,12 @@ import { parseListeners } from './listeners';
 export interface ServiceEndpoints {
   /** Set on a gateway. */
   readonly admin?: { readonly grpc: Endpoint; readonly http: Endpoint };
-  /** Set on a ZooKeeper shim; `grpc` serves health checks. */
-  readonly zookeeper?: { readonly client: Endpoint; readonly grpc: Endpoint };
+  /** Set on a ZooKeeper shim; `secureClient` is an optional second client port with TLS; `grpc` serves health checks. */
+  readonly zookeeper?: {
+    readonly client: Endpoint;
+    readonly secureClient: Endpoint | undefined;
+    readonly grpc: Endpoint;
+  };
   /**
    * Where /metrics, /healthz and /readyz are served over HTTP. Unset where nobody wants it, and where a gateway in this
    * process serves them on its own HTTP listener.
@@ -23,24 +27,27 @@ export function serviceEndpoints(server: ServerConfig, problems: ConfigProblem[]
   const isGateway = roles.includes('gateway');
   const admin = isGateway ? endpoints(server, 'admin.listeners', ['GRPC', 'HTTP'], problems) : undefined;
   const zookeeper = roles.includes('zookeeper')
-    ? endpoints(server, 'zookeeper.listeners', ['ZOOKEEPER', 'GRPC'], problems)
+    ? endpoints(server, 'zookeeper.listeners', ['ZOOKEEPER', 'GRPC'], problems, 'ZOOKEEPER_SECURE')
     : undefined;
   const isMonitored = server.isGiven('monitor.listeners') ? server.list('monitor.listeners').length > 0 : !isGateway;
   const monitor = isMonitored ? endpoints(server, 'monitor.listeners', ['HTTP'], problems) : undefined;
   return {
     ...(admin && { admin: { grpc: admin.GRPC, http: admin.HTTP } }),
-    ...(zookeeper && { zookeeper: { client: zookeeper.ZOOKEEPER, grpc: zookeeper.GRPC } }),
+    ...(zookeeper && {
+      zookeeper: { client: zookeeper.ZOOKEEPER, secureClient: zookeeper.ZOOKEEPER_SECURE, grpc: zookeeper.GRPC },
+    }),
     ...(monitor && { monitor: monitor.HTTP }),
   };
 }
 
-/** The endpoints by name; undefined, and a problem, unless there is exactly one of each. */
-function endpoints<Name extends string>(
+/** The endpoints by name; undefined, and a problem, unless there is exactly one of each, and no other but `optional`. */
+function endpoints<Name extends string, Optional extends string = never>(
   server: ServerConfig,
   key: ListenersKey,
   names: readonly Name[],
   problems: ConfigProblem[],
-): Readonly<Record<Name, Endpoint>> | undefined {
+  optional?: Optional,
+): Readonly<Record<Name, Endpoint> & Partial<Record<Optional, Endpoint>>> | undefined {
   const parsed = parseListeners(server.list(key));
   const origin = server.isGiven(key) ? server.origin(key) : undefined;
   if (!parsed.ok) {
@@ -48,11 +55,13 @@ function endpoints<Name extends string>(
     return undefined;
   }
   const found = new Map<string, Endpoint>(parsed.value.map(({ name, endpoint }) => [name, endpoint]));
-  if (found.size !== names.length || names.some((name) => !found.has(name))) {
+  const required = [...found.keys()].filter((name) => name !== optional);
+  if (required.length !== names.length || names.some((name) => !found.has(name))) {
     const example = SERVER_KEYS[key].default;
-    const message = `must name ${names.join(' and ')}, as in ${example} (got ${JSON.stringify(server.text(key))})`;
+    const mayName = optional === undefined ? '' : ` (and may name ${optional})`;
+    const message = `must name ${names.join(' and ')}${mayName}, as in ${example} (got ${JSON.stringify(server.text(key))})`;
     problems.push({ origin, key, message });
     return undefined;
   }
-  return Object.fromEntries(found) as Record<Name, Endpoint>;
+  return Object.fromEntries(found) as Record<Name, Endpoint> & Partial<Record<Optional, Endpoint>>;
 }

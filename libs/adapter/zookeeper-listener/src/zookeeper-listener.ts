@@ -1,10 +1,11 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
-import { endpointText, KeyCounts, type Endpoint } from '@milena/model';
+import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
 import type { Handshake } from '@milena/tls';
 import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
+import { OpenConnections } from './open-connections';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
 /** What a listener is made of. */
@@ -17,6 +18,8 @@ export interface ZookeeperListenerOptions {
   readonly handshake?: Handshake | undefined;
   /** What differs from DEFAULT_LISTENER_LIMITS. */
   readonly limits?: Partial<ListenerLimits>;
+  /** Given to all listeners of a server, so that the connection limits hold for them together. */
+  readonly open?: OpenConnections;
   readonly logger: Logger;
   readonly meter: Meter;
 }
@@ -40,7 +43,7 @@ class Listener implements ZookeeperListener {
   readonly #server: Server;
   readonly #connections = new Set<AcceptedConnection>();
   readonly #shaking = new Set<Socket>();
-  readonly #perAddress = new KeyCounts<string>();
+  readonly #open: OpenConnections;
   readonly #received: Counter;
   readonly #sent: Counter;
   readonly #refused: Counter;
@@ -55,7 +58,7 @@ class Listener implements ZookeeperListener {
     this.#received = meter.counter('zookeeper_server_received_bytes_total', 'Bytes read from ZooKeeper clients.');
     this.#sent = meter.counter('zookeeper_server_sent_bytes_total', 'Bytes written to ZooKeeper clients.');
     this.#refused = meter.counter('zookeeper_server_refused_connections_total', 'Connections beyond a limit.');
-    meter.gauge('zookeeper_server_connections', 'Open ZooKeeper connections.', () => this.#connections.size);
+    this.#open = options.open ?? new OpenConnections(meter);
   }
 
   async start(): Promise<Endpoint> {
@@ -93,13 +96,13 @@ class Listener implements ZookeeperListener {
       socket.destroy();
       return;
     }
-    this.#perAddress.add(address);
+    this.#open.add(address);
     const { handshake } = this.#options;
     if (handshake === undefined) return this.#serve(socket, address);
     this.#shaking.add(socket);
     void handshake(socket).then((secured) => {
       this.#shaking.delete(socket);
-      if (secured === undefined) this.#perAddress.remove(address);
+      if (secured === undefined) this.#open.remove(address);
       else this.#serve(secured.socket, address, secured.principal);
     });
   }
@@ -122,14 +125,14 @@ class Listener implements ZookeeperListener {
   }
 
   #refusal(address: string): string | undefined {
-    if (this.#connections.size + this.#shaking.size >= this.#limits.connectionsMax) return 'too many connections';
-    const fromAddress = this.#perAddress.of(address);
+    if (this.#open.total >= this.#limits.connectionsMax) return 'too many connections';
+    const fromAddress = this.#open.of(address);
     return fromAddress >= this.#limits.connectionsPerAddressMax ? 'too many connections from this address' : undefined;
   }
 
   #forget(connection: AcceptedConnection, address: string): void {
     this.#connections.delete(connection);
-    this.#perAddress.remove(address);
+    this.#open.remove(address);
   }
 
   #enforceTimeouts(): void {

@@ -25,7 +25,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
     kafkaChroot: server.string('zookeeper.kafka.chroot'),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,
-      secureClientPort: -1,
+      secureClientPort: endpoints.zookeeper?.secureClient?.port ?? -1,
       dataDir: metadataFolder,
       dataLogDir: metadataFolder,
       tickTime: tickTimeMs,

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { NodeConfig } from '@milena/config';
-import { invariant } from '@milena/model';
+import { invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
@@ -19,7 +19,7 @@ import {
 } from '@milena/rpc';
 import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
-import { createZookeeperListener, type ZookeeperListener } from '@milena/zookeeper-listener';
+import { createZookeeperListener, OpenConnections, type ZookeeperListener } from '@milena/zookeeper-listener';
 import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
 import { listenerLimits, shimSettings } from './shim-settings';
@@ -65,7 +65,7 @@ class RunningShim implements ZookeeperProcess {
   readonly #health: HealthService;
   readonly #grpc: GrpcServer;
   readonly #server: ZookeeperServer;
-  readonly #listener: ZookeeperListener;
+  readonly #ports: readonly { readonly endpoint: Endpoint; readonly listener: ZookeeperListener }[];
   #isStopping = false;
 
   constructor(options: ZookeeperProcessOptions) {
@@ -89,7 +89,6 @@ class RunningShim implements ZookeeperProcess {
       handshake: security.handshake('GRPC', ['h2']),
       health: this.#health,
     });
-    const logins = security.logins('ZOOKEEPER');
     const settings = shimSettings(config);
     this.#server = createZookeeperServer({
       platform,
@@ -98,10 +97,6 @@ class RunningShim implements ZookeeperProcess {
       snapshotTriggers: snapshotTriggers(config.server),
       controllerChannel: this.#channel,
       sha1: (bytes) => createHash('sha1').update(bytes).digest(),
-      logins: logins && {
-        isRequired: config.server.boolean('zookeeper.session.require.client.sasl.auth'),
-        begin: (remoteAddress) => logins.beginDigest(remoteAddress),
-      },
       role: () =>
         serverRole(metadataLog.describe(), {
           nodeId: config.nodeId,
@@ -110,18 +105,11 @@ class RunningShim implements ZookeeperProcess {
         }),
       onFollowing: (isFollowing) => this.#health.setServing(WHOLE_SERVER, isFollowing),
     });
-    this.#listener = createZookeeperListener({
-      ...endpoints.client,
-      handshake: security.handshake('ZOOKEEPER'),
-      handler: {
-        accept: (socket) => this.#server.accept(socket),
-        answerWord: (word) => this.#server.answerWord(word),
-        wordOf: fourLetterWord,
-      },
-      limits: listenerLimits(config),
-      logger: platform.logger,
-      meter: platform.meter,
-    });
+    const open = new OpenConnections(platform.meter);
+    const ports = Object.entries({ ZOOKEEPER: endpoints.client, ZOOKEEPER_SECURE: endpoints.secureClient });
+    this.#ports = ports.flatMap(([name, endpoint]) =>
+      endpoint === undefined ? [] : [{ endpoint, listener: this.#createListener(name, endpoint, { security, open }) }],
+    );
   }
 
   async start(): Promise<void> {
@@ -130,10 +118,12 @@ class RunningShim implements ZookeeperProcess {
       throw new Error(listenErrorText(cause, endpoints.zookeeper?.grpc ?? { host: '', port: 0 }), { cause });
     });
     if (this.#isStopping) return;
-    await this.#listener.start().catch((cause: unknown) => {
-      throw new Error(listenErrorText(cause, endpoints.zookeeper?.client ?? { host: '', port: 0 }), { cause });
-    });
-    if (this.#isStopping) return;
+    for (const { endpoint, listener } of this.#ports) {
+      await listener.start().catch((cause: unknown) => {
+        throw new Error(listenErrorText(cause, endpoint), { cause });
+      });
+      if (this.#isStopping) return;
+    }
     void this.#node.clusterId().then((clusterId) => {
       if (!this.#isStopping) this.#server.start(clusterId);
     });
@@ -153,9 +143,36 @@ class RunningShim implements ZookeeperProcess {
     this.#isStopping = true;
     this.#health.setServing(WHOLE_SERVER, false);
     this.#server.stop();
-    await this.#listener.stop();
+    await Promise.all(this.#ports.map(({ listener }) => listener.stop()));
     if (this.#options.node === undefined) await this.#node.metadataLog.stop();
     this.#channel.close();
     await this.#grpc.stop(DRAIN_MS);
+  }
+
+  #createListener(
+    name: string,
+    endpoint: Endpoint,
+    { security, open }: { readonly security: NodeSecurity; readonly open: OpenConnections },
+  ): ZookeeperListener {
+    const { config } = this.#options;
+    const { logger, meter } = this.#node.platform;
+    const sasl = security.logins(name);
+    const logins = sasl && {
+      isRequired: config.server.boolean('zookeeper.session.require.client.sasl.auth'),
+      begin: (remoteAddress: string) => sasl.beginDigest(remoteAddress),
+    };
+    return createZookeeperListener({
+      ...endpoint,
+      handshake: security.handshake(name),
+      handler: {
+        accept: (socket) => this.#server.accept(socket, logins),
+        answerWord: (word) => this.#server.answerWord(word, logins),
+        wordOf: fourLetterWord,
+      },
+      limits: listenerLimits(config),
+      open,
+      logger,
+      meter,
+    });
   }
 }

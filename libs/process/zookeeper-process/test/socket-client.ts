@@ -9,7 +9,7 @@ export class SocketClient {
   #isEnded = false;
   #changed: () => void = () => undefined;
 
-  private constructor(private readonly socket: Socket) {
+  constructor(private readonly socket: Socket) {
     socket.on('data', (chunk: Buffer) => {
       this.#received = Buffer.concat([this.#received, chunk]);
       this.#changed();

@@ -1,5 +1,6 @@
 import type { ConnectionStatistics, Session, WatchEvent } from '@milena/zookeeper';
 import type { ClientChannel } from './client-channel';
+import type { SaslLogins } from './sasl-login';
 
 /** A client as those see it who keep or look after all of them. */
 export interface AttachedClient {
@@ -18,6 +19,8 @@ export interface AttachedClient {
   readonly outstanding: number;
   readonly statistics: ConnectionStatistics;
   readonly channel: ClientChannel;
+  /** Undefined if its port has no SASL. */
+  readonly logins: SaslLogins | undefined;
   /** Whether nothing more is sent to it. */
   readonly isClosing: boolean;
   /** Sends a reply. */

@@ -3,7 +3,7 @@ import { ShimScene } from './testing/shim-scene';
 
 describe('read-only mode', () => {
   it('begins soon after the quorum is lost, long before zookeeper.sync.limit', async () => {
-    const scene = await ShimScene.started({ staleReadsMs: 10_000 });
+    const scene = await ShimScene.started({ staleReadsMs: 10_000, tickMs: 2_000 });
     const established = await scene.connected({ timeoutMs: 10_000 });
     scene.isHealthy = false;
     scene.cluster.isReachable = false;

@@ -40,10 +40,10 @@ describe('where clients have to log in', () => {
   });
 
   it('no word tells of znodes, sessions or clients', async () => {
-    const { server } = await shim(true);
-    expect(server.answerWord('ruok')).toBe('imok');
+    const { server, logins } = await shim(true);
+    expect(server.answerWord('ruok', logins)).toBe('imok');
     for (const word of ['dump', 'cons', 'stat', 'wchc', 'wchp', 'conf', 'envi'])
-      expect(server.answerWord(word)).toContain('not in the whitelist');
+      expect(server.answerWord(word, logins)).toContain('not in the whitelist');
   });
 });
 

@@ -10,6 +10,7 @@ import type { AttachedClient } from './attached-client';
 import type { ClientChannel, ClientConnection } from './client-channel';
 import { handshake } from './handshake';
 import { RequestQueue } from './request-queue';
+import type { SaslLogins } from './sasl-login';
 import type { ServerParts } from './server-parts';
 
 /** Bytes of deferred packets at which the connection is closed. The client recovers its watch events with setWatches. */
@@ -55,6 +56,10 @@ export class ServedClient implements AttachedClient, ClientConnection {
 
   get hasDeferredPackets(): boolean {
     return this.#deferred.length > 0;
+  }
+
+  get logins(): SaslLogins | undefined {
+    return this.parts.logins;
   }
 
   get received(): number {

@@ -10,7 +10,7 @@ import type { SessionRenewal } from './session-renewal';
 import type { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
-/** What all clients of a server share. */
+/** What all clients of one port of a server share. */
 export interface ServerParts {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly settings: ZookeeperSettings;

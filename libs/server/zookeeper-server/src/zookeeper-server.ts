@@ -43,8 +43,6 @@ export interface ZookeeperServerOptions {
   readonly snapshotTriggers: SnapshotTriggers;
   readonly controllerChannel: ControllerCalls & CallSeries;
   readonly sha1: Sha1;
-  /** Where the port has SASL. */
-  readonly logins?: SaslLogins | undefined;
   /** The role of this node in the metadata quorum, for the four-letter words. */
   readonly role: () => ServerRole;
   /** Told when it begins or ceases to follow a live quorum. */
@@ -57,9 +55,10 @@ export interface ZookeeperServer {
   start(clusterId: string): void;
   /** Closes all clients and follows no more. */
   stop(): void;
-  accept(channel: ClientChannel): ClientConnection;
-  /** Answers a four-letter word. */
-  answerWord(word: string): string;
+  /** Serves a connection. `logins` is set if its port has SASL. */
+  accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection;
+  /** Answers a four-letter word. `logins` is set if its port has SASL. */
+  answerWord(word: string, logins?: SaslLogins): string;
   /** Whether a live quorum is followed and all that it committed before is in the tree. */
   isFollowing(): boolean;
   /** One line for people: why not, while it does not. */
@@ -78,13 +77,13 @@ class Server implements ZookeeperServer {
   readonly #clients = new ServedClients();
   readonly #renewal: SessionRenewal;
   readonly #statistics: RequestStatistics;
-  readonly #parts: ServerParts;
+  readonly #parts: Omit<ServerParts, 'logins'>;
   #clusterId: string | undefined;
   #followed: FollowedTree | undefined;
   #timer: Timer | undefined;
 
   constructor(options: ZookeeperServerOptions) {
-    const { platform, settings, metadataLog, controllerChannel, sha1, logins } = options;
+    const { platform, settings, metadataLog, controllerChannel, sha1 } = options;
     this.#options = options;
     this.#availability = new Availability(metadataLog, settings);
     this.#watches = new WatchRegistry(settings.watchLimits);
@@ -95,7 +94,6 @@ class Server implements ZookeeperServer {
       platform,
       settings,
       sha1,
-      logins,
       watches: this.#watches,
       clients: this.#clients,
       renewal: this.#renewal,
@@ -141,14 +139,14 @@ class Server implements ZookeeperServer {
     for (const client of this.#clients.all()) client.close('the server stops');
   }
 
-  accept(channel: ClientChannel): ClientConnection {
-    const client = new ServedClient(channel, this.#parts);
+  accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection {
+    const client = new ServedClient(channel, { ...this.#parts, logins });
     this.#clients.add(client);
     return client;
   }
 
-  answerWord(word: string): string {
-    const { settings, logins } = this.#options;
+  answerWord(word: string, logins?: SaslLogins): string {
+    const { settings } = this.#options;
     if (logins?.isRequired === true && !WORDS_BEFORE_LOGIN.includes(word)) return notWhitelisted(word);
     const [status, tree] = [this.#status(), this.#followed?.tree];
     const isServing = status !== undefined && tree !== undefined;
@@ -230,7 +228,7 @@ class Server implements ZookeeperServer {
       client.close('it can have a session that writes');
     } else if (session !== undefined && !this.#renewal.isRenewed(session)) {
       client.close('its session is not renewed');
-    } else if (session !== undefined && nowMs - session.askedMs > LOGIN_MS && isStranger(this.#parts.logins, session)) {
+    } else if (session !== undefined && nowMs - session.askedMs > LOGIN_MS && isStranger(client.logins, session)) {
       client.close('it has not logged in');
     } else if (nowMs - client.lastHeardMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
       client.close('nothing was heard of it');

@@ -15,7 +15,7 @@ export const SERVICE_KEYS = {
     default: 'ZOOKEEPER://localhost:2181,GRPC://localhost:9095',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Where the ZooKeeper shim listens: ZOOKEEPER for ZooKeeper clients, GRPC for health checks.',
+    doc: 'Where the ZooKeeper shim listens: ZOOKEEPER for ZooKeeper clients (clientPort), optionally ZOOKEEPER_SECURE as a second client port with TLS (secureClientPort), GRPC for health checks.',
     differs: 'Not a Kafka key.',
   },
   'monitor.listeners': {

@@ -42,7 +42,7 @@ export class ShimScene {
   constructor(
     readonly cluster = new SceneCluster(),
     settings: Partial<ZookeeperSettings> = {},
-    logins?: SaslLogins,
+    readonly logins?: SaslLogins,
   ) {
     this.server = createZookeeperServer({
       platform: {
@@ -63,7 +63,6 @@ export class ShimScene {
       snapshotTriggers: { recordBytesMax: Infinity, intervalMs: 0 },
       controllerChannel: cluster,
       sha1: (bytes) => Buffer.from(`sha1 of ${bytes.toString()}`),
-      logins,
       role: () => this.role,
       onFollowing: (isFollowing) => this.following.push(isFollowing),
     });
@@ -102,7 +101,7 @@ export class ShimScene {
   client(): SceneClient {
     this.#clients += 1;
     const remoteAddress = `10.0.0.1:${this.#clients}`;
-    const accept = (channel: ClientChannel): ClientConnection => this.server.accept(channel);
+    const accept = (channel: ClientChannel): ClientConnection => this.server.accept(channel, this.logins);
     return new SceneClient({ accept, remoteAddress, time: this.time });
   }
 
