@@ -3,15 +3,15 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { bundleSimulation } from '../sim/bundle-simulation.mjs';
 import { withMutants } from './mutants.mjs';
-import { PLANTED_BUGS, RULES, SPECS } from './rules.mjs';
+import { PLANTED_BUGS, RULES, SIMULATED_RULES, SPECS } from './rules.mjs';
 
 const read = (path) => readFileSync(path, 'utf8');
 
 /** Writes `outfile`, which declares the specs when it is loaded and exports `runSeed`; gives the mutants. */
-export async function bundleJudges(outfile) {
+export async function bundleJudges(outfile, { simulationOnly }) {
   const bugs = [...read(PLANTED_BUGS).matchAll(/readonly (\w+)\?/g)].map(([, name]) => name);
-  const specs = globSync(SPECS).sort();
-  const rules = globSync(RULES).filter((path) => !specs.includes(path));
+  const specs = simulationOnly ? [] : globSync(SPECS).sort();
+  const rules = globSync(simulationOnly ? SIMULATED_RULES : RULES).filter((path) => !specs.includes(path));
   const mutants = [];
   const sources = new Map();
   for (const path of rules.sort()) sources.set(path, withMutants({ path, text: read(path), bugs }, mutants));

@@ -1,10 +1,14 @@
 // `npm run mutate`: changes each operator, condition and bound of the rules (rules.mjs) in turn; the specs that come by there,
 // and then some seeds of the simulation, must notice. Fails below a score of 90 %, for a survivor that survivors.txt gives no
 // reason for, and for a line there that names none.
-//   --only TEXT    mutants of the files whose path contains it
+//   --simulation   measures the simulation: it is the only oracle, for the rules of transactions and groups. Lists the survivors
+//                  and the mutants that no seed reaches, and does not fail for them
+//   --only TEXT    mutants whose path or name contains it; may be repeated
+//   --sample N     N of the mutants, chosen by the hash of their names: the same ones in every run
 //   --seeds N      seeds that a mutant meets which the specs let through (3)
 //   --workers N    processes to use (2)
 import { fork } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -16,11 +20,14 @@ const PATIENCE = { factor: 5, msMin: 10_000 };
 
 const { values: flags } = parseArgs({
   options: {
-    only: { type: 'string', default: '' },
+    simulation: { type: 'boolean', default: false },
+    only: { type: 'string', multiple: true },
+    sample: { type: 'string' },
     seeds: { type: 'string', default: '3' },
     workers: { type: 'string', default: '2' },
   },
 });
+const isPartial = flags.only !== undefined || flags.sample !== undefined;
 const bundle = resolve('dist', 'mutate', `${process.pid}.cjs`);
 
 /** A process that judges; another takes its place when a mutant has ended it, or made it hang. */
@@ -70,7 +77,8 @@ async function judgeAll(mutants, workers) {
       const panel = panelOf(mutant, judges);
       const withinMs = PATIENCE.msMin + PATIENCE.factor * panel.reduce((sum, { ms }) => sum + ms, 0);
       const answer = await worker.ask({ mutant: mutant.id, panel }, withinMs);
-      judged.push({ ...mutant, fate: answer === undefined ? 'hung' : (answer.killedBy ?? 'survived') });
+      const fate = answer === undefined ? 'hung' : (answer.killedBy ?? 'survived');
+      judged.push({ ...mutant, fate, isReached: panel.length > 0 });
     }
   };
   await Promise.all(workers.map(work));
@@ -84,7 +92,7 @@ function tell(judged) {
   const listed = lines.filter((line) => line !== '' && !line.startsWith('#'));
   const isAmong = (mutants, name) => mutants.some((mutant) => mutant.name === name);
   const unexplained = survived.filter(({ name }) => !listed.includes(name));
-  const stale = listed.filter((name) => !isAmong(survived, name) && (flags.only === '' || isAmong(judged, name)));
+  const stale = listed.filter((name) => !isAmong(survived, name) && (!isPartial || isAmong(judged, name)));
   for (const { path, line, name } of unexplained) console.log(`SURVIVED ${path}:${line}\n${name}`);
   for (const name of stale) console.log(`LISTED, but no survivor: ${name}`);
   const score = 1 - survived.length / judged.length;
@@ -92,14 +100,39 @@ function tell(judged) {
     `${judged.length} mutants: ${spec.length} killed by specs, ${simulation.length} by the simulation, ${hung.length} hung, ` +
       `${survived.length} survived; score ${(100 * score).toFixed(1)} %`,
   );
-  return (score >= SCORE_MIN || flags.only !== '') && unexplained.length + stale.length === 0;
+  return (score >= SCORE_MIN || isPartial) && unexplained.length + stale.length === 0;
+}
+
+/** Prints the outcome of `--simulation`. Many survivors change only an error code or a limit, so no score is required. */
+function reportSimulation(judged) {
+  const survived = judged.filter(({ fate }) => fate === 'survived');
+  for (const { path, line, name, isReached } of survived) {
+    console.log(`${isReached ? 'SURVIVED' : 'NOT REACHED'} ${path}:${line}\n${name}`);
+  }
+  const [killed, unreached] = [judged.length - survived.length, survived.filter(({ isReached }) => !isReached).length];
+  console.log(
+    `${judged.length} mutants: ${killed} killed by the simulation, ${survived.length - unreached} survived, ` +
+      `${unreached} not reached; score ${((100 * killed) / judged.length).toFixed(1)} %`,
+  );
+}
+
+/** The mutants that `--only` and `--sample` select. */
+function select(mutants) {
+  const { only = [''], sample } = flags;
+  const matching = mutants.filter(({ path, name }) => only.some((text) => path.includes(text) || name.includes(text)));
+  if (matching.length === 0) throw new Error(`no mutant has "${only.join('" or "')}" in its path or name`);
+  if (sample === undefined) return matching;
+  if (!/^[1-9]\d*$/.test(sample)) throw new Error(`--sample must be a positive integer, is "${sample}"`);
+  matching.sort((left, right) => (hash('sha1', left.name) < hash('sha1', right.name) ? -1 : 1));
+  return matching.slice(0, Number(sample));
 }
 
 const workers = Array.from({ length: Number(flags.workers) }, () => new Worker());
 try {
-  const mutants = (await bundleJudges(bundle)).filter(({ path }) => path.includes(flags.only));
-  if (mutants.length === 0) throw new Error(`no file of the rules has "${flags.only}" in its path`);
-  process.exitCode = tell(await judgeAll(mutants, workers)) ? 0 : 1;
+  const mutants = select(await bundleJudges(bundle, { simulationOnly: flags.simulation }));
+  const judged = await judgeAll(mutants, workers);
+  if (flags.simulation) reportSimulation(judged);
+  else process.exitCode = tell(judged) ? 0 : 1;
 } finally {
   for (const worker of workers) worker.end();
   rmSync(bundle, { force: true });

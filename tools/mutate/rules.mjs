@@ -9,6 +9,19 @@ export const RULES = [
   'libs/engine/log-store/src/directory/open-log-directory.ts',
 ];
 
+/** Rules of transactions, `read_committed` and groups: what `--simulation` mutates. */
+export const SIMULATED_RULES = [
+  'libs/core/coordinator/src/transactions/{add-partitions,end-transaction,fence-transaction,init-producer-id}.ts',
+  'libs/core/coordinator/src/offsets/{commit-offsets,fetch-offsets,validate-offset-commit}.ts',
+  'libs/core/coordinator/src/image/pending-offsets.ts',
+  'libs/core/coordinator/src/classic-groups/{heartbeat,member-checks,rebalance,sync-group}.ts',
+  'libs/core/coordinator/src/consumer-groups/{follow-group,offset-checks,reconcile}.ts',
+  'libs/core/replication/src/{open-transactions,producer-state}.ts',
+  'libs/engine/log-store/src/segments/transaction-index.ts',
+  'libs/server/broker-server/src/{fetch/read-for-client,partition/transaction-guard,produce/admit-transaction}.ts',
+  'libs/server/broker-server/src/transactions/{marker-writer,written-decisions}.ts',
+];
+
 export const SPECS = ['libs/{core/replication,core/controller,engine/log-store}/src/**/*.spec.ts'];
 
 /** Seeds of the simulation, by profile. */

@@ -70,6 +70,7 @@ async function judge({ mutant, panel }) {
   for (const { index, steps } of panel) {
     if (await passes(index, { mutant, stepsMax: STEPS_MIN + STEPS_FACTOR * steps })) continue;
     const { kind, name } = judges[index];
+    if (kind === 'simulation') return { killedBy: kind };
     // A spec that fails for what an earlier run of it left behind has killed nobody.
     return (await passes(index)) ? { killedBy: kind } : { problem: `${name} cannot be repeated: ${trial.error}` };
   }
