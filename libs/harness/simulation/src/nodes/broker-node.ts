@@ -24,6 +24,7 @@ import { plantInGroups } from './planted-groups';
 import { plantInLogs } from './planted-logs';
 import { plantInPlatform, type PortBug } from './planted-ports';
 import { plantInPeerServices } from './planted-requests';
+import { plantInTransactions } from './planted-transactions';
 import { simulatedConfig } from './simulated-config';
 
 const DATA_FOLDER = '/data';
@@ -49,6 +50,8 @@ const BROKER_KEYS = {
   'log.cleaner.backoff.ms': '500',
   'log.index.size.max.bytes': `${INDEX_BYTES}`,
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
+  'group.initial.rebalance.delay.ms': '100',
+  'group.min.session.timeout.ms': `${GROUP_SESSION_MS}`,
   'group.consumer.session.timeout.ms': `${GROUP_SESSION_MS}`,
   'group.consumer.min.session.timeout.ms': `${GROUP_SESSION_MS}`,
   'group.consumer.heartbeat.interval.ms': '100',
@@ -248,7 +251,14 @@ export class BrokerNode implements WatchedBroker {
       ...directories,
       stateFolder: DATA_FOLDER,
       requestHandler: (context) =>
-        createApiHandler({ ...context, groups: plantInGroups(context.groups, this.options.port) }, API_PORTS),
+        createApiHandler(
+          {
+            ...context,
+            groups: plantInGroups(context.groups, this.options.port),
+            transactions: plantInTransactions(context.transactions, this.options.port),
+          },
+          API_PORTS,
+        ),
       onFatal,
       plantedBugs: this.options.plantedBugs,
     });

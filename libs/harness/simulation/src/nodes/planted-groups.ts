@@ -20,7 +20,34 @@ export function plantInGroups(groups: Groups, bug: PortBug | undefined): Groups 
           return groups.commitOffsets({ ...request, memberId: member.memberId, generationId: member.epoch });
         },
       });
+    case 'OffsetCommit ignores the generation':
+      return ignoringGenerations(groups);
+    case 'OffsetCommit ignores the member epoch':
+      return withMethods(groups, {
+        async commitOffsets(request) {
+          const { members } = await groups.describeConsumerGroup(request.groupId);
+          const member = members.find(({ memberId }) => memberId === request.memberId);
+          return groups.commitOffsets({ ...request, generationId: member?.epoch ?? request.generationId });
+        },
+      });
+    case 'OffsetFetch ignores require_stable':
+      return withMethods(groups, {
+        fetchOffsets: (request) => groups.fetchOffsets({ ...request, requireStable: false }),
+      });
     default:
       return groups;
   }
+}
+
+function ignoringGenerations(groups: Groups): Groups {
+  const generations = new Map<string, number>();
+  return withMethods(groups, {
+    async joinGroup(request) {
+      const response = await groups.joinGroup(request);
+      if (response.error === 'NONE') generations.set(request.groupId, response.generationId);
+      return response;
+    },
+    commitOffsets: (request) =>
+      groups.commitOffsets({ ...request, generationId: generations.get(request.groupId) ?? request.generationId }),
+  });
 }

@@ -1,5 +1,5 @@
 import type { LogAppend, LogDirectory, PartitionLog } from '@milena/log-store';
-import { failure, success, timestampMs } from '@milena/model';
+import { failure, minOffset, success, timestampMs } from '@milena/model';
 import { readBatchHeader } from '@milena/record-batch';
 import { withMethods } from '../with-methods';
 import type { PortBug } from './planted-ports';
@@ -9,6 +9,13 @@ const WRONG_METHODS: Partial<Record<PortBug, (log: PartitionLog) => Partial<Part
   'followers forget producers': forgettingAsFollower,
   'one batch of a producer is remembered': rememberingOneBatch,
   'aborted batches are remembered': rememberingAborted,
+  'the last stable offset ignores unreplicated markers': (log) => ({
+    lastStableOffset: (highWatermark) => minOffset(highWatermark, log.lastStableOffset(log.logEndOffset)),
+  }),
+  'aborted transactions are listed from the fetch offset': (log) => ({
+    abortedTransactions: (from, upTo) =>
+      log.abortedTransactions(from, upTo).filter(({ firstOffset }) => firstOffset >= from),
+  }),
 };
 
 /** A log directory whose logs have a bug. */

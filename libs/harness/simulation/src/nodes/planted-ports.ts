@@ -47,6 +47,16 @@ export type PortBug =
   /** Also one that the producer began after the marker was decided. */
   | 'markers end transactions of their own epoch'
   | 'aborts end whatever their producer has open'
+  | 'AddPartitionsToTxn ignores the producer epoch'
+  | 'EndTxn ignores the producer epoch'
+  | 'abort markers commit offsets'
+  | 'OffsetFetch ignores require_stable'
+  | 'OffsetCommit ignores the generation'
+  | 'OffsetCommit ignores the member epoch'
+  /** A transaction counts as stable once its marker is appended, before the marker is replicated. */
+  | 'the last stable offset ignores unreplicated markers'
+  /** A Fetch response omits the aborted transactions that began before the fetch offset. */
+  | 'aborted transactions are listed from the fetch offset'
   /** A member's partitions are given to others before it has heard that it is to let them go. */
   | 'members have let go of everything'
   /** Offsets are committed whoever asks, and in whatever epoch. */

@@ -12,7 +12,7 @@ import {
 import type { AlterPartitionProposal } from '@milena/controller';
 import type { ControllerServer } from '@milena/controller-server';
 import type { PartitionLog } from '@milena/log-store';
-import type { MetadataImage } from '@milena/metadata';
+import { OFFSETS_TOPIC, type MetadataImage } from '@milena/metadata';
 import type { TopicPartition } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import { OPERATION_IDS, readRequest, readRequestHeader } from '@milena/zookeeper';
@@ -70,6 +70,8 @@ export function plantInPeerServices(
   switch (bug) {
     case 'markers end transactions of their own epoch':
       return markers(() => ({ endsEpoch: false }));
+    case 'abort markers commit offsets':
+      return markers(({ partitions: [place] }) => (place?.topic === OFFSETS_TOPIC ? { outcome: 'commit' } : {}));
     case 'aborts end whatever their producer has open':
       return markers(({ outcome, producerId, producerEpoch, partitions: [place] }) => {
         const log = place && logOf({ topic: place.topic, partition: place.partitions[0] ?? 0 });

@@ -92,7 +92,7 @@ class SimulatedCluster {
     partition,
   }));
   readonly #committers: readonly OffsetCommitter[];
-  /** In half of the runs. */
+  /** Of the KIP-848 protocol in half of the runs, of the classic protocol in three of ten. */
   readonly #group: ConsumerGroup | undefined;
   /** In half of the runs. */
   readonly #transactions: TransactionWorkload | undefined;
@@ -253,9 +253,14 @@ class SimulatedCluster {
 
   #createGroup(): ConsumerGroup | undefined {
     const { world } = this;
-    if (!world.choices.setting('consumer group', world.random.fork('group').chance(0.5), [false])) return undefined;
+    const random = world.random.fork('group');
+    const isConsumer = world.choices.setting('consumer group', random.chance(0.5), [false]);
+    const isClassic = world.choices.setting('classic group', random.chance(0.6) && !isConsumer, [false]);
+    if (!isConsumer && !isClassic) return undefined;
     return new ConsumerGroup({
       world,
+      protocol: isConsumer ? 'consumer' : 'classic',
+      image: () => this.#image,
       bootstrap: this.brokers.map(({ endpoint }) => endpoint),
       topic: TRAFFIC_TOPIC,
       partitions: this.traffic.partitions.length,
@@ -271,7 +276,7 @@ class SimulatedCluster {
     const { world } = this;
     const isPlayed = world.choices.setting('transactions', world.random.fork('transactions').chance(0.5), [false]);
     const bootstrap = this.brokers.map(({ endpoint }) => endpoint);
-    return isPlayed ? new TransactionWorkload({ world, bootstrap }) : undefined;
+    return isPlayed ? new TransactionWorkload({ world, bootstrap, image: () => this.#image }) : undefined;
   }
 
   #createMover(): PartitionMover | undefined {

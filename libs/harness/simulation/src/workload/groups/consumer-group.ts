@@ -1,9 +1,12 @@
+import type { MetadataImage } from '@milena/metadata';
 import type { ChoiceStream } from '../../choices/choice-stream';
 import { CoordinatorLookup } from '../../clients/coordinator-lookup';
 import { KafkaClient } from '../../clients/kafka-client';
 import { GROUP_SESSION_MS } from '../../nodes/broker-node';
+import { ClassicMember } from './classic-member';
 import type { CommittedOffsets } from './committed-offsets';
 import { fetchOffsetAtLast } from './fetch-offset';
+import { Generations } from './generations';
 import { GroupMember, type GroupMemberOptions } from './group-member';
 import { PartitionOwners } from './partition-owners';
 
@@ -15,6 +18,10 @@ const SILENT_MS = 2 * GROUP_SESSION_MS;
 
 /** A group whose members come and go. */
 export interface ConsumerGroupOptions extends Pick<GroupMemberOptions, 'world' | 'bootstrap' | 'topic'> {
+  /** `group.protocol` of the members. */
+  readonly protocol: 'consumer' | 'classic';
+  /** The newest committed metadata. */
+  readonly image: () => MetadataImage;
   readonly partitions: number;
   readonly commits: CommittedOffsets;
   /** Whether a broker coordinates the group, by the newest metadata. */
@@ -29,10 +36,10 @@ interface MemberAction {
 
 const ACTIONS = ['die', 'leave', 'fall silent'] as const;
 
-/** Consumers of the KIP-848 protocol that share the partitions of a topic, die, leave and come back. */
+/** Consumers of the KIP-848 or the classic protocol that share the partitions of a topic, die, leave and come back. */
 export class ConsumerGroup {
   readonly #owners: PartitionOwners;
-  readonly #members: readonly GroupMember[];
+  readonly #members: readonly (GroupMember | ClassicMember)[];
   readonly #stream: ChoiceStream<MemberAction>;
   readonly #offsets: number[];
   #running: Promise<unknown> = Promise.resolve();
@@ -49,7 +56,12 @@ export class ConsumerGroup {
       nextOffset: (partition: number) => (this.#offsets[partition] = (this.#offsets[partition] ?? 0) + 1),
       isCoordinator: (nodeId: number) => isCoordinator(GROUP, nodeId),
     };
-    this.#members = NAMES.map((name) => new GroupMember({ ...shared, name, client: this.#client(name) }));
+    const generations = new Generations(world, GROUP);
+    this.#members = NAMES.map((name, index) => {
+      const member = { ...shared, name, client: this.#client(name) };
+      if (options.protocol === 'consumer') return new GroupMember(member);
+      return new ClassicMember({ ...member, generations, groupInstanceId: index === 0 ? name : null });
+    });
   }
 
   run(): void {
@@ -62,11 +74,13 @@ export class ConsumerGroup {
     for (const member of this.#members) member.fallSilent(0);
   }
 
-  /** G5: resolves once all members are in one epoch and have all partitions between them, and offsets are where they were. */
+  /** G5: resolves once all members are in one epoch and have all partitions between them, a commit succeeds, and offsets are where they were. */
   async conclude(): Promise<void> {
     const { partitions, commits, topic, bootstrap } = this.options;
     const client = this.#client('last look');
     while (!this.#isStable(partitions)) await client.pause(50);
+    const { acknowledged } = commits;
+    while (commits.acknowledged === acknowledged) await client.pause(50);
     for (const member of this.#members) member.stop();
     await this.#running;
     const lookup = new CoordinatorLookup({ client, bootstrap, key: GROUP, keyType: 'group' });
@@ -78,7 +92,9 @@ export class ConsumerGroup {
 
   #isStable(partitions: number): boolean {
     const epochs = new Set(this.#members.map(({ epoch }) => epoch));
-    return epochs.size === 1 && !epochs.has(0) && this.#owners.count === partitions;
+    const classic = this.#members.flatMap((member) => (member instanceof ClassicMember ? member.partitions : []));
+    const owned = this.options.protocol === 'classic' ? classic.length : this.#owners.count;
+    return epochs.size === 1 && !epochs.has(0) && owned === partitions;
   }
 
   #client(name: string): KafkaClient {

@@ -20,6 +20,8 @@ export interface GroupMemberOptions {
   readonly name: string;
   readonly group: string;
   readonly topic: string;
+  /** The number of partitions of the topic. */
+  readonly partitions: number;
   readonly owners: PartitionOwners;
   readonly commits: CommittedOffsets;
   /** An offset higher than all before, whoever commits it. */
@@ -139,12 +141,41 @@ export class GroupMember {
     if (memberEpoch < life.epoch && isTrue) {
       world.report('G8 epochs grow', `${life.memberId} goes from epoch ${life.epoch} to ${memberEpoch}`);
     }
+    if (assignment !== null && life.epoch > 0 && memberEpoch > life.epoch) {
+      void this.#commitAsZombie({ ...life }, assignment.topicPartitions, coordinator);
+    }
     life.epoch = memberEpoch;
     if (assignment !== null) await this.#takeIn(life, assignment.topicPartitions);
     if (life !== this.#life) return;
     if (!isTrue) return;
     for (const partition of life.partitions) {
       if (owners.has(life.memberId, partition, askedMs + GROUP_SESSION_MS)) commits.takenOver(`${group}-${partition}`);
+    }
+  }
+
+  /**
+   * G2: commits with the former member epoch for a partition that the member does not own in its new epoch. Only a partition
+   * that the member has owned ever since the former epoch may be committed with it (KIP-1251).
+   */
+  async #commitAsZombie(
+    { memberId, epoch }: Life,
+    assigned: readonly { readonly partitions: readonly number[] }[],
+    { endpoint }: Coordinator,
+  ): Promise<void> {
+    const { client, world, group, topic, partitions } = this.options;
+    const others = Array.from({ length: partitions }, (_, partition) => partition)
+      .filter((partition) => !assigned.some((ofTopic) => ofTopic.partitions.includes(partition)))
+      .map((partitionIndex) => ({ partitionIndex, committedOffset: 0, committedMetadata: '' }));
+    if (others.length === 0) return;
+    const response = await client.call(endpoint, offsetCommit, 9, {
+      ...{ groupId: group, memberId, generationIdOrMemberEpoch: epoch },
+      topics: [{ name: topic, partitions: others }],
+    });
+    for (const { partitionIndex, errorCode } of response?.topics[0]?.partitions ?? []) {
+      if (errorName(errorCode) === 'STALE_MEMBER_EPOCH') world.mark('a commit of a stale member epoch was rejected');
+      if (errorCode !== 0) continue;
+      const message = `${group}: ${memberId} committed partition ${partitionIndex} with the stale member epoch ${epoch}`;
+      world.report('G2 former members commit nothing', message);
     }
   }
 

@@ -3,9 +3,23 @@ import { batchesOf, decodeRecords, readTransactionMarker } from '@milena/record-
 import type { KafkaClient } from '../../clients/kafka-client';
 import { fetchPartition } from '../records/fetch-partition';
 
+/** A batch of a Fetch response, whether its transaction committed or not. */
+export interface FetchedBatch {
+  readonly offset: number;
+  readonly producerId: number;
+  readonly leaderEpoch: number;
+  /** The outcome if the batch is a transaction marker. */
+  readonly marker: 'commit' | 'abort' | undefined;
+}
+
 /** What one fetch of committed transactions brought. */
 export interface FetchedTransactions {
   readonly values: readonly string[];
+  /** The offsets of `values`. */
+  readonly offsets: readonly number[];
+  readonly batches: readonly FetchedBatch[];
+  readonly leaderEpoch: number;
+  readonly fetchOffset: number;
   readonly nextOffset: number;
   readonly lastStableOffset: number;
   readonly highWatermark: number;
@@ -22,21 +36,30 @@ export async function fetchCommitted(
 ): Promise<FetchedTransactions | undefined> {
   const found = await fetchPartition(client, partition, { fetchOffset, isolation: 'committed' });
   if (found === undefined) return undefined;
-  const { lastStableOffset, highWatermark } = found;
+  const { lastStableOffset, highWatermark, currentLeaderEpoch: leaderEpoch } = found;
   const upcoming = [...(found.abortedTransactions ?? [])].sort((left, right) => left.firstOffset - right.firstOffset);
   const aborted = new Set<number>();
   const values: string[] = [];
+  const offsets: number[] = [];
+  const batches: FetchedBatch[] = [];
   let nextOffset = fetchOffset;
   for (const { header, bytes } of batchesOf(found.records ?? Buffer.alloc(0))) {
     while (upcoming[0] !== undefined && upcoming[0].firstOffset <= header.lastOffset) {
       aborted.add(upcoming.shift()?.producerId ?? -1);
     }
     nextOffset = Math.max(nextOffset, header.nextOffset);
+    const marker = header.isControl ? readTransactionMarker(bytes)?.outcome : undefined;
+    const { baseOffset, producerId, partitionLeaderEpoch } = header;
+    batches.push({ offset: baseOffset, producerId, leaderEpoch: partitionLeaderEpoch, marker });
     if (header.isControl) {
-      if (readTransactionMarker(bytes)?.outcome === 'abort') aborted.delete(header.producerId);
+      if (marker === 'abort') aborted.delete(header.producerId);
     } else if (!aborted.has(header.producerId)) {
-      for (const { offset, value } of decodeRecords(bytes)) if (offset >= fetchOffset) values.push(String(value));
+      for (const { offset, value } of decodeRecords(bytes)) {
+        if (offset < fetchOffset) continue;
+        values.push(String(value));
+        offsets.push(offset);
+      }
     }
   }
-  return { values, nextOffset, lastStableOffset, highWatermark };
+  return { values, offsets, batches, leaderEpoch, fetchOffset, nextOffset, lastStableOffset, highWatermark };
 }

@@ -1,45 +1,62 @@
-import type { Endpoint, TopicPartition } from '@milena/model';
+import type { MetadataImage } from '@milena/metadata';
+import { topicPartitionName, type Endpoint, type TopicPartition } from '@milena/model';
 import { KafkaClient } from '../../clients/kafka-client';
 import type { World } from '../../world';
 import type { TopicOfCluster } from '../topics-of-cluster';
-import { fetchCommitted } from './read-committed';
+import { CommittedFetches } from './committed-fetches';
+import { fetchCommitted, type FetchedBatch } from './read-committed';
 import { TransactionalProducer } from './transactional-producer';
 import { TransactionHistory } from './transaction-history';
 
 const TOPIC = 'transacted';
 const STATE_TOPIC = '__transaction_state';
-const PARTITIONS = 2;
+const WRITTEN = [
+  { topic: TOPIC, partition: 0 },
+  { topic: TOPIC, partition: 1 },
+] as const;
+/** Transactions span segments, and so the transaction indexes and producer snapshots of several segments. */
+const SEGMENT_MS = '2500';
+/** How far the consumer seeks back now and then, so that a fetch begins inside a transaction. */
+const REWIND_OFFSETS_MAX = 12;
 
 /** What the workload needs of its cluster. */
 export interface TransactionWorkloadOptions {
   readonly world: World;
   readonly bootstrap: readonly Endpoint[];
+  /** The newest committed metadata. */
+  readonly image: () => MetadataImage;
 }
 
 /** Producers that write to several partitions in transactions, and somebody who reads committed ones all the while. */
 export class TransactionWorkload {
-  readonly written: readonly TopicPartition[] = Array.from({ length: PARTITIONS }, (_, partition) => {
-    return { topic: TOPIC, partition };
-  });
+  readonly written: readonly TopicPartition[] = WRITTEN;
   /** Where the coordinators of transactions write. */
   readonly state: readonly TopicPartition[] = [{ topic: STATE_TOPIC, partition: 0 }];
   readonly #history: TransactionHistory;
   readonly #producers: readonly TransactionalProducer[];
   readonly #reader: KafkaClient;
+  readonly #partitions: readonly { readonly partition: TopicPartition; readonly fetches: CommittedFetches }[];
   #isReading = true;
 
-  constructor(options: TransactionWorkloadOptions) {
+  constructor(private readonly options: TransactionWorkloadOptions) {
     const { world, bootstrap } = options;
     const createClient = (name: string): KafkaClient => new KafkaClient(world, bootstrap, name);
     this.#history = new TransactionHistory(world);
     this.#reader = createClient('reader of transactions');
+    this.#partitions = WRITTEN.map((partition) => {
+      return { partition, fetches: new CommittedFetches(world, topicPartitionName(partition)) };
+    });
+    const hasOldClient = world.choices.setting('transaction.version 1', world.random.fork('old client').chance(0.5), [
+      false,
+    ]);
     this.#producers = ['t0', 't1'].map(
       (name) =>
         new TransactionalProducer({
           ...options,
           client: createClient(name),
           name,
-          partitions: this.written,
+          version: name === 't1' && hasOldClient ? 1 : 2,
+          partitions: WRITTEN,
           history: this.#history,
         }),
     );
@@ -48,7 +65,7 @@ export class TransactionWorkload {
   /** Topics to create, with what the run promises of durability, and how the coordinators' one is compacted. */
   topics(configs: TopicOfCluster['configs'], compacted: TopicOfCluster['configs']): readonly TopicOfCluster[] {
     return [
-      { name: TOPIC, partitions: PARTITIONS, configs },
+      { name: TOPIC, partitions: WRITTEN.length, configs: { ...configs, 'segment.ms': SEGMENT_MS } },
       { name: STATE_TOPIC, partitions: 1, configs: { ...configs, ...compacted } },
     ];
   }
@@ -67,27 +84,35 @@ export class TransactionWorkload {
   /** T7, and a look at everything: resolves once no transaction is open, whoever began it. */
   async conclude(): Promise<void> {
     const values: string[] = [];
-    for (const partition of this.written) {
+    for (const { partition, fetches } of this.#partitions) {
+      const log: FetchedBatch[] = [];
       for (let next = 0; ;) {
         const fetched = await fetchCommitted(this.#reader, partition, next);
         if (fetched === undefined) await this.#reader.refresh([TOPIC]);
         else {
           values.push(...fetched.values);
+          log.push(...fetched.batches);
+          fetches.add(fetched);
           next = fetched.nextOffset;
           if (next >= fetched.highWatermark && fetched.lastStableOffset === fetched.highWatermark) break;
         }
         await this.#reader.pause(20);
       }
+      fetches.conclude(log);
     }
     this.#history.concludes(values);
+    await Promise.all(this.#producers.map((producer) => producer.conclude()));
   }
 
   async #tail(): Promise<void> {
     const positions = this.written.map(() => 0);
+    const random = this.options.world.random.fork('reader of transactions');
     while (this.#isReading) {
-      for (const [index, partition] of this.written.entries()) {
-        const fetched = await fetchCommitted(this.#reader, partition, positions[index] ?? 0);
+      for (const [index, { partition, fetches }] of this.#partitions.entries()) {
+        const rewind = random.chance(0.15) ? random.below(REWIND_OFFSETS_MAX) : 0;
+        const fetched = await fetchCommitted(this.#reader, partition, Math.max(0, (positions[index] ?? 0) - rewind));
         if (fetched === undefined) await this.#reader.refresh([TOPIC]);
+        else fetches.add(fetched);
         for (const value of fetched?.values ?? []) this.#history.read(value, 'a reader');
         positions[index] = fetched?.nextOffset ?? positions[index] ?? 0;
       }

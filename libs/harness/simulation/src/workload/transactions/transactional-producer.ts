@@ -1,21 +1,17 @@
-import { endTxn, initProducerId, produce } from '@milena/kafka-protocol';
-import { errorName, producerId, ZERO_OFFSET, type Endpoint, type ErrorName, type TopicPartition } from '@milena/model';
-import { encodeBatch } from '@milena/record-batch';
+import type { ErrorName } from '@milena/model';
 import type { ChoiceStream } from '../../choices/choice-stream';
-import { CoordinatorLookup } from '../../clients/coordinator-lookup';
-import type { KafkaClient } from '../../clients/kafka-client';
-import type { World } from '../../world';
 import type { TransactionHistory } from './transaction-history';
+import {
+  TransactionRequests,
+  type Attempt,
+  type Identity,
+  type TransactionRequestsOptions,
+} from './transaction-requests';
+import { TransactionalOffsets } from './transactional-offsets';
+import { sendZombieRequests, type Zombie } from './zombie-producer';
 
 /** Who writes, where to, and where it is written down. */
-export interface TransactionalProducerOptions {
-  readonly world: World;
-  readonly client: KafkaClient;
-  /** Its transactional id. */
-  readonly name: string;
-  readonly partitions: readonly TopicPartition[];
-  /** Brokers that can be asked for the coordinator. */
-  readonly bootstrap: readonly Endpoint[];
+export interface TransactionalProducerOptions extends TransactionRequestsOptions {
   readonly history: TransactionHistory;
 }
 
@@ -23,11 +19,10 @@ export interface TransactionalProducerOptions {
 interface TransactAction {
   readonly do: 'transact';
   readonly ends: 'commit' | 'abort' | 'given up';
-}
-
-interface Identity {
-  readonly id: number;
-  readonly epoch: number;
+  /** The transaction also commits an offset, and the producer fetches the group's offset before and after the end. */
+  readonly withOffset?: boolean;
+  /** The first partition gets a second batch, so that a fetch can begin inside the transaction. */
+  readonly withSecondBatch?: boolean;
 }
 
 /** Answers that end a transaction without its producer. */
@@ -40,29 +35,42 @@ const FATAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'TRANSACTION_ABORTABLE',
 ]);
 
-/** Writes to several partitions in transactions of today's clients (KIP-890), one after the other, until stopped. */
+/**
+ * Writes to several partitions in transactions, one after the other, until stopped. With `transaction.version` 1 the producer
+ * bumps its epoch after every transaction (KIP-360): within one epoch Kafka, too, lets a delayed request into the next
+ * transaction (KAFKA-17754).
+ */
 export class TransactionalProducer {
   readonly #stream: ChoiceStream<TransactAction>;
-  readonly #lookup: CoordinatorLookup;
+  readonly #requests: TransactionRequests;
+  readonly #offsets: TransactionalOffsets;
   #identity: Identity | undefined;
+  /** The fenced producer that sends its requests once more while the next transaction is open. */
+  #zombie: Zombie | undefined;
   #count = 0;
 
   constructor(private readonly options: TransactionalProducerOptions) {
     this.#stream = options.world.choices.stream(options.name);
-    this.#lookup = new CoordinatorLookup({ ...options, key: options.name, keyType: 'transactional id' });
+    this.#requests = new TransactionRequests(options);
+    this.#offsets = new TransactionalOffsets(options.world, options.name);
   }
 
-  /** Ends when the transaction under way, and one more, have ended. */
+  /** L1: after `stop`, resolves once one more transaction has committed. */
   async run(): Promise<void> {
     const { world, name } = this.options;
     const random = world.random.fork(`transactions of ${name}`);
     for (;;) {
       const action = await this.#stream.next(
-        () => 5 + random.below(150),
-        () => ({ do: 'transact', ends: random.chance(0.7) ? 'commit' : random.chance(0.7) ? 'abort' : 'given up' }),
+        () => 5 + random.below(180),
+        () => ({
+          do: 'transact',
+          ends: random.chance(0.7) ? 'commit' : random.chance(0.7) ? 'abort' : 'given up',
+          withOffset: random.chance(0.3),
+          withSecondBatch: random.chance(0.3),
+        }),
       );
-      await this.#transact(action ?? { do: 'transact', ends: 'commit' });
-      if (action === undefined) return;
+      const outcome = await this.#transact(action ?? { do: 'transact', ends: 'commit' });
+      if (action === undefined && outcome === 'committed') return;
     }
   }
 
@@ -70,64 +78,90 @@ export class TransactionalProducer {
     this.#stream.end();
   }
 
-  async #transact({ ends }: TransactAction): Promise<void> {
+  /** T7, T10: resolves once the group has no pending offset, and checks the offset that remains. */
+  async conclude(): Promise<void> {
+    while (!(await this.#fetchOffset(true))) await this.options.client.pause(30);
+  }
+
+  async #transact({
+    ends,
+    withOffset = false,
+    withSecondBatch = false,
+  }: TransactAction): Promise<'committed' | 'aborted'> {
     const { partitions, history, name } = this.options;
     const identity = (this.#identity ??= await this.#initialize());
     const number = (this.#count += 1);
     const values = partitions.map((_, index) => `${name}:${number}/${index}`);
-    const ended = history.begins(values);
-    const written = await Promise.all(
-      partitions.map((place, index) => this.#write(place, values[index] ?? '', identity)),
-    );
-    if (ends === 'given up' || written.includes(false)) {
-      // The next producer of the id has whatever is open aborted.
-      this.#identity = await this.#initialize();
-      ended('aborted');
-      return;
-    }
-    ended(await this.#end(identity, ends));
+    const second = { value: `${name}:${number}/second`, sequence: 1 };
+    const ended = history.begins(withSecondBatch ? [...values, second.value] : values);
+    const isWritten =
+      (await this.#write(identity, values)) &&
+      (!withSecondBatch || (await this.#succeeds(this.#requests.produce(identity, partitions[0], second)))) &&
+      (!withOffset || (await this.#sendOffset(identity, number)));
+    await this.#wakeZombie();
+    // Alternates, so that both kinds of OffsetFetch meet pending, committed and aborted offsets.
+    if (withOffset) await this.#fetchOffset(number % 2 === 0);
+    const isGivenUp = ends === 'given up' || !isWritten;
+    const zombie = isWritten ? { identity, hasOffset: withOffset, nextSequence: withSecondBatch ? 2 : 1 } : undefined;
+    const outcome = isGivenUp ? await this.#takeOver(zombie) : await this.#end(identity, ends);
+    ended(outcome);
+    this.#offsets.ended(outcome);
+    if (withOffset) await this.#fetchOffset(true);
+    return outcome;
   }
 
-  /** Writes one record, again and again until it is answered for good; whether it is in the transaction. */
-  async #write({ topic, partition }: TopicPartition, value: string, { id, epoch }: Identity): Promise<boolean> {
-    const { client, world, name } = this.options;
-    const records = encodeBatch({
-      baseOffset: ZERO_OFFSET,
-      partitionLeaderEpoch: -1,
-      records: [{ value: Buffer.from(value) }],
-      timestamp: world.time.clock.wallMs(),
-      isTransactional: true,
-      producerId: producerId(id),
-      producerEpoch: epoch,
-      baseSequence: 0,
-    });
-    for (;;) {
-      const leader = client.leader(topic, partition);
-      const partitionData = [{ index: partition, records: Buffer.from(records) }];
-      const request = {
-        transactionalId: name,
-        acks: -1,
-        timeoutMs: 1_000,
-        topicData: [{ name: topic, partitionData }],
-      };
-      const answer = leader && (await client.call(leader, produce, 12, request));
-      const response = answer?.responses[0]?.partitionResponses[0];
-      const error = response && errorName(response.errorCode);
-      world.logger.debug('transactional write answered', { host: name, topic, partition, value, epoch, error });
-      if (error === 'NONE') return true;
-      if (error !== undefined && FATAL.has(error)) return false;
-      await client.pause(20);
-      if (error !== 'CONCURRENT_TRANSACTIONS') await client.refresh([topic]);
+  /** Whether all values are in the transaction. */
+  async #write(identity: Identity, values: readonly string[]): Promise<boolean> {
+    const { world, version, partitions } = this.options;
+    const writes = partitions.map((partition, index) =>
+      this.#requests.produce(identity, partition, { value: values[index] ?? '', sequence: 0 }),
+    );
+    if (version === 1) {
+      // The first attempt of a record overtakes AddPartitionsToTxn: no marker would ever end that transaction (KIP-890).
+      if (this.#count % 5 === 0 && (await writes[0]?.())?.error === 'NONE') {
+        world.report('T7 no hanging transaction', `${values[0]} was written to a partition outside its transaction`);
+      }
+      if (!(await this.#succeeds(() => this.#requests.addPartitions(identity)))) return false;
     }
+    return (await Promise.all(writes.map((write) => this.#succeeds(write)))).every(Boolean);
+  }
+
+  /** Whether the offset is in the transaction. */
+  async #sendOffset(identity: Identity, offset: number): Promise<boolean> {
+    const requests = this.#requests;
+    if (this.options.version === 1 && !(await this.#succeeds(() => requests.addOffsets(identity)))) return false;
+    const isSent = await this.#succeeds(() => requests.txnOffsetCommit(identity, offset));
+    if (isSent) this.#offsets.pending(offset);
+    return isSent;
+  }
+
+  /** Whether the current coordinator returned an offset. */
+  async #fetchOffset(requireStable: boolean): Promise<boolean> {
+    const fetched = await this.#requests.offsetFetch(requireStable);
+    if (fetched?.error !== 'NONE') return false;
+    this.#offsets.fetched(fetched.offset, { isLatest: requireStable && fetched.isCurrent });
+    return fetched.isCurrent;
+  }
+
+  /** The next producer of the transactional id aborts the open transaction, and the former one becomes a zombie. */
+  async #takeOver(former: Zombie | undefined): Promise<'aborted'> {
+    this.#identity = await this.#initialize();
+    this.#zombie = former;
+    if (this.#count % 2 === 0) await this.#wakeZombie();
+    return 'aborted';
+  }
+
+  async #wakeZombie(): Promise<void> {
+    const zombie = this.#zombie;
+    this.#zombie = undefined;
+    if (zombie !== undefined) await sendZombieRequests(this.options, this.#requests, zombie);
   }
 
   /** Ends the transaction, however often that takes: repeated, the request has the same outcome. */
-  async #end({ id, epoch }: Identity, outcome: 'commit' | 'abort'): Promise<'committed' | 'aborted'> {
-    const { name } = this.options;
-    const request = { transactionalId: name, producerId: id, producerEpoch: epoch, committed: outcome === 'commit' };
-    const answer = await this.#askCoordinator((broker) => this.options.client.call(broker, endTxn, 5, request));
-    if (answer.errorCode === 0) {
-      this.#identity = { id: answer.producerId, epoch: answer.producerEpoch };
+  async #end(identity: Identity, outcome: 'commit' | 'abort'): Promise<'committed' | 'aborted'> {
+    const { error, next } = await this.#retry(() => this.#requests.endTxn(identity, outcome === 'commit'));
+    if (error === 'NONE') {
+      this.#identity = this.options.version === 1 ? await this.#bumpEpoch(identity) : next;
       return outcome === 'commit' ? 'committed' : 'aborted';
     }
     // It lasted too long, and was aborted: had it been committed, the answer would have been the first one's.
@@ -135,31 +169,30 @@ export class TransactionalProducer {
     return 'aborted';
   }
 
-  async #initialize(): Promise<Identity> {
-    const request = { transactionalId: this.options.name, transactionTimeoutMs: 5_000 };
-    const answer = await this.#askCoordinator((broker) => this.options.client.call(broker, initProducerId, 4, request));
-    if (answer.errorCode !== 0) {
-      this.options.world.report('T6 producers take over', `${this.options.name}: ${errorName(answer.errorCode)}`);
-    }
-    return { id: answer.producerId, epoch: answer.producerEpoch };
+  /** Undefined if the producer is fenced, as it is when it retries at a new coordinator: the last epoch is not persisted. */
+  async #bumpEpoch(identity: Identity): Promise<Identity | undefined> {
+    const { error, next } = await this.#retry(() => this.#requests.initProducerId(identity));
+    return error === 'NONE' ? next : undefined;
   }
 
-  /** Asks until there is an answer for good. */
-  async #askCoordinator<Answer extends { readonly errorCode: number }>(
-    ask: (broker: Endpoint) => Promise<Answer | undefined>,
-  ): Promise<Answer> {
+  async #initialize(): Promise<Identity> {
+    const { error, next } = await this.#retry(() => this.#requests.initProducerId());
+    if (error !== 'NONE') this.options.world.report('T6 producers take over', `${this.options.name}: ${error}`);
+    return next;
+  }
+
+  async #succeeds(send: () => Promise<Attempt | undefined>): Promise<boolean> {
+    return (await this.#retry(send)).error === 'NONE';
+  }
+
+  /** Retries until the request succeeds or fails for good. The error of a deposed coordinator proves nothing. */
+  async #retry<Outcome extends Attempt>(send: () => Promise<Outcome | undefined>): Promise<Outcome> {
     for (;;) {
-      const coordinator = await this.#lookup.find();
-      const answer = coordinator && (await ask(coordinator.endpoint));
-      const error = answer && errorName(answer.errorCode);
-      this.options.world.logger.debug('transaction coordinator answered', {
-        host: this.options.name,
-        ...answer,
-        error,
-      });
-      if (answer !== undefined && (error === 'NONE' || (error !== undefined && FATAL.has(error)))) return answer;
-      if (error !== 'CONCURRENT_TRANSACTIONS') this.#lookup.forget();
-      await this.options.client.pause(30);
+      const outcome = await send();
+      if (outcome !== undefined && (outcome.error === 'NONE' || (outcome.isCurrent && FATAL.has(outcome.error)))) {
+        return outcome;
+      }
+      await this.options.client.pause(25);
     }
   }
 }
