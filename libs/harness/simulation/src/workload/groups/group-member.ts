@@ -123,7 +123,12 @@ export class GroupMember {
       epoch: answer?.memberEpoch,
       assigned,
     });
-    if (answer !== undefined && error === 'NONE') return this.#goOn(life, answer, { coordinator, askedMs });
+    if (answer !== undefined && error === 'NONE') {
+      if (hasNews && answer.assignment !== null && memberEpoch > 0 && answer.memberEpoch > memberEpoch) {
+        void this.#commitAsZombie(life, assigned ?? [], coordinator);
+      }
+      return this.#goOn(life, answer, { coordinator, askedMs });
+    }
     life.hasNews = true;
     if (error !== undefined && FENCED.has(error)) {
       this.#letGo(life, new Set());
@@ -141,9 +146,6 @@ export class GroupMember {
     if (memberEpoch < life.epoch && isTrue) {
       world.report('G8 epochs grow', `${life.memberId} goes from epoch ${life.epoch} to ${memberEpoch}`);
     }
-    if (assignment !== null && life.epoch > 0 && memberEpoch > life.epoch) {
-      void this.#commitAsZombie({ ...life }, assignment.topicPartitions, coordinator);
-    }
     life.epoch = memberEpoch;
     if (assignment !== null) await this.#takeIn(life, assignment.topicPartitions);
     if (life !== this.#life) return;
@@ -155,18 +157,19 @@ export class GroupMember {
 
   /**
    * G2: commits with the former member epoch for a partition that the member does not own in its new epoch. Only a partition
-   * that the member has owned ever since the former epoch may be committed with it (KIP-1251).
+   * that the member has owned ever since the former epoch may be committed with it (KIP-1251). That includes a
+   * partition that is being revoked, so the heartbeat must have reported the owned partitions, and the member must keep them all.
    */
   async #commitAsZombie(
-    { memberId, epoch }: Life,
-    assigned: readonly { readonly partitions: readonly number[] }[],
+    { memberId, epoch, partitions: owned }: Life,
+    assigned: readonly number[],
     { endpoint }: Coordinator,
   ): Promise<void> {
     const { client, world, group, topic, partitions } = this.options;
     const others = Array.from({ length: partitions }, (_, partition) => partition)
-      .filter((partition) => !assigned.some((ofTopic) => ofTopic.partitions.includes(partition)))
+      .filter((partition) => !assigned.includes(partition))
       .map((partitionIndex) => ({ partitionIndex, committedOffset: 0, committedMetadata: '' }));
-    if (others.length === 0) return;
+    if (others.length === 0 || [...owned].some((partition) => !assigned.includes(partition))) return;
     const response = await client.call(endpoint, offsetCommit, 9, {
       ...{ groupId: group, memberId, generationIdOrMemberEpoch: epoch },
       topics: [{ name: topic, partitions: others }],
