@@ -20,6 +20,12 @@ import { CALL_ID_KEY } from './incoming-call-id';
 import { deserializeBytes, serializeBytes } from './pass-through';
 import type { RequestCounts } from './request-counts';
 
+/**
+ * 24 days. Node fires a timer of more than 2^31 - 1 ms at once. A gRPC server rounds the deadline up to seconds before it sets
+ * its timer, so that value itself is too long as well.
+ */
+const TIMEOUT_MS_MAX = 24 * 24 * 3_600_000;
+
 /** What all channels of a connector share. */
 export interface GrpcChannelSettings {
   readonly tls: ClientTls | undefined;
@@ -62,7 +68,8 @@ export class GrpcChannel implements Channel {
   async unary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
     const call = this.#observe(method, true, options.trace);
     this.settings.requests(method).add(1);
-    const traced = { ...options, ...(call.trace && { trace: call.trace }) };
+    const timeoutMs = Math.min(options.timeoutMs, TIMEOUT_MS_MAX);
+    const traced = { ...options, timeoutMs, ...(call.trace && { trace: call.trace }) };
     const caller = options.isOneOfMany === true && this.#mayFrame() ? this.#callerOf(method) : undefined;
     const outcome = await (caller?.isFree ? caller.call(request, traced) : this.#grpcUnary(method, request, traced));
     call.end(outcome.ok ? undefined : outcome.error);

@@ -21,6 +21,17 @@ function describeAnswers(current: CurrentSetting): void {
     }
   });
 
+  it.each([2 ** 31 - 1, 2 ** 31, Number.MAX_SAFE_INTEGER])(
+    'does not end at once with a timeout of %i ms',
+    async (ms) => {
+      const { channel, subject } = current();
+      let outcome: UnaryOutcome | undefined;
+      void channel.unary(CONTRACT_METHODS.silent, bytes(''), { timeoutMs: ms }).then((ended) => (outcome = ended));
+      await subject.settle(channel.unary(CONTRACT_METHODS.silent, bytes(''), { timeoutMs: 100 }));
+      expect(outcome).toBeUndefined();
+    },
+  );
+
   it('brings a Failure across as that Failure', async () => {
     expect(await call(CONTRACT_METHODS.fail, bytes(''))).toEqual({
       ok: false,
