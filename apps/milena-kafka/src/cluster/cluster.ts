@@ -17,6 +17,7 @@ import { CONTROLLER_ID, type Surroundings } from './node-base';
 import { RequestFaults } from './request-faults';
 import { serverConfig } from './server-config';
 import { startController } from './start-controller';
+import { withMovableTime } from './with-movable-time';
 
 const MEMORY_BYTES_MAX = 2 ** 30;
 /** Of each broker; the descriptors are those of the user's process. */
@@ -122,8 +123,8 @@ export class Cluster {
   }
 
   #newDisk(): Disk {
-    if (this.#claim !== undefined) return limitOpenFiles(claimedDisk, OPEN_FILES_MAX);
-    const disk = createMemoryDisk();
+    if (this.#claim !== undefined) return limitOpenFiles(withMovableTime(claimedDisk, this.time), OPEN_FILES_MAX);
+    const disk = createMemoryDisk({ clock: this.time });
     // Told, not enforced: the broker refuses producers in time, and no write has to add up all files.
     const space = () => ({ totalBytes: MEMORY_BYTES_MAX, freeBytes: MEMORY_BYTES_MAX - disk.usedBytes() });
     return Object.assign(disk, { space });

@@ -12,6 +12,7 @@ import {
   statSync,
   statfsSync,
   unlinkSync,
+  utimesSync,
   constants,
 } from 'node:fs';
 import { promisify } from 'node:util';
@@ -61,6 +62,12 @@ export const nodeDisk: Disk = {
   },
   rename(from, to) {
     diskCall('rename', from, () => renameSync(from, to));
+  },
+  modifiedMs(path) {
+    return Math.round(diskCall('modifiedMs', path, () => statSync(path)).mtimeMs);
+  },
+  setModifiedMs(path, wallMs) {
+    diskCall('setModifiedMs', path, () => utimesSync(path, new Date(wallMs), new Date(wallMs)));
   },
   makeReadOnly(path) {
     diskCall('makeReadOnly', path, () => chmodSync(path, 0o444));

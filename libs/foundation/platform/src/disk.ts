@@ -16,6 +16,10 @@ export interface Disk {
   makeFolder(path: string): void;
   /** Moves a file or folder over whatever file stands at `to`. */
   rename(from: string, to: string): void;
+  /** Modification time of a file, in milliseconds since 1970: when it was created, written to or truncated last. */
+  modifiedMs(path: string): number;
+  /** Sets the modification time of a file. The next write changes it again. */
+  setModifiedMs(path: string, wallMs: number): void;
   /** Lets nobody write a file any more; it can still be renamed and removed. */
   makeReadOnly(path: string): void;
   /** Removes a file; a missing one is no error. */

@@ -33,6 +33,8 @@ export function limitOpenFiles(disk: Disk, openMax: number): Disk {
     bootId: () => disk.bootId(),
     makeFolder: (path) => disk.makeFolder(path),
     rename: (from, to) => disk.rename(from, to),
+    modifiedMs: (path) => disk.modifiedMs(path),
+    setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
     makeReadOnly: (path) => disk.makeReadOnly(path),
     removeFile: (path) => disk.removeFile(path),
     removeFolder: (path) => withRoom(() => disk.removeFolder(path)),

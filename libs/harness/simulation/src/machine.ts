@@ -70,6 +70,7 @@ export class Machine {
     this.#pausable = createPausableTimers(world.time.timers);
     const { timers } = this.#pausable;
     this.disk = createMemoryDisk({
+      clock: { wallMs: () => (this.#life?.time ?? world.time).clock.wallMs() },
       timers,
       random: world.random.fork(`disk ${host}`),
       syncLatencyMs,

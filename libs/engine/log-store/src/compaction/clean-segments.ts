@@ -42,7 +42,7 @@ export async function cleanSegments(
     run.check(segments);
     // Of transactions that were aborted before, no record is left.
     for (const { transactionIndex } of segments) cleaned.keepAborted(transactionIndex.endedFrom(filter.end));
-    await cleaned.finish();
+    await cleaned.finish((segments.at(-1) ?? first).lastModifiedMs);
     run.check(segments);
     return cleaned;
   } catch (error) {

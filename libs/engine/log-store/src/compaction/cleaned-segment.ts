@@ -58,9 +58,13 @@ export class CleanedSegment {
     this.#waitingBytes = 0;
   }
 
-  /** Makes the files whole and durable, and closes them. */
-  async finish(): Promise<void> {
+  /**
+   * Completes, syncs and closes the files. `modifiedMs` is the modification time of the last segment to replace: compaction
+   * must not reset the age of records without timestamps.
+   */
+  async finish(modifiedMs: number): Promise<void> {
     this.#write();
+    this.disk.setModifiedMs(this.#segment.path('log'), modifiedMs);
     this.#segment.deactivate();
     await this.#segment.sync(true);
     await this.#close();

@@ -20,7 +20,7 @@ export function findCleanablePart(
       cleanBytes += segment.size;
       continue;
     }
-    if (minLagMs > 0 && segment.maxTimestamp > now - minLagMs) break;
+    if (minLagMs > 0 && segment.largestTimestamp > now - minLagMs) break;
     firstUncleanable = next.baseOffset;
     cleanableBytes += segment.size;
     const { firstTimestamp } = segment;

@@ -79,7 +79,7 @@ export class LogSegment {
     disk: Disk,
     readonly folder: string,
     readonly baseOffset: Offset,
-    /** When the files were made or, after a restart, opened: all that is known of the age of records without timestamps. */
+    /** When the files were created or, after a restart, opened. A segment without timestamps rolls by this time, as in Kafka. */
     readonly createdAt: TimestampMs,
     /** Behind the names of files that are not part of the log yet. */
     private readonly suffix = '',
@@ -120,6 +120,19 @@ export class LogSegment {
   /** Largest record timestamp with the last offset of the batch that holds it; -1 when empty. */
   get maxTimestamp(): TimestampMs {
     return this.#maxTimestamp;
+  }
+
+  /** Modification time of the log file. Throws DiskError. */
+  get lastModifiedMs(): number {
+    return this.#disk.modifiedMs(this.path('log'));
+  }
+
+  /**
+   * The time from which retention and the compaction lag are counted: the largest record timestamp, or the modification time
+   * if no record has one (Kafka's `LogSegment.largestTimestamp`). Throws DiskError.
+   */
+  get largestTimestamp(): number {
+    return this.#maxTimestamp >= 0 ? this.#maxTimestamp : this.lastModifiedMs;
   }
 
   get offsetOfMaxTimestamp(): Offset {

@@ -49,7 +49,7 @@ export function valueOf<T>(result: Result<T>): T {
 
 /** Opens the log under test as after a crash, recovery point 0, unless told otherwise. */
 export function open(
-  disk: MemoryDisk = createMemoryDisk(),
+  disk: MemoryDisk = createMemoryDisk({ clock: stillClock }),
   overrides: Partial<PartitionLogOptions> = {},
 ): PartitionLog {
   return openPartitionLog({

@@ -1,3 +1,4 @@
+import type { Clock } from '../clock';
 import { DiskError, type Disk, type DiskFile, type DiskLock, type DiskSpace, type OpenOptions } from '../disk';
 import type { Timers } from '../timers';
 import { DiskFaults, type DiskFault, type DiskOperation } from './disk-faults';
@@ -42,6 +43,8 @@ export interface MemoryDisk extends Disk {
 
 /** How a memory disk behaves. */
 export interface MemoryDiskOptions {
+  /** Source of modification times. Without it, a write sets the modification time to 0. */
+  readonly clock?: Pick<Clock, 'wallMs'>;
   /** With timers a sync takes time; without, it is done at once. */
   readonly timers?: Timers;
   /** Decides sync times and what a torn write leaves. */
@@ -139,15 +142,11 @@ class TreeDisk implements MemoryDisk {
   }
 
   flipBits(path: string, position: number, mask: number): void {
-    const entry = this.#find(path);
-    if (!(entry instanceof MemoryFile)) throw new DiskError('ENOENT', path, 'flipBits');
-    entry.flipBits(position, mask);
+    this.#file(path, 'flipBits').flipBits(position, mask);
   }
 
   overwrite(path: string, position: number, bytes: Uint8Array): void {
-    const entry = this.#find(path);
-    if (!(entry instanceof MemoryFile)) throw new DiskError('ENOENT', path, 'overwrite');
-    entry.overwrite(position, bytes);
+    this.#file(path, 'overwrite').overwrite(position, bytes);
   }
 
   stall(): void {
@@ -235,10 +234,16 @@ class TreeDisk implements MemoryDisk {
     }
   }
 
+  modifiedMs(path: string): number {
+    return this.#file(path, 'modifiedMs').modifiedMs;
+  }
+
+  setModifiedMs(path: string, wallMs: number): void {
+    this.#file(path, 'setModifiedMs').modifiedMs = wallMs;
+  }
+
   makeReadOnly(path: string): void {
-    const entry = this.#find(path);
-    if (!(entry instanceof MemoryFile)) throw new DiskError('ENOENT', path, 'makeReadOnly');
-    entry.isReadOnly = true;
+    this.#file(path, 'makeReadOnly').isReadOnly = true;
   }
 
   removeFile(path: string): void {
@@ -299,12 +304,14 @@ class TreeDisk implements MemoryDisk {
         check('pwrite', true);
         this.#changes('pwrite', path);
         this.#faults.check('pwrite', path);
+        this.#touch(file);
         this.#write(path, file, source, position);
       },
       truncate: (size) => {
         check('truncate', true);
         this.#changes('truncate', path);
         this.#faults.check('truncate', path);
+        this.#touch(file);
         file.truncate(size);
       },
       fdatasync: () => {
@@ -387,6 +394,16 @@ class TreeDisk implements MemoryDisk {
     return entry;
   }
 
+  #file(path: string, operation: string): MemoryFile {
+    const entry = this.#find(path);
+    if (!(entry instanceof MemoryFile)) throw new DiskError('ENOENT', path, operation);
+    return entry;
+  }
+
+  #touch(file: MemoryFile): void {
+    file.modifiedMs = this.options.clock?.wallMs() ?? 0;
+  }
+
   #parent(path: string, operation: string): readonly [MemoryFolder, string] {
     const parts = this.#parts.of(path);
     const name = parts.at(-1);
@@ -401,6 +418,7 @@ class TreeDisk implements MemoryDisk {
   #create(path: string): MemoryFile {
     const [folder, name] = this.#parent(path, 'open');
     const file = new MemoryFile();
+    this.#touch(file);
     folder.change((names) => names.set(name, file));
     return file;
   }

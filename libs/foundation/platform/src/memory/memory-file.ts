@@ -58,6 +58,8 @@ class GrowingBytes {
 export class MemoryFile {
   /** See Disk.makeReadOnly. */
   isReadOnly = false;
+  /** See Disk.modifiedMs. A crash does not change it. */
+  modifiedMs = 0;
   readonly #cached = new GrowingBytes();
   readonly #durable = new GrowingBytes();
   #dirty: ByteRange[] = [];

@@ -156,6 +156,20 @@ function describeNames(current: Current): void {
     expect(codeOf(() => disk.makeReadOnly(`${folder}/moved`))).toBe('ENOENT');
   });
 
+  it('retains the modification time of a file over a rename, until the next write', () => {
+    const { disk, folder } = current();
+    const thenMs = 1_600_000_000_123;
+    disk.open(`${folder}/dated`, { create: true }).close();
+    disk.setModifiedMs(`${folder}/dated`, thenMs);
+    disk.rename(`${folder}/dated`, `${folder}/moved`);
+    const file = disk.open(`${folder}/moved`);
+    expect(disk.modifiedMs(file.path)).toBe(thenMs);
+    file.pwrite(Buffer.from('new'), 0);
+    file.close();
+    expect(disk.modifiedMs(file.path)).not.toBe(thenMs);
+    expect(codeOf(() => disk.modifiedMs(`${folder}/dated`))).toBe('ENOENT');
+  });
+
   it('renames a folder with what is in it', () => {
     const { disk, folder } = current();
     disk.makeFolder(`${folder}/t-0`);

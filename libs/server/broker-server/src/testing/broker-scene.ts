@@ -368,7 +368,8 @@ export class BrokerScene {
 
   #newDisk(): MemoryDisk {
     const { syncLatencyMs } = this.options;
-    return createMemoryDisk(syncLatencyMs === undefined ? {} : { timers: this.time.timers, syncLatencyMs });
+    const { clock, timers } = this.time;
+    return createMemoryDisk({ clock, ...(syncLatencyMs !== undefined && { timers, syncLatencyMs }) });
   }
 }
 

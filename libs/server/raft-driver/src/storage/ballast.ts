@@ -95,6 +95,8 @@ export class Ballast {
       bootId: () => disk.bootId(),
       makeFolder: (path) => this.#withRoom(() => disk.makeFolder(path)),
       rename: (from, to) => this.#withRoom(() => disk.rename(from, to)),
+      modifiedMs: (path) => disk.modifiedMs(path),
+      setModifiedMs: (path, wallMs) => disk.setModifiedMs(path, wallMs),
       makeReadOnly: (path) => disk.makeReadOnly(path),
       removeFile: (path) => disk.removeFile(path),
       removeFolder: (path) => disk.removeFolder(path),
