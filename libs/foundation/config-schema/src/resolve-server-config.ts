@@ -1,5 +1,6 @@
 import { SERVER_KEYS } from './config-tables';
 import type { ConfigEntry, ConfigProblem, ConfigValue } from './config-value';
+import { crossKeyProblems } from './cross-key-problems';
 import type { KeyDefinition } from './key-definition';
 import { nearestKey } from './nearest-key';
 import { parseValue } from './parse-value';
@@ -17,7 +18,7 @@ const definitions: ReadonlyMap<string, KeyDefinition> = new Map(Object.entries<K
 
 /**
  * Checks what was written, in rising precedence (a later entry of a key wins), and fills in the defaults. All problems
- * are found at once. A real Kafka key without effect warns, an unknown key of the environment warns, any other unknown key is
+ * of single keys are found at once. A real Kafka key without effect warns, an unknown key of the environment warns, any other unknown key is
  * a problem that names the nearest real one.
  */
 export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedServerConfig {
@@ -45,7 +46,9 @@ export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedSe
     else values.set(key, value);
     if (entry !== undefined && definition.idle !== undefined) warnings.push(idle(entry, definition.idle));
   }
-  return problems.length > 0 ? { ok: false, problems } : { ok: true, config: new TypedConfig(values), warnings };
+  const config: ServerConfig = new TypedConfig(values);
+  if (problems.length === 0) problems.push(...crossKeyProblems(config));
+  return problems.length > 0 ? { ok: false, problems } : { ok: true, config, warnings };
 }
 
 function valueOf(key: string, definition: KeyDefinition, entry: ConfigEntry | undefined): ConfigValue | ConfigProblem {

@@ -74,11 +74,17 @@ function inheritedValue(key: TopicKey, definition: KeyDefinition, server: Server
   for (const synonym of TOPIC_SYNONYMS[key] ?? []) {
     const text = server.text(synonym.key);
     if (text === undefined || !server.isGiven(synonym.key)) continue;
-    const scaled = synonym.factor === 1 || text.startsWith('-') ? text : String(BigInt(text) * BigInt(synonym.factor));
+    const scaled = synonym.factor === 1 ? text : inMilliseconds(text, synonym.factor);
     const parsed = parseValue(definition, scaled);
     if (parsed.ok) return { text: scaled, parsed: parsed.value, origin: { source: 'broker', place: synonym.key } };
   }
   return DEFAULTS[key];
+}
+
+/** Converts minutes or hours. Every negative time means no limit, which topic keys write as -1. */
+function inMilliseconds(text: string, factor: number): string {
+  const milliseconds = BigInt(text) * BigInt(factor);
+  return milliseconds < 0n ? '-1' : String(milliseconds);
 }
 
 function defaultValue(definition: KeyDefinition): ConfigValue {

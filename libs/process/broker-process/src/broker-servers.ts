@@ -122,7 +122,9 @@ function clientListeners(
   const turnAwayAfterMs = createConnectionQuota(broker.context);
   return config.listeners.clients.map(({ name, bind }) => {
     const { hasSasl, keys } = config.security(name);
-    const beforeLogin = { requestBytesMax: keys().number('sasl.server.max.receive.size'), timeoutMs: LOGIN_WITHIN_MS };
+    const saslBytesMax = keys().number('sasl.server.max.receive.size');
+    const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
+    const beforeLogin = { requestBytesMax, timeoutMs: LOGIN_WITHIN_MS };
     return createKafkaListener({
       ...{ name, ...bind, turnAwayAfterMs, logger, meter },
       handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),

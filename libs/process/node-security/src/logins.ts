@@ -43,7 +43,7 @@ export class Logins {
     this.#digested = jaasOptions(listener.keys('DIGEST-MD5').text('sasl.jaas.config'));
   }
 
-  /** Longest time that a login counts; 0 for no end. */
+  /** Longest lifetime of a SASL session; 0 or less for no limit. */
   sessionMs(mechanism: string): number {
     return this.listener.keys(mechanism).number('connections.max.reauth.ms');
   }

@@ -1,6 +1,7 @@
 import { loadConfig } from '@milena/config';
 import { WatchRegistry } from '@milena/zookeeper';
-import { shimSettings } from './shim-settings';
+import { clientConnectionsMax } from '@milena/service-process';
+import { listenerLimits, shimSettings } from './shim-settings';
 
 function load(tickTimeMs: number, ...more: readonly string[]) {
   const overrides = [
@@ -33,5 +34,17 @@ describe('the settings of a shim', () => {
     for (let index = 0; index < 200_000; index++) watches.tryAdd('client', 'data', path(index));
     expect(watches.count).toBe(200_000);
     expect(small.ok && shimSettings(small.config).watchLimits).toEqual({ watcherBytesMax: 1000, totalBytesMax: 2000 });
+  });
+
+  it('use the default for a session timeout of -1, as ZooKeeper does', () => {
+    const loaded = load(2_000, 'zookeeper.min.session.timeout.ms=-1', 'zookeeper.max.session.timeout.ms=-1');
+    expect(loaded.ok && shimSettings(loaded.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
+  });
+
+  it.each([-1, 0])('take a connection limit of %i for no limit, as ZooKeeper does', (value) => {
+    const loaded = load(2_000, `zookeeper.max.cnxns=${value}`, `zookeeper.max.client.cnxns=${value}`);
+    if (!loaded.ok) throw new Error(loaded.problems.join('; '));
+    const most = clientConnectionsMax(loaded.config);
+    expect(listenerLimits(loaded.config)).toMatchObject({ connectionsMax: most, connectionsPerAddressMax: most });
   });
 });

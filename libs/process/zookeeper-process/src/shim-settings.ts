@@ -10,8 +10,8 @@ const VERSION = '3.8.4-milena, built on 2026-11-22 00:00 UTC';
 /** What the server is told, from the configuration. */
 export function shimSettings({ server, nodeId, endpoints, metadataFolder }: NodeConfig): ZookeeperSettings {
   const tickTimeMs = server.number('zookeeper.tick.time.ms');
-  const minMs = server.number('zookeeper.min.session.timeout.ms') ?? 2 * tickTimeMs;
-  const maxMs = Math.max(minMs, server.number('zookeeper.max.session.timeout.ms') ?? 20 * tickTimeMs);
+  const minMs = ifPositive(server.number('zookeeper.min.session.timeout.ms')) ?? 2 * tickTimeMs;
+  const maxMs = Math.max(minMs, ifPositive(server.number('zookeeper.max.session.timeout.ms')) ?? 20 * tickTimeMs);
   return {
     version: VERSION,
     tickMs: tickTimeMs,
@@ -48,11 +48,16 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
 /** What the listener allows its clients. */
 export function listenerLimits(config: NodeConfig): Partial<ListenerLimits> {
   const { server } = config;
-  const perAddress = server.number('zookeeper.max.client.cnxns');
-  const total = Math.min(server.number('zookeeper.max.cnxns'), clientConnectionsMax(config));
+  const perAddress = ifPositive(server.number('zookeeper.max.client.cnxns'));
+  const total = Math.min(ifPositive(server.number('zookeeper.max.cnxns')) ?? Infinity, clientConnectionsMax(config));
   return {
     packetBytesMax: server.number('zookeeper.jute.maxbuffer'),
     connectionsMax: total,
-    connectionsPerAddressMax: perAddress === 0 ? total : perAddress,
+    connectionsPerAddressMax: perAddress ?? total,
   };
+}
+
+/** ZooKeeper treats a timeout of -1, and a connection limit of 0 or less, as not set. */
+function ifPositive(value: number | undefined): number | undefined {
+  return value !== undefined && value > 0 ? value : undefined;
 }

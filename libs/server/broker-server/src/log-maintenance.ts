@@ -14,6 +14,7 @@ export interface LogMaintenanceOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  /** 0 or less disables the periodic checkpoint. */
   readonly highWatermarkCheckpointMs: number;
   readonly retentionCheckMs: number;
   /** Half of what a follower may lag: how often the in-sync sets are looked at. */
@@ -31,7 +32,8 @@ export class LogMaintenance {
 
   start(): void {
     const { highWatermarkCheckpointMs, retentionCheckMs, inSyncCheckMs } = this.options;
-    this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
+    if (highWatermarkCheckpointMs > 0)
+      this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
     this.#every('retention', retentionCheckMs, () => this.expire());
     this.#every('in-sync sets', inSyncCheckMs, () => this.#checkInSyncSets());
     this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);

@@ -4,6 +4,9 @@ import type { AbortedRecords } from './aborted-records';
 import type { CompactionRun, StoredBatch } from './compaction-run';
 import { OFFSET_MAP_ENTRY_BYTES, OffsetMap } from './offset-map';
 
+/** Kafka's limit for one cleaner thread, whatever `log.cleaner.dedupe.buffer.size` allows. */
+const OFFSET_MAP_BYTES_MAX = 2 ** 31 - 1;
+
 /** Where each key stands last among the records up to `end`. */
 export interface LatestOffsets {
   readonly map: OffsetMap;
@@ -20,7 +23,7 @@ export async function findLatestOffsets(
   const { offsetMapBytesMax, offsetMapLoadFactor, hashSeed } = run.request;
   // There are no more keys than offsets; a map for all of them would be a waste for small logs.
   const needed = Math.ceil((upTo - from + 1) / offsetMapLoadFactor + 1) * OFFSET_MAP_ENTRY_BYTES;
-  const bytesMax = Math.min(offsetMapBytesMax, needed);
+  const bytesMax = Math.min(offsetMapBytesMax, needed, OFFSET_MAP_BYTES_MAX);
   const map = new OffsetMap({ bytesMax, loadFactor: offsetMapLoadFactor, seed: hashSeed });
   let end = from;
   let isFull = false;

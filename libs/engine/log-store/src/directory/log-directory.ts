@@ -50,7 +50,7 @@ export interface LogDirectoryOptions {
   readonly config: LogConfig;
   /** Checks meta.properties (node, cluster and directory id) before anything else is touched; a failure refuses the start. */
   readonly verify?: (path: string) => Result<void>;
-  /** How often recovery points and log starts are written; Kafka's `log.flush.offset.checkpoint.interval.ms`, 60 s. */
+  /** How often recovery points and log starts are written; Kafka's `log.flush.offset.checkpoint.interval.ms`, 60 s; 0 for never. */
   readonly checkpointIntervalMs?: number;
   /** How long a deleted partition's files stay, renamed, unless `delete` is told otherwise; 60 s. */
   readonly deleteDelayMs?: number;
@@ -382,6 +382,7 @@ export class LogDirectory {
 
   #checkpointLater(): void {
     const { timers, checkpointIntervalMs = 60_000 } = this.options;
+    if (checkpointIntervalMs === 0) return;
     this.#timer.current = timers.after(checkpointIntervalMs, () => {
       this.checkpointSoon();
       this.#checkpointLater();

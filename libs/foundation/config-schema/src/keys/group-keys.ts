@@ -7,11 +7,10 @@ export const GROUP_KEYS = {
   'group.min.session.timeout.ms': {
     type: 'int',
     default: '6000',
-    min: 1,
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Shortest session timeout a member may ask for.',
+    doc: 'Shortest session timeout a member may ask for. 0 or less sets no lower limit.',
   },
   'group.max.session.timeout.ms': {
     type: 'int',
@@ -25,11 +24,10 @@ export const GROUP_KEYS = {
   'group.initial.rebalance.delay.ms': {
     type: 'int',
     default: '3000',
-    min: 0,
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'How long an empty group waits for further members before its first generation forms.',
+    doc: 'How long an empty group waits for further members before its first generation forms. 0 or less disables the delay.',
   },
   'group.disconnected.member.timeout.ms': {
     type: 'int',

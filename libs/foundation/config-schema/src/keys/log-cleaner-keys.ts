@@ -18,10 +18,11 @@ export const LOG_CLEANER_KEYS = {
   'log.cleaner.dedupe.buffer.size': {
     type: 'long',
     default: '134217728',
+    min: 1048576,
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Memory for the keys of the logs that are compacted at one time, 24 bytes a key. A log with more new keys is compacted in several rounds.',
+    doc: 'Memory for the keys of the logs that are compacted at one time, 24 bytes a key. A log with more new keys is compacted in several rounds. One log uses at most 2 GiB.',
   },
   'log.cleaner.enable': {
     type: 'boolean',
@@ -35,7 +36,7 @@ export const LOG_CLEANER_KEYS = {
     default: '0.9',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Share of log.cleaner.dedupe.buffer.size that may be in use; more holds more keys and takes longer to search.',
+    doc: 'Share of log.cleaner.dedupe.buffer.size that may be in use; more holds more keys and takes longer to search. With 0 or less a round compacts one key.',
   },
   'log.cleaner.io.max.bytes.per.second': {
     type: 'double',
@@ -43,7 +44,7 @@ export const LOG_CLEANER_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'What compaction may read and write in a second, all logs together.',
+    doc: 'What compaction may read and write in a second, all logs together. A negative value sets no limit.',
   },
   'log.cleaner.threads': {
     type: 'int',

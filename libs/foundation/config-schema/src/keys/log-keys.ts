@@ -129,7 +129,7 @@ export const LOG_KEYS = {
     unit: 'minutes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age at which closed segments are deleted; log.retention.hours when not set.',
+    doc: 'Age at which closed segments are deleted; log.retention.hours when not set. A negative value sets no limit.',
   },
   'log.retention.hours': {
     type: 'int',
@@ -137,7 +137,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age at which closed segments are deleted.',
+    doc: 'Age at which closed segments are deleted. A negative value sets no limit.',
   },
   'log.retention.bytes': {
     type: 'long',
@@ -145,7 +145,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit.',
+    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit. A negative value sets no limit.',
   },
   'log.retention.check.interval.ms': {
     type: 'long',
@@ -202,6 +202,7 @@ export const LOG_KEYS = {
   'log.flush.scheduler.interval.ms': {
     type: 'long',
     default: LONG_MAX_TEXT,
+    min: 0,
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
@@ -214,7 +215,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two writes of the recovery points to disk.',
+    doc: 'Time between two writes of the recovery points to disk. 0 disables the periodic write.',
   },
   'log.message.timestamp.type': {
     type: 'enum',

@@ -33,7 +33,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A follower that has not caught up for this long leaves the ISR.',
+    doc: 'A follower that has not caught up for this long leaves the ISR. Must be at least replica.fetch.wait.max.ms, so it can be negative only if that is.',
   },
   'replica.fetch.max.bytes': {
     type: 'int',
@@ -56,20 +56,18 @@ export const REPLICATION_KEYS = {
   'replica.fetch.wait.max.ms': {
     type: 'int',
     default: '500',
-    min: 0,
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: "How long a leader holds a follower's fetch while there is nothing new.",
+    doc: "How long a leader holds a follower's fetch while there is nothing new. With 0 or less the leader responds at once.",
   },
   'replica.fetch.min.bytes': {
     type: 'int',
     default: '1',
-    min: 0,
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: "Bytes a leader waits for before it answers a follower's fetch, up to replica.fetch.wait.max.ms.",
+    doc: "Bytes a leader waits for before it answers a follower's fetch, up to replica.fetch.wait.max.ms. With 0 or less the leader responds at once.",
   },
   'replica.alter.log.dirs.io.max.bytes.per.second': {
     type: 'long',
@@ -91,11 +89,10 @@ export const REPLICATION_KEYS = {
   'replica.high.watermark.checkpoint.interval.ms': {
     type: 'long',
     default: '5000',
-    min: 1,
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two writes of the high watermarks to disk.',
+    doc: 'Time between two writes of the high watermarks to disk. 0 or less disables the periodic write.',
   },
   'max.incremental.fetch.session.cache.slots': {
     type: 'int',

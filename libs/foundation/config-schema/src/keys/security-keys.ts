@@ -46,13 +46,14 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'int',
     default: '100',
+    min: 0,
     doc: 'How long a failed login waits for its answer.',
   },
   'connections.max.reauth.ms': {
     ...AT_START,
     type: 'long',
     default: '0',
-    doc: 'A login counts this long, 0 for no limit, and never beyond the end of its token (KIP-368).',
+    doc: 'SASL sessions expire after this time, or when their token does (KIP-368); 0 or less sets no limit.',
   },
   'sasl.enabled.mechanisms': {
     ...NOT_DYNAMIC,
@@ -70,7 +71,7 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'int',
     default: '30',
-    doc: 'How far the clock of the issuer of tokens may be off.',
+    doc: 'How far the clock of the issuer of tokens may be off. A negative value makes tokens expire that much earlier.',
   },
   'sasl.oauthbearer.expected.audience': {
     ...AT_START,
@@ -87,6 +88,7 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'long',
     default: '3600000',
+    min: 1,
     doc: 'How long its keys are kept; they are asked for again, too, when a token names a new one.',
   },
   'sasl.oauthbearer.jwks.endpoint.url': {
@@ -104,7 +106,9 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'int',
     default: '524288',
-    doc: 'Largest request before a login.',
+    min: 0,
+    also: -1,
+    doc: 'Largest request before authentication; -1 leaves only socket.request.max.bytes.',
   },
   'ssl.cipher.suites': {
     ...NOT_DYNAMIC,

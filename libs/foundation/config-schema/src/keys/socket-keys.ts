@@ -99,6 +99,6 @@ export const SOCKET_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A client connection without a request for this long is closed.',
+    doc: 'A client connection without a request for this long is closed; a negative value disables the timeout. A new connection must still send its first byte within 30 seconds.',
   },
 } as const satisfies KeyTable;

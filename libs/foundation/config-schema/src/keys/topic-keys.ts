@@ -48,7 +48,7 @@ export const TOPIC_KEYS = {
     max: 22,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How hard zstd compresses where compression.type is zstd.',
+    doc: 'How hard zstd compresses where compression.type is zstd. Negative levels are faster and compress less.',
   },
   'delete.retention.ms': {
     type: 'long',
@@ -189,7 +189,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit.',
+    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit. A negative value sets no limit.',
   },
   'retention.ms': {
     type: 'long',

@@ -10,7 +10,7 @@ export type DeriveScramKeys = (
 /** How the clients of a listener log in. */
 export interface SaslLogins {
   readonly mechanisms: readonly string[];
-  /** Longest time that a login counts; 0 for no end. */
+  /** Longest lifetime of a SASL session; 0 or less for no limit. */
   sessionMs(mechanism: string): number;
   /** Begins an exchange; what it gives is called with each message of the client. */
   begin(

@@ -174,6 +174,13 @@ describe('a compacted topic', () => {
     expect(read(scene, 1).length).toBeLessThan(25);
   });
 
+  it('is compacted without a limit when log.cleaner.io.max.bytes.per.second is negative', async () => {
+    const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '-1' });
+    await fill(scene, ['a'], 25);
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1).length).toBeLessThan(25);
+  });
+
   it('goes on being written to when it cannot be compacted, which is said once', async () => {
     const scene = await compactedOn([1]);
     await fill(scene, ['a'], 25);

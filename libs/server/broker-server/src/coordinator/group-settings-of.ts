@@ -7,8 +7,8 @@ const MINUTE_MS = 60_000;
 export function groupSettingsOf(server: ServerConfig): GroupSettings {
   const migration = server.string('group.consumer.migration.policy');
   return {
-    initialRebalanceDelayMs: server.number('group.initial.rebalance.delay.ms'),
-    sessionTimeoutMinMs: server.number('group.min.session.timeout.ms'),
+    initialRebalanceDelayMs: Math.max(0, server.number('group.initial.rebalance.delay.ms')),
+    sessionTimeoutMinMs: Math.max(0, server.number('group.min.session.timeout.ms')),
     sessionTimeoutMaxMs: server.number('group.max.session.timeout.ms'),
     membersMax: server.number('group.max.size'),
     offsetMetadataMax: server.number('offset.metadata.max.bytes'),

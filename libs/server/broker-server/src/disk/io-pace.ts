@@ -4,7 +4,7 @@ import type { Clock, Timer, Timers } from '@milena/platform';
 export interface IoPaceOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** What all work together may read and write. */
+  /** What all work together may read and write; negative for no limit. */
   readonly bytesPerSecondMax: () => number;
 }
 
@@ -22,7 +22,8 @@ export class IoPace {
     if (this.#isClosed) return Promise.resolve(false);
     const { clock, bytesPerSecondMax } = this.options;
     const now = clock.monotonicMs();
-    this.#dueMs = Math.max(this.#dueMs, now) + (bytes / Math.max(1, bytesPerSecondMax())) * 1000;
+    const rate = bytesPerSecondMax();
+    this.#dueMs = rate < 0 ? now : Math.max(this.#dueMs, now) + (bytes / Math.max(1, rate)) * 1000;
     return this.rest(this.#dueMs - now);
   };
 

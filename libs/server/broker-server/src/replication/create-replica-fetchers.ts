@@ -25,8 +25,8 @@ export function createReplicaFetchers(options: BrokerFetchersOptions): ReplicaFe
     interBrokerListenerName,
     brokerEpoch: () => brokerEpoch() as Offset,
     limits: {
-      waitMaxMs: server.number('replica.fetch.wait.max.ms'),
-      minBytes: server.number('replica.fetch.min.bytes'),
+      waitMaxMs: Math.max(0, server.number('replica.fetch.wait.max.ms')),
+      minBytes: Math.max(0, server.number('replica.fetch.min.bytes')),
       maxBytes: server.number('replica.fetch.max.bytes'),
       responseMaxBytes: server.number('replica.fetch.response.max.bytes'),
       backoffMaxMs: server.number('replica.fetch.backoff.ms'),

@@ -39,6 +39,13 @@ describe('a connection to a listener with SASL', () => {
     await expect(logIn('alice')).rejects.toThrow('has failed');
   });
 
+  it('does not expire when connections.max.reauth.ms is negative', async () => {
+    const { broker, logIn, ask } = scene({ sessionMs: -1 });
+    await logIn('alice');
+    await broker.passTime(1_000);
+    await expect(ask()).resolves.toBeDefined();
+  });
+
   it('ends with its token, also where logins have no limit', async () => {
     const outcome = (): SaslStep => ({ reply: '', proven: { user: 'alice', expiresAtMs: broker.nowMs + 500 } });
     const { broker, logIn, ask } = scene({ sessionMs: 0, outcome });

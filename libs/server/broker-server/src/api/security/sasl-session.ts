@@ -69,8 +69,9 @@ export class SaslSession {
     if ((this.#known?.principal ?? principal) !== principal)
       return this.#fail('SASL_AUTHENTICATION_FAILED', 'Authentication failed: a connection keeps its user');
     const { clock } = this.broker.platform;
+    const sessionMs = this.logins.sessionMs(this.#mechanism);
     const lifetimeMs = Math.min(
-      this.logins.sessionMs(this.#mechanism) || Infinity,
+      sessionMs > 0 ? sessionMs : Infinity,
       Math.max(1, Math.floor(expiresAtMs - clock.wallMs())),
     );
     this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
