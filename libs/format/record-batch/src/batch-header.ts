@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { offset, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
+import { NO_TIMESTAMP, offset, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 
 /** Bytes of a version 2 batch before its records section. */
 export const BATCH_HEADER_BYTES = 61;
@@ -89,17 +89,20 @@ function int32At(buffer: Buffer, at: number): number {
   );
 }
 
-function int64At(buffer: Buffer, at: number): number {
+/** A value that is not a safe integer reads as `outOfRange`; without that, it is malformed. */
+function int64At(buffer: Buffer, at: number, outOfRange?: number): number {
   const value = int32At(buffer, at) * 2 ** 32 + (int32At(buffer, at + 4) >>> 0);
-  if (!Number.isSafeInteger(value)) throw new MalformedInput(`64-bit value at position ${at} is out of range`);
-  return value;
+  if (Number.isSafeInteger(value)) return value;
+  if (outOfRange === undefined) throw new MalformedInput(`64-bit value at position ${at} is out of range`);
+  return outOfRange;
 }
 
 /**
  * Reads the header of the version 2 batch that begins at `position`. Only the 61 header bytes need to be in `buffer`,
  * so a scan may read headers alone; whether `sizeInBytes` fits the buffer is the caller's check (`batchesOf` makes it).
  * Throws MalformedInput on another magic, on a length below the header's, on negative counts or offsets, and on 64-bit
- * values that are not safe integers. The CRC is not verified here.
+ * values that are not safe integers (but for the base timestamp of a LogAppendTime batch, which then reads as -1).
+ * The CRC is not verified here.
  */
 export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   // Runs for every batch written or read: one bounds check for all fields, then plain reads.
@@ -115,6 +118,10 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   if (sizeInBytes < BATCH_HEADER_BYTES || base < 0 || lastOffsetDelta < 0 || recordCount < 0 || !compression) {
     throw new MalformedInput(`impossible batch header at position ${position}`);
   }
+  const isLogAppendTime = (attributes & BATCH_ATTRIBUTE.logAppendTime) !== 0;
+  // Kafka leaves the producer's base timestamp in a LogAppendTime batch, where no reader uses it.
+  const unusedTimestamp =
+    isLogAppendTime && (attributes & BATCH_ATTRIBUTE.deleteHorizon) === 0 ? NO_TIMESTAMP : undefined;
   return {
     baseOffset: offset(base),
     sizeInBytes,
@@ -123,13 +130,13 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
     crc: int32At(buffer, position + BATCH_FIELD.crc) >>> 0,
     attributes,
     compression,
-    timestampType: (attributes & BATCH_ATTRIBUTE.logAppendTime) === 0 ? 'CreateTime' : 'LogAppendTime',
+    timestampType: isLogAppendTime ? 'LogAppendTime' : 'CreateTime',
     isTransactional: (attributes & BATCH_ATTRIBUTE.transactional) !== 0,
     isControl: (attributes & BATCH_ATTRIBUTE.control) !== 0,
     lastOffsetDelta,
     lastOffset: endingAt(base + lastOffsetDelta, position),
     nextOffset: endingAt(base + lastOffsetDelta + 1, position),
-    baseTimestamp: int64At(buffer, position + BATCH_FIELD.baseTimestamp) as TimestampMs,
+    baseTimestamp: int64At(buffer, position + BATCH_FIELD.baseTimestamp, unusedTimestamp) as TimestampMs,
     maxTimestamp: int64At(buffer, position + BATCH_FIELD.maxTimestamp) as TimestampMs,
     producerId: int64At(buffer, position + BATCH_FIELD.producerId) as ProducerId,
     producerEpoch: int16At(buffer, position + BATCH_FIELD.producerEpoch),

@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, NO_TIMESTAMP, success, type Failure, type TimestampMs } from '@milena/model';
 import type { BatchHeader, TimestampType } from './batch-header';
-import { walkRecords } from './record-walk';
+import { walkRecords, type WalkedRecord } from './record-walk';
 
 /** What a topic demands of every record. */
 export interface RecordRules {
@@ -35,7 +35,8 @@ const APPEND_TIME = 'only the broker may say that a timestamp is the time of the
 
 function timestampError(timestamp: number, header: BatchHeader, rules: RecordRules): string | undefined {
   if (rules.timestampType === 'CreateTime' && timestamp !== NO_TIMESTAMP) {
-    return timestamp < rules.oldest || timestamp > rules.newest ? UNTIMELY : undefined;
+    const isAllowed = timestamp >= rules.oldest && timestamp <= rules.newest && Number.isSafeInteger(timestamp);
+    return isAllowed ? undefined : UNTIMELY;
   }
   return header.timestampType === 'LogAppendTime' ? APPEND_TIME : undefined;
 }
@@ -49,16 +50,17 @@ export function checkRecords(records: Buffer, header: BatchHeader, rules: Record
   const refused: RefusedRecord[] = [];
   let isUntimely = false;
   let maxTimestamp: number = NO_TIMESTAMP;
+  const check = ({ index, timestampDelta, hasKey }: WalkedRecord): void => {
+    const timestamp = header.baseTimestamp + timestampDelta;
+    if (timestamp > maxTimestamp && timestamp <= Number.MAX_SAFE_INTEGER) maxTimestamp = timestamp;
+    if (rules.mustHaveKey && !hasKey) return void refused.push({ index, message: NO_KEY });
+    const message = timestampError(timestamp, header, rules);
+    if (message === undefined) return;
+    isUntimely = true;
+    refused.push({ index, message });
+  };
   try {
-    walkRecords(records, header, ({ index, timestampDelta, hasKey }) => {
-      const timestamp = header.baseTimestamp + timestampDelta;
-      if (timestamp > maxTimestamp) maxTimestamp = timestamp;
-      if (rules.mustHaveKey && !hasKey) return void refused.push({ index, message: NO_KEY });
-      const message = timestampError(timestamp, header, rules);
-      if (message === undefined) return;
-      isUntimely = true;
-      refused.push({ index, message });
-    });
+    walkRecords(records, header, check, true);
   } catch (error) {
     if (error instanceof MalformedInput) return failure('INVALID_RECORD', error.message);
     throw error;

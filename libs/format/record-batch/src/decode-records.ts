@@ -49,21 +49,26 @@ function readHeaders(reader: ByteReader): LogRecordHeader[] {
   return headers;
 }
 
+/** In a LogAppendTime batch the producer's delta may have any value, and the header has the timestamp. */
+function readTimestamp(reader: ByteReader, header: BatchHeader): TimestampMs {
+  if (header.timestampType === 'CreateTime') return (header.baseTimestamp + reader.varlong()) as TimestampMs;
+  reader.skipVarlong();
+  return header.maxTimestamp;
+}
+
 function readRecord(reader: ByteReader, header: BatchHeader): LogRecord {
   const size = reader.varint();
   const end = reader.position + size;
   if (size < RECORD_BYTES_MIN - 1 || size > reader.remaining) throw new MalformedInput(`record of ${size} bytes`);
   reader.skip(1);
-  const timestampDelta = reader.varlong();
+  const timestamp = readTimestamp(reader, header);
   const offsetDelta = reader.varint();
   if (offsetDelta < 0 || offsetDelta > header.lastOffsetDelta) {
     throw new MalformedInput(`offset delta ${offsetDelta} outside the batch`);
   }
-  const timestamp =
-    header.timestampType === 'LogAppendTime' ? header.maxTimestamp : header.baseTimestamp + timestampDelta;
   const record: LogRecord = {
     offset: addOffset(header.baseOffset, offsetDelta),
-    timestamp: timestamp as TimestampMs,
+    timestamp,
     key: readBlob(reader),
     value: readBlob(reader),
     headers: readHeaders(reader),

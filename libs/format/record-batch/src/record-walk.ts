@@ -4,15 +4,16 @@ import type { BatchHeader } from './batch-header';
 /** Shortest record: length, attributes, two deltas, null key, null value, no headers. */
 const RECORD_BYTES_MIN = 7;
 
-/** Bits in the bytes that a varint may have: five, and as many as a safe integer fills. */
+/** Bits in the bytes that a varint and a varlong may have: five and ten. */
 const INT_BITS = 35;
-const LONG_BITS = 56;
+const LONG_BITS = 70;
 
 /** What is told of a record without reading it out; reused for the next one. Positions are those in the records. */
 export interface WalkedRecord {
   /** How many stand before it; its offset delta too, unless compaction took some. */
   index: number;
   offsetDelta: number;
+  /** Infinity if it is out of range, which only a walk that `allowsAnyTimestamp` reports. */
   timestampDelta: number;
   hasKey: boolean;
   /** Where the key begins and ends; the same without one. */
@@ -35,7 +36,7 @@ class Cursor {
     public end: number,
   ) {}
 
-  /** Zig-zag varint of at most `bits`: clients give up on one that is longer than its type needs. */
+  /** Zig-zag varint of at most `bits`: clients give up on one that is longer than its type needs. Infinity beyond 2^52. */
   varint(bits = INT_BITS): number {
     const first = this.#byte();
     if (first < 0x80) return (first >>> 1) ^ -(first & 1);
@@ -45,7 +46,10 @@ class Cursor {
     for (let factor = 2 ** 14; factor < 2 ** bits; factor *= 2 ** 7) {
       const byte = this.#byte();
       value += (byte & 0x7f) * factor;
-      if (byte < 0x80 && value <= Number.MAX_SAFE_INTEGER) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+      // The tenth byte holds only the last of 64 bits.
+      if (byte >= 0x80 || (factor === 2 ** 63 && byte > 1)) continue;
+      if (value > Number.MAX_SAFE_INTEGER) return Infinity;
+      return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
     }
     throw new MalformedInput(`number before position ${this.position} is out of range`);
   }
@@ -73,12 +77,18 @@ class Cursor {
  * Passes over the records of a batch, which stand uncompressed and alone in `bytes`, without copies and with one
  * object for all. Throws MalformedInput for whatever a consumer would stumble over: another count than `recordCount`, a
  * length that lies, offset deltas that do not rise or pass the last one, bytes left over. So a batch with as many offsets as
- * records has each of them once. `visit` may return true to end the walk.
+ * records has each of them once. `visit` may return true to end the walk. A timestamp delta that is out of range is
+ * malformed unless `allowsAnyTimestamp`, as in a LogAppendTime batch, where no reader uses it.
  */
 export function walkRecords(
   bytes: Buffer,
-  { recordCount, lastOffsetDelta }: Pick<BatchHeader, 'recordCount' | 'lastOffsetDelta'>,
+  {
+    recordCount,
+    lastOffsetDelta,
+    timestampType,
+  }: Pick<BatchHeader, 'recordCount' | 'lastOffsetDelta' | 'timestampType'>,
   visit: (record: Readonly<WalkedRecord>) => boolean | void,
+  allowsAnyTimestamp = timestampType === 'LogAppendTime',
 ): void {
   const limit = bytes.length;
   if (recordCount > limit / RECORD_BYTES_MIN) {
@@ -106,6 +116,9 @@ export function walkRecords(
     cursor.end = cursor.position + size;
     cursor.skip(1);
     record.timestampDelta = cursor.varint(LONG_BITS);
+    if (record.timestampDelta === Infinity && !allowsAnyTimestamp) {
+      throw new MalformedInput(`the timestamp of record ${index} is out of range`);
+    }
     record.afterTimestamp = cursor.position;
     const offsetDelta = cursor.varint();
     if (offsetDelta <= record.offsetDelta || offsetDelta > lastOffsetDelta) {

@@ -53,7 +53,7 @@ export function retainRecords(
   const kept =
     deleteHorizon === undefined || deleteHorizon === header.baseTimestamp
       ? places.map(({ start, end }) => records.subarray(start, end))
-      : [countedFrom(header.baseTimestamp - deleteHorizon, records, places)];
+      : [countedFrom(deleteHorizon, header, records, places)];
   const retained = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), ...kept]);
   let attributes = header.attributes & ~BATCH_ATTRIBUTE.compressionMask;
   if (deleteHorizon !== undefined) {
@@ -85,11 +85,18 @@ function sealed(batch: Buffer, attributes: number, recordCount: number): Buffer 
   return batch;
 }
 
-/** The same records with `shift` added to each timestamp delta. */
-function countedFrom(shift: number, records: Buffer, places: readonly RetainedRecord[]): Buffer {
+/** The same records with timestamp deltas that count from `base`. */
+function countedFrom(
+  base: TimestampMs,
+  header: BatchHeader,
+  records: Buffer,
+  places: readonly RetainedRecord[],
+): Buffer {
   const writer = new ByteWriter(records.length + places.length);
   for (const { end, afterTimestamp, timestampDelta } of places) {
-    const delta = timestampDelta + shift;
+    const timestamp =
+      header.timestampType === 'LogAppendTime' ? header.maxTimestamp : header.baseTimestamp + timestampDelta;
+    const delta = timestamp - base;
     writer.varint(1 + varintSize(delta) + end - afterTimestamp);
     // The attributes, of which records have none.
     writer.int8(0);

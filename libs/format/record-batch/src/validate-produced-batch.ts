@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import { failure, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
-import { verifyCrc } from './batch-crc';
-import { BATCH_FIELD, compressionOf, readBatchHeader, type BatchHeader } from './batch-header';
+import { computeBatchCrc, verifyCrc } from './batch-crc';
+import { BATCH_FIELD, compressionOf, readBatchHeader, type BatchHeader, type TimestampType } from './batch-header';
 
 function isSafeInt64At(batch: Buffer, at: number): boolean {
   return Number.isSafeInteger(batch.readInt32BE(at) * 2 ** 32 + batch.readUInt32BE(at + 4));
@@ -19,10 +19,13 @@ function frameError(batch: Buffer, messageBytesMax: number): readonly [ErrorName
   if (compressionOf(batch.readInt16BE(BATCH_FIELD.attributes)) === undefined) {
     return ['UNKNOWN_SERVER_ERROR', 'unknown compression type'];
   }
-  if (!isSafeInt64At(batch, BATCH_FIELD.baseTimestamp) || !isSafeInt64At(batch, BATCH_FIELD.maxTimestamp)) {
-    return ['INVALID_TIMESTAMP', 'timestamp out of range'];
-  }
   return undefined;
+}
+
+/** Sets the base timestamp and the largest timestamp to -1 in place, with a new CRC. */
+function clearTimestamps(batch: Buffer): void {
+  batch.fill(0xff, BATCH_FIELD.baseTimestamp, BATCH_FIELD.producerId);
+  batch.writeUInt32BE(computeBatchCrc(batch), BATCH_FIELD.crc);
 }
 
 function headerError(header: BatchHeader): string | undefined {
@@ -42,10 +45,22 @@ function headerError(header: BatchHeader): string | undefined {
  * Decides by its header whether a client's batch, whole as `checkProducedFrame` has it, may be appended: not larger than
  * `messageBytesMax`, a valid CRC, a codec that exists, as many offsets as records from 0 on, no control bit, sane producer
  * fields. Failures are Kafka's, UNKNOWN_SERVER_ERROR for an unknown codec included; `checkRecords` judges the records.
+ *
+ * `timestampType` is that of the topic. Header timestamps beyond 2^53 (nanoseconds, usually) are INVALID_TIMESTAMP with
+ * CreateTime. With LogAppendTime, where the broker overwrites them, they are cleared in place.
  */
-export function validateProducedBatch(batch: Buffer, messageBytesMax: number): Result<BatchHeader> {
+export function validateProducedBatch(
+  batch: Buffer,
+  messageBytesMax: number,
+  timestampType: TimestampType = 'CreateTime',
+): Result<BatchHeader> {
   const frame = frameError(batch, messageBytesMax);
   if (frame !== undefined) return failure(frame[0], frame[1]);
+  if (!isSafeInt64At(batch, BATCH_FIELD.baseTimestamp) || !isSafeInt64At(batch, BATCH_FIELD.maxTimestamp)) {
+    if (timestampType === 'CreateTime')
+      return failure('INVALID_TIMESTAMP', 'timestamp out of range: it must be in milliseconds');
+    clearTimestamps(batch);
+  }
   let header: BatchHeader;
   try {
     header = readBatchHeader(batch);

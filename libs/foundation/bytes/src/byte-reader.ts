@@ -80,6 +80,13 @@ export class ByteReader {
     return Math.min(Number.MAX_SAFE_INTEGER, Math.max(Number.MIN_SAFE_INTEGER, value));
   }
 
+  /** Any signed 64-bit value: a number if it is a safe integer, else a bigint. */
+  int64Exact(): number | bigint {
+    const at = this.#take(8);
+    const value = this.buffer.readInt32BE(at) * 2 ** 32 + this.buffer.readUInt32BE(at + 4);
+    return Number.isSafeInteger(value) ? value : this.buffer.readBigInt64BE(at);
+  }
+
   bigInt64(): bigint {
     return this.buffer.readBigInt64BE(this.#take(8));
   }
@@ -127,6 +134,12 @@ export class ByteReader {
       raw |= BigInt(byte & 0x7f) << shift;
       if (byte < 0x80) return this.#safeZigZag(raw);
     }
+    throw new MalformedInput(`varlong at position ${this.#position} is longer than 64 bits`);
+  }
+
+  /** Skips a varlong of any value. */
+  skipVarlong(): void {
+    for (let count = 0; count < 10; count += 1) if (this.uint8() < 0x80) return;
     throw new MalformedInput(`varlong at position ${this.#position} is longer than 64 bits`);
   }
 

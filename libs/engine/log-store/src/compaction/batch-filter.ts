@@ -10,6 +10,9 @@ import type { ProducerEntry } from '@milena/replication';
 import type { AbortedRecords } from './aborted-records';
 import type { LatestOffsets } from './latest-offsets';
 
+/** In the year 73,000. Timestamps are stored as deltas from the delete horizon, and a zig-zag delta must be a safe integer. */
+const DELETE_HORIZON_MAX = 2 ** 51;
+
 /** What decides which records stay. */
 export interface BatchFilterOptions {
   readonly latest: LatestOffsets;
@@ -100,6 +103,6 @@ export class BatchFilter {
   }
 
   #newHorizon(): TimestampMs {
-    return (this.options.now + this.options.deleteRetentionMs) as TimestampMs;
+    return Math.min(this.options.now + this.options.deleteRetentionMs, DELETE_HORIZON_MAX) as TimestampMs;
   }
 }

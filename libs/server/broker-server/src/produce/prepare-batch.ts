@@ -30,7 +30,7 @@ export function prepareBatch(
 ): BatchResult<Buffer> | Promise<BatchResult<Buffer>> {
   const { compressor, settings } = preparation;
   const { messageBytesMax, recordsBytesMax } = settings;
-  const valid = validateProducedBatch(batch, messageBytesMax);
+  const valid = validateProducedBatch(batch, messageBytesMax, settings.log.timestampType);
   if (!valid.ok) return valid;
   const header = valid.value;
   const records = openRecords(batch, { compressor, compression: header.compression, recordsBytesMax });

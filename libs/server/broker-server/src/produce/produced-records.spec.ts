@@ -184,3 +184,34 @@ describe('produced records', () => {
     ]);
   });
 });
+
+describe('timestamps beyond 2^53', () => {
+  const NANOSECONDS = 1_767_225_600_000_000_001n;
+  /** One record without key or value, whose timestamp delta is Long.MAX_VALUE. */
+  const FAR_RECORD = Buffer.from([30, 0, 0xfe, ...Array<number>(8).fill(0xff), 1, 0, 1, 1, 0]);
+
+  async function produceExtremes(config: Readonly<Record<string, string>>) {
+    const made = await sceneWith(config);
+    const plain = () => made.make({ records: [{ value: LONG }] });
+    const inNanoseconds = () => {
+      const batch = plain();
+      // The base timestamp and the largest timestamp.
+      for (const at of [27, 35]) batch.writeBigInt64BE(NANOSECONDS, at);
+      return replaceRecords(batch, 'none', batch.subarray(BATCH_HEADER_BYTES));
+    };
+    const batches = [inNanoseconds(), await compressed(inNanoseconds()), replaceRecords(plain(), 'none', FAR_RECORD)];
+    return { ...made, errors: (await made.produceAll(...batches)).map(({ error }) => error) };
+  }
+
+  it('are accepted on a LogAppendTime topic, which overwrites them', async () => {
+    const { errors, now, offsetAt } = await produceExtremes({ 'message.timestamp.type': 'LogAppendTime' });
+    expect(errors).toEqual(['NONE', 'NONE', 'NONE']);
+    expect(await offsetAt(0)).toMatchObject({ offset: 0, timestamp: now });
+    expect(await offsetAt('max-timestamp')).toMatchObject({ timestamp: now });
+  });
+
+  it('get INVALID_TIMESTAMP on a CreateTime topic, whatever range it allows', async () => {
+    const { errors } = await produceExtremes({ 'message.timestamp.after.max.ms': '9223372036854775807' });
+    expect(errors).toEqual(Array(3).fill('INVALID_TIMESTAMP'));
+  });
+});
