@@ -30,7 +30,7 @@ export async function committedBy(cluster: Cluster, groupId: string): Promise<(T
   const { topics, error } = await coordinatorOf(cluster, groupId).fetchOffsets({ groupId });
   if (error !== 'NONE') throw new Error(`cannot read the offsets of ${groupId}: ${error}`);
   return topics.flatMap(({ topic, partitions }) =>
-    partitions.map(({ partition, offset }) => ({ topic, partition, offset })),
+    partitions.map(({ partition, offset }) => ({ topic, partition, offset: Number(offset) })),
   );
 }
 

@@ -1,5 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
 import { consumerAssignment, describeGroups, offsetFetch, type ResponseOf } from '@milena/kafka-protocol';
+import type { Int64 } from '@milena/model';
 import { withCluster, type ClusterClient } from '../kafka/cluster-client';
 import { kafkaFailure } from '../kafka/kafka-failure';
 import { partitionEnds } from '../kafka/partition-ends';
@@ -21,8 +22,8 @@ interface GroupMember {
 interface GroupOffset {
   readonly topic: string;
   readonly partition: number;
-  /** Null while nothing was committed. */
-  readonly committed: number | null;
+  /** Null while nothing was committed. Decimal text for an offset beyond 2^53, which a JSON number would round. */
+  readonly committed: number | string | null;
   /** Null while the partition's leader is not to be had. */
   readonly end: number | null;
   readonly lag: number | null;
@@ -125,7 +126,7 @@ function assignedPartitions(bytes: Buffer): GroupMember['assignment'] {
 }
 
 interface Committed {
-  readonly offset: number;
+  readonly offset: Int64;
   readonly metadata: string;
 }
 
@@ -147,9 +148,17 @@ async function groupOffsets(
   return keys.map(({ topic, partition }) => {
     const { offset = null, metadata = '' } = committed.get(keyOf(topic, partition)) ?? {};
     const end = ends.get(topic)?.get(partition) ?? null;
-    const lag = offset === null || end === null ? null : Math.max(0, end - offset);
+    const lag = offset === null || end === null ? null : Math.max(0, end - Number(offset));
     const memberId = assigned.get(keyOf(topic, partition)) ?? null;
-    return { topic, partition, committed: offset, end, lag, metadata, memberId };
+    return {
+      topic,
+      partition,
+      committed: typeof offset === 'bigint' ? String(offset) : offset,
+      end,
+      lag,
+      metadata,
+      memberId,
+    };
   });
 }
 

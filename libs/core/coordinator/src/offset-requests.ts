@@ -1,11 +1,11 @@
-import type { ErrorName } from '@milena/model';
+import type { ErrorName, Int64 } from '@milena/model';
 import type { ProducerIdentity } from './producer-identity';
 
 /** An offset to commit. */
 export interface OffsetToCommit {
   readonly partition: number;
   /** The next offset to be read. */
-  readonly offset: number;
+  readonly offset: Int64;
   /** Leader epoch of the last record read, NO_EPOCH when the client does not know it (KIP-320). */
   readonly leaderEpoch: number;
   /** Free text of the client; null and empty are the same. */
@@ -75,7 +75,7 @@ export interface FetchOffsetsRequest {
 export interface FetchedOffset {
   readonly partition: number;
   /** -1 when nothing is committed. */
-  readonly offset: number;
+  readonly offset: Int64;
   /** NO_EPOCH when the client did not tell it. */
   readonly leaderEpoch: number;
   readonly metadata: string;

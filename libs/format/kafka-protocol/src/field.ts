@@ -1,8 +1,8 @@
 import type { LateBytes } from '@milena/bytes';
-import { ZERO_UUID, type Uuid } from '@milena/model';
+import { ZERO_UUID, type Int64, type Uuid } from '@milena/model';
 import { NO_VERSIONS, versionRange, type VersionRange } from './version-range';
 
-/** A value that is not made of others. `int64Clamped` is an int64 whose sender may mean "no limit" by Long.MAX. */
+/** A value that is not made of others. The three int64 types differ in how they read a value that is not a safe integer. */
 export type ScalarType =
   | 'bool'
   | 'int8'
@@ -11,6 +11,7 @@ export type ScalarType =
   | 'int32'
   | 'int64'
   | 'int64Clamped'
+  | 'int64Exact'
   | 'float64'
   | 'string'
   | 'uuid'
@@ -126,10 +127,12 @@ export const int16 = scalar<number>('int16', 0);
 export const uint16 = scalar<number>('uint16', 0);
 /** Signed 32-bit integer. */
 export const int32 = scalar<number>('int32', 0);
-/** Signed 64-bit integer; a value that is not a safe integer is malformed. */
+/** Signed 64-bit integer; a value that is not a safe integer is malformed. Not for requests: that would close the connection. */
 export const int64 = scalar<number>('int64', 0);
 /** Signed 64-bit integer that a client chooses freely (an offset to seek, a timestamp): clamped to the safe integers. */
 export const int64Clamped = scalar<number>('int64Clamped', 0);
+/** Signed 64-bit integer that the broker stores or echoes without computing with it: never altered. */
+export const int64Exact = scalar<Int64>('int64Exact', 0);
 /** IEEE 754 number of 64 bits; may be infinite or no number. */
 export const float64 = scalar<number>('float64', 0);
 /** UTF-8 text. */
@@ -146,8 +149,8 @@ export const int8List = scalarList<number>('int8');
 export const int16List = scalarList<number>('int16');
 /** Array of 32-bit integers. */
 export const int32List = scalarList<number>('int32');
-/** Array of 64-bit integers. */
-export const int64List = scalarList<number>('int64');
+/** Array of 64-bit integers, each clamped to the safe integers. */
+export const int64ClampedList = scalarList<number>('int64Clamped');
 /** Array of texts. */
 export const stringList = scalarList<string>('string');
 

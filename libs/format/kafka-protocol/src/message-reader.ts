@@ -157,6 +157,8 @@ function scalarReader(type: ScalarType, nullable: boolean, flexible: boolean): V
       return { bytesMin: 8, read: (reader) => reader.int64() };
     case 'int64Clamped':
       return { bytesMin: 8, read: (reader) => reader.int64Clamped() };
+    case 'int64Exact':
+      return { bytesMin: 8, read: (reader) => reader.int64Exact() };
     case 'float64':
       return { bytesMin: 8, read: (reader) => reader.float64() };
     case 'uuid':

@@ -1,5 +1,5 @@
 import type { ByteWriter, LateBytes } from '@milena/bytes';
-import { invariant, unreachable, uuidToBytes } from '@milena/model';
+import { invariant, unreachable, uuidToBytes, type Int64 } from '@milena/model';
 import type { Field, Fields, MessageInput, ScalarType } from './field';
 import { joinFrame } from './frame';
 import { FrameWriter } from './frame-writer';
@@ -110,6 +110,8 @@ function scalarWriter(name: string, type: ScalarType, nullable: boolean, flexibl
     case 'int64':
     case 'int64Clamped':
       return ({ out }, value: number) => out.int64(value);
+    case 'int64Exact':
+      return ({ out }, value: Int64) => (typeof value === 'bigint' ? out.bigInt64(value) : out.int64(value));
     case 'float64':
       return ({ out }, value: number) => out.float64(value);
     case 'uuid':

@@ -11,6 +11,7 @@ export { failure, success, type Failure, type FailureDetails, type FieldViolatio
 export { invariant, InvariantViolation, unreachable } from './invariant';
 export {
   addOffset,
+  int64Of,
   isSafeLong,
   LONG_MAX_TEXT,
   maxOffset,
@@ -24,6 +25,7 @@ export {
   producerId,
   timestampMs,
   ZERO_OFFSET,
+  type Int64,
   type Offset,
   type ProducerId,
   type TimestampMs,

@@ -12,6 +12,12 @@ export type TimestampMs = Branded<'TimestampMs'>;
 /** Id of an idempotent or transactional producer; -1 for none. */
 export type ProducerId = Branded<'ProducerId'>;
 
+/**
+ * Any signed 64-bit value, for data that the broker only stores and returns, such as a committed offset. A safe integer is always
+ * a `number`, so that ordinary values allocate nothing and `===` compares correctly; only other values are a `bigint`.
+ */
+export type Int64 = number | bigint;
+
 /** Offset 0, where every log begins. */
 export const ZERO_OFFSET = 0 as Offset;
 /** Kafka's "no offset". */
@@ -65,4 +71,9 @@ export function producerId(value: number): ProducerId {
 /** True when a 64-bit value read from outside fits the numbers we compute with. Edges check this before branding. */
 export function isSafeLong(value: bigint): boolean {
   return value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER);
+}
+
+/** A 64-bit value as an Int64: a number if it is a safe integer. */
+export function int64Of(value: bigint): Int64 {
+  return isSafeLong(value) ? Number(value) : value;
 }

@@ -6,6 +6,15 @@ import { comparable } from './comparable.mjs';
 
 const answerWithinMs = 10_000;
 
+/** Lets a request have 64-bit values as bigints. */
+const writeBigInt = (_key, value) =>
+  typeof value === 'bigint' ? /** @type {any} */ (JSON).rawJSON(String(value)) : value;
+
+/** Reads an integer beyond 2^53 as its digits, so that rounding hides no difference. */
+function readLargeInteger(_key, value, /** @type {{ source?: string }} */ { source } = {}) {
+  return Number.isInteger(value) && !Number.isSafeInteger(value) ? source : value;
+}
+
 export class AskedBroker {
   /** Answers to be compared, by question. */
   answers = new Map();
@@ -31,10 +40,10 @@ export class AskedBroker {
 
   /** Sends one request and gives the response with kmsg's field names, or `{ failure }` when none came. */
   async ask(api, version, body = {}, { timeoutMs = answerWithinMs } = {}) {
-    this.#client.stdin.write(`${JSON.stringify({ api, version, body, timeoutMs })}\n`);
+    this.#client.stdin.write(`${JSON.stringify({ api, version, body, timeoutMs }, writeBigInt)}\n`);
     const { value, done } = await this.#lines.next();
     if (done) throw new Error(`${api} version ${version}: ${this.#complaint.trim()}`);
-    return JSON.parse(value);
+    return JSON.parse(value, readLargeInteger);
   }
 
   /** Asks, and keeps the answer under `question` for the comparison. */

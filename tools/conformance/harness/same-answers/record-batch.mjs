@@ -1,12 +1,12 @@
 // Record batches of format 2 byte by byte, also such as no client writes: every field of the header can be told to lie.
 import { crc32c } from '@node-rs/crc32';
 
-/** A signed number as a zigzag varint, of up to 53 bits. */
+/** A signed number as a zigzag varint, of up to 64 bits. */
 function varint(number) {
   const bytes = [];
-  let rest = number < 0 ? -2 * number - 1 : 2 * number;
-  for (; rest > 0x7f; rest = Math.floor(rest / 0x80)) bytes.push((rest % 0x80) | 0x80);
-  return Buffer.from([...bytes, rest]);
+  let rest = number < 0 ? -2n * BigInt(number) - 1n : 2n * BigInt(number);
+  for (; rest > 0x7fn; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
+  return Buffer.from([...bytes, Number(rest)]);
 }
 
 const withLength = (bytes) =>

@@ -1,4 +1,4 @@
-import type { Offset, TopicPartition } from '@milena/model';
+import type { Int64, TopicPartition } from '@milena/model';
 import { BrokerListGroupOffsetsRequestSchema, BrokerListGroupOffsetsResponseSchema } from '@milena/proto';
 import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
@@ -15,8 +15,8 @@ export interface BrokerListGroupOffsetsRequest {
 /** A committed offset. */
 export interface BrokerGroupOffset {
   readonly topicPartition: TopicPartition;
-  /** The next offset to be read. */
-  readonly offset: Offset;
+  /** The next offset to be read; any value from 0 to 2^63 - 1 that a client committed. */
+  readonly offset: Int64;
   /** NO_EPOCH when the client did not tell it. */
   readonly leaderEpoch: number;
   readonly metadata: string;
@@ -52,7 +52,7 @@ export const listGroupOffsetsRpc = defineRpc(
     fromWire: ({ offsets }): BrokerListGroupOffsetsResponse => ({
       offsets: offsets.map(({ partition, offset, leaderEpoch, metadata }) => ({
         topicPartition: partitionFromWire(partition),
-        offset: offsetFromWire(offset),
+        offset: offset > Number.MAX_SAFE_INTEGER ? offset : offsetFromWire(offset),
         leaderEpoch: naturalOrNoneFromWire(leaderEpoch, 'leader epoch'),
         metadata,
       })),

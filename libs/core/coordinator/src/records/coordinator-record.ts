@@ -1,3 +1,4 @@
+import type { Int64 } from '@milena/model';
 import type { ProducerIdentity } from '../producer-identity';
 import type { ConsumerGroupRecord } from './consumer-group-record';
 import type { ShareGroupRecord } from './share-group-record';
@@ -6,7 +7,7 @@ import type { StreamsGroupRecord } from './streams-group-record';
 /** How far a group has read one partition. */
 export interface CommittedOffset {
   /** The next offset to be read. */
-  readonly offset: number;
+  readonly offset: Int64;
   /** Leader epoch of the last record read, NO_EPOCH when the client did not tell it. */
   readonly leaderEpoch: number;
   readonly metadata: string;

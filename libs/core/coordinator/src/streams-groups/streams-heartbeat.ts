@@ -1,4 +1,4 @@
-import type { ErrorName } from '@milena/model';
+import type { ErrorName, Int64 } from '@milena/model';
 import type { Refusal } from '../consumer-groups/consumer-heartbeat';
 import type { Endpoint } from './streams-group';
 import type { StreamsStatus } from './streams-status';
@@ -6,7 +6,7 @@ import type { Tasks } from './tasks';
 import type { InternalTopic, KeyValue, Topology } from './topology';
 
 /** How far the stores of tasks are restored, by subtopology and partition. */
-export type TaskOffsets = ReadonlyMap<string, ReadonlyMap<number, number>>;
+export type TaskOffsets = ReadonlyMap<string, ReadonlyMap<number, Int64>>;
 
 /** A member of a Kafka Streams application joins, is alive, or leaves (StreamsGroupHeartbeat). What is undefined is as before. */
 export interface StreamsHeartbeatRequest {

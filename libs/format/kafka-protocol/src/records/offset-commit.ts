@@ -1,4 +1,4 @@
-import { int32, int64, int64Clamped, string, uuid } from '../field';
+import { int32, int64, int64Clamped, int64Exact, string, uuid } from '../field';
 import { defineRecordSchema } from './record-schema';
 
 /** Key of a committed offset in `__consumer_offsets`; its version is the key's type, 0 and 1 mean the same. */
@@ -13,7 +13,7 @@ export const offsetCommitKey = defineRecordSchema(
  */
 export const offsetCommitValue = defineRecordSchema(
   {
-    offset: int64('0+'),
+    offset: int64Exact('0+'),
     leaderEpoch: int32('3+', { default: -1 }),
     metadata: string('0+'),
     commitTimestamp: int64('0+'),

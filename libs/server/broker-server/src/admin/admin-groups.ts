@@ -15,7 +15,6 @@ import {
   errorInfo,
   failure,
   NO_EPOCH,
-  offset,
   success,
   type ErrorName,
   type Failure,
@@ -128,9 +127,9 @@ export async function listGroupOffsets(
     .sort((left, right) => compare(left.topicPartition, right.topicPartition))
     .slice(0, limit);
   return success({
-    offsets: offsets.map(({ topicPartition, offset: next, leaderEpoch, metadata }) => ({
+    offsets: offsets.map(({ topicPartition, offset, leaderEpoch, metadata }) => ({
       topicPartition,
-      offset: offset(next),
+      offset,
       leaderEpoch,
       metadata,
     })),

@@ -98,7 +98,8 @@ function progress({ coordinators, highWatermark }: CoordinatorMetricsSource): re
   for (const { committed } of coordinators()) {
     for (const [consumergroup, { offsets }] of committed.entries()) {
       for (const [topic, partitions] of offsets) {
-        for (const [partition, { offset }] of partitions) {
+        for (const [partition, value] of partitions) {
+          const offset = Number(value.offset);
           const end = highWatermark({ topic, partition });
           const lag = end === undefined ? undefined : Math.max(0, end - offset);
           lines.push({ consumergroup, topic, partition, offset, lag });

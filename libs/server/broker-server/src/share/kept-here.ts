@@ -1,3 +1,4 @@
+import { MalformedInput } from '@milena/bytes';
 import {
   deleteShareState,
   initializeShareState,
@@ -40,7 +41,9 @@ export class KeptHere implements ShareStateKeeper {
   }
 
   async write({ key, batches, ...request }: Parameters<ShareStateKeeper['write']>[0]): Promise<ErrorName> {
-    const write = { ...request, batches: stateBatchesFromWire(batches) };
+    const parsed = parseBatches(batches);
+    if (parsed === undefined) return 'INVALID_REQUEST';
+    const write = { ...request, batches: parsed };
     return errorOf(
       await this.#decide(key, 'share state changes', (image, moment) => writeShareState(image, key, write, moment)),
     );
@@ -55,6 +58,16 @@ export class KeptHere implements ShareStateKeeper {
     if (typeof coordinator === 'string') return failure(coordinator, 'kept elsewhere');
     const decided = await coordinator.decide(operation, decide);
     return decided.ok ? decided.value : failure(refusal(decided.error.code), decided.error.message);
+  }
+}
+
+/** The state batches of a request; undefined if one has an unknown state or impossible offsets. */
+function parseBatches(batches: Parameters<typeof stateBatchesFromWire>[0]) {
+  try {
+    return stateBatchesFromWire(batches);
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
   }
 }
 

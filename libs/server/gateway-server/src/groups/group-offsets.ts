@@ -51,7 +51,7 @@ function offsetMessage(
     committedOffset: BigInt(offset),
     ...(leaderEpoch < 0 ? {} : { leaderEpoch }),
     metadata,
-    ...(log === undefined ? {} : ends(log.highWatermark, offset)),
+    ...(log === undefined ? {} : ends(log.highWatermark, Number(offset))),
   };
 }
 

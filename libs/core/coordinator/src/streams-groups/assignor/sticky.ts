@@ -1,3 +1,4 @@
+import type { Int64 } from '@milena/model';
 import type { ConfiguredSubtopology } from '../configured-topology';
 import { taskKey } from '../streams-group';
 import { eachTask, type Tasks } from '../tasks';
@@ -46,7 +47,7 @@ interface Sharing {
 interface Holders {
   active?: TaskMember;
   /** Those with stores of it, the ones that kept copies first, and then by how far they have restored them. */
-  copies: { readonly member: TaskMember; readonly isStandby: boolean; readonly restored: number }[];
+  copies: { readonly member: TaskMember; readonly isStandby: boolean; readonly restored: Int64 }[];
 }
 
 function holdersBefore(members: readonly TaskMember[]): ReadonlyMap<string, Holders> {
@@ -71,7 +72,10 @@ function holdersBefore(members: readonly TaskMember[]): ReadonlyMap<string, Hold
     }
   }
   for (const { copies } of holders.values()) {
-    copies.sort((left, right) => Number(right.isStandby) - Number(left.isStandby) || right.restored - left.restored);
+    copies.sort(
+      (left, right) =>
+        Number(right.isStandby) - Number(left.isStandby) || Number(right.restored) - Number(left.restored),
+    );
   }
   return holders;
 }

@@ -1,3 +1,4 @@
+import type { Int64 } from '@milena/model';
 import type { Partitions } from '../../consumer-groups/partitions';
 import { taskKey } from '../streams-group';
 import { TasksEdit, type TaskRole, type Tasks } from '../tasks';
@@ -16,7 +17,7 @@ export interface TaskMember {
   /** What it has. */
   readonly before: Tasks;
   /** How far it has restored the stores of tasks, by subtopology. */
-  readonly restored: ReadonlyMap<string, ReadonlyMap<number, number>>;
+  readonly restored: ReadonlyMap<string, ReadonlyMap<number, Int64>>;
 }
 
 /** A process: its threads share what it is given. */

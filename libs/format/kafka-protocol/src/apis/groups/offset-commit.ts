@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, int16, int32, int64, int64Clamped, string, uuid } from '../../field';
+import { array, int16, int32, int64Clamped, int64Exact, string, uuid } from '../../field';
 
 /**
  * OffsetCommit (8): a group's position in each partition.
@@ -22,7 +22,7 @@ export const offsetCommit = defineApi({
       topicId: uuid('10+'),
       partitions: array('0+', {
         partitionIndex: int32('0+'),
-        committedOffset: int64('0+'),
+        committedOffset: int64Exact('0+'),
         committedLeaderEpoch: int32('6+', { default: -1 }),
         committedMetadata: string('0+', { nullable: '0+' }),
       }),

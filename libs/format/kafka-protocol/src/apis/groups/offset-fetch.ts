@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, bool, int16, int32, int32List, int64, string, uuid } from '../../field';
+import { array, bool, int16, int32, int32List, int64Exact, string, uuid } from '../../field';
 
 /**
  * OffsetFetch (9): where groups stand.
@@ -33,7 +33,7 @@ export const offsetFetch = defineApi({
       name: string('0+'),
       partitions: array('0+', {
         partitionIndex: int32('0+'),
-        committedOffset: int64('0+'),
+        committedOffset: int64Exact('0+'),
         committedLeaderEpoch: int32('5+', { default: -1 }),
         metadata: string('0+', { nullable: '0+' }),
         errorCode: int16('0+'),
@@ -47,7 +47,7 @@ export const offsetFetch = defineApi({
         topicId: uuid('10+'),
         partitions: array('0+', {
           partitionIndex: int32('0+'),
-          committedOffset: int64('0+'),
+          committedOffset: int64Exact('0+'),
           committedLeaderEpoch: int32('0+', { default: -1 }),
           metadata: string('0+', { nullable: '0+' }),
           errorCode: int16('0+'),

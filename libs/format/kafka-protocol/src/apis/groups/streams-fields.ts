@@ -4,7 +4,7 @@ import {
   int16List,
   int32,
   int32List,
-  int64,
+  int64Exact,
   int8,
   string,
   stringList,
@@ -19,7 +19,7 @@ export const endpoint = { host: string('0+'), port: uint16('0+') };
 /** Tasks of one subtopology, by the partitions they read. */
 export const taskIds = { subtopologyId: string('0+'), partitions: int32List('0+') };
 /** How far a task's stores are restored, summed over their changelogs. */
-export const taskOffset = { subtopologyId: string('0+'), partition: int32('0+'), offset: int64('0+') };
+export const taskOffset = { subtopologyId: string('0+'), partition: int32('0+'), offset: int64Exact('0+') };
 /** A topic that a Streams application has for itself; zeros leave the number to the brokers. */
 export const internalTopic = {
   name: string('0+'),

@@ -17,7 +17,7 @@ export const fetch = defineApi({
   request: {
     clusterId: string('12+', { nullable: '12+', tag: 0, default: null }),
     replicaId: int32('0-14', { default: -1 }),
-    replicaState: struct('15+', { replicaId: int32('0+'), replicaEpoch: int64('0+') }, { tag: 1 }),
+    replicaState: struct('15+', { replicaId: int32('0+'), replicaEpoch: int64Clamped('0+') }, { tag: 1 }),
     maxWaitMs: int32('0+'),
     minBytes: int32('0+'),
     maxBytes: int32('3+', { default: 0x7fffffff }),
@@ -32,7 +32,7 @@ export const fetch = defineApi({
         currentLeaderEpoch: int32('9+', { default: -1 }),
         fetchOffset: int64Clamped('0+'),
         lastFetchedEpoch: int32('12+', { default: -1 }),
-        logStartOffset: int64('5+', { default: -1 }),
+        logStartOffset: int64Clamped('5+', { default: -1 }),
         partitionMaxBytes: int32('0+'),
         replicaDirectoryId: uuid('17+', { tag: 0 }),
         highWatermark: int64Clamped('18+', { tag: 1, default: Number.MAX_SAFE_INTEGER }),

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { int32, int64 } from '../../field';
+import { int32, int64Clamped } from '../../field';
 import { answeredOfPartitions, askedOfPartitions } from './state-fields';
 
 /** InitializeShareGroupState (83): a group begins to share partitions; brokers ask the share coordinator (KIP-932). */
@@ -8,6 +8,6 @@ export const initializeShareGroupState = defineApi({
   name: 'InitializeShareGroupState',
   versions: { min: 0, max: 0 },
   flexibleSince: 0,
-  request: askedOfPartitions({ stateEpoch: int32('0+'), startOffset: int64('0+') }),
+  request: askedOfPartitions({ stateEpoch: int32('0+'), startOffset: int64Clamped('0+') }),
   response: answeredOfPartitions({}),
 });

@@ -1,9 +1,9 @@
-import { array, int16, int32, int64, int8, string, uuid, type Fields } from '../../field';
+import { array, int16, int32, int64Clamped, int8, string, uuid, type Fields } from '../../field';
 
 /** Records of a share partition that have the same state (KIP-932). */
 export const stateBatches = array('0+', {
-  firstOffset: int64('0+'),
-  lastOffset: int64('0+'),
+  firstOffset: int64Clamped('0+'),
+  lastOffset: int64Clamped('0+'),
   deliveryState: int8('0+'),
   deliveryCount: int16('0+'),
 });

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { int32, int64 } from '../../field';
+import { int32, int64Clamped } from '../../field';
 import { answeredOfPartitions, askedOfPartitions, stateBatches } from './state-fields';
 
 /**
@@ -14,7 +14,7 @@ export const writeShareGroupState = defineApi({
   request: askedOfPartitions({
     stateEpoch: int32('0+'),
     leaderEpoch: int32('0+'),
-    startOffset: int64('0+'),
+    startOffset: int64Clamped('0+'),
     deliveryCompleteCount: int32('1+', { default: -1 }),
     stateBatches,
   }),

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { int16, int32, int64, string } from '../../field';
+import { int16, int32, int64Clamped, string } from '../../field';
 
 /**
  * AddOffsetsToTxn (25): a group whose offsets a transaction is about to commit (KIP-98).
@@ -12,7 +12,7 @@ export const addOffsetsToTxn = defineApi({
   flexibleSince: 3,
   request: {
     transactionalId: string('0+'),
-    producerId: int64('0+'),
+    producerId: int64Clamped('0+'),
     producerEpoch: int16('0+'),
     groupId: string('0+'),
   },

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, bool, int16, int32, int32List, int64, string } from '../../field';
+import { array, bool, int16, int32, int32List, int64Clamped, string } from '../../field';
 
 const topics = { name: string('0+'), partitions: int32List('0+') };
 const topicResults = {
@@ -20,13 +20,13 @@ export const addPartitionsToTxn = defineApi({
   request: {
     transactions: array('4+', {
       transactionalId: string('4+'),
-      producerId: int64('4+'),
+      producerId: int64Clamped('4+'),
       producerEpoch: int16('4+'),
       verifyOnly: bool('4+'),
       topics: array('4+', topics),
     }),
     v3AndBelowTransactionalId: string('0-3'),
-    v3AndBelowProducerId: int64('0-3'),
+    v3AndBelowProducerId: int64Clamped('0-3'),
     v3AndBelowProducerEpoch: int16('0-3'),
     v3AndBelowTopics: array('0-3', topics),
   },

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { bool, int16, int32, int64, string } from '../../field';
+import { bool, int16, int32, int64, int64Clamped, string } from '../../field';
 
 /**
  * EndTxn (26): commits or aborts a transaction (KIP-98).
@@ -12,7 +12,7 @@ export const endTxn = defineApi({
   flexibleSince: 3,
   request: {
     transactionalId: string('0+'),
-    producerId: int64('0+'),
+    producerId: int64Clamped('0+'),
     producerEpoch: int16('0+'),
     committed: bool('0+'),
   },

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { int16, int32, int64, string } from '../../field';
+import { int16, int32, int64, int64Clamped, string } from '../../field';
 
 /**
  * InitProducerId (22): a producer id and epoch for an idempotent or transactional producer (KIP-98).
@@ -14,7 +14,7 @@ export const initProducerId = defineApi({
   request: {
     transactionalId: string('0+', { nullable: '0+' }),
     transactionTimeoutMs: int32('0+'),
-    producerId: int64('3+', { default: -1 }),
+    producerId: int64Clamped('3+', { default: -1 }),
     producerEpoch: int16('3+', { default: -1 }),
   },
   response: {

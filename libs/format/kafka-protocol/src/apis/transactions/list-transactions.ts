@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, int16, int32, int64, int64List, string, stringList } from '../../field';
+import { array, int16, int32, int64, int64Clamped, int64ClampedList, string, stringList } from '../../field';
 
 /**
  * ListTransactions (66): the transactional ids that a broker coordinates (KIP-664).
@@ -12,8 +12,8 @@ export const listTransactions = defineApi({
   flexibleSince: 0,
   request: {
     stateFilters: stringList('0+'),
-    producerIdFilters: int64List('0+'),
-    durationFilter: int64('1+', { default: -1 }),
+    producerIdFilters: int64ClampedList('0+'),
+    durationFilter: int64Clamped('1+', { default: -1 }),
     transactionalIdPattern: string('2+', { nullable: '2+', default: null }),
   },
   response: {

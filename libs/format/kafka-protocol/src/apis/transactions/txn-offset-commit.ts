@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, int16, int32, int64, string, uuid } from '../../field';
+import { array, int16, int32, int64Clamped, int64Exact, string, uuid } from '../../field';
 
 /**
  * TxnOffsetCommit (28): a group's positions that count once the transaction is committed (KIP-98).
@@ -14,7 +14,7 @@ export const txnOffsetCommit = defineApi({
   request: {
     transactionalId: string('0+'),
     groupId: string('0+'),
-    producerId: int64('0+'),
+    producerId: int64Clamped('0+'),
     producerEpoch: int16('0+'),
     generationIdOrMemberEpoch: int32('3+', { default: -1 }),
     memberId: string('3+'),
@@ -24,7 +24,7 @@ export const txnOffsetCommit = defineApi({
       topicId: uuid('6+'),
       partitions: array('0+', {
         partitionIndex: int32('0+'),
-        committedOffset: int64('0+'),
+        committedOffset: int64Exact('0+'),
         committedLeaderEpoch: int32('2+', { default: -1 }),
         committedMetadata: string('0+', { nullable: '0+' }),
       }),

@@ -1,5 +1,5 @@
 import { defineApi } from '../../api';
-import { array, bool, int16, int32, int32List, int64, int8, string } from '../../field';
+import { array, bool, int16, int32, int32List, int64Exact, int8, string } from '../../field';
 
 /**
  * WriteTxnMarkers (27): ends transactions in the partitions that a broker leads; coordinators ask, and tools that abort hanging
@@ -12,7 +12,7 @@ export const writeTxnMarkers = defineApi({
   flexibleSince: 1,
   request: {
     markers: array('0+', {
-      producerId: int64('0+'),
+      producerId: int64Exact('0+'),
       producerEpoch: int16('0+'),
       transactionResult: bool('0+'),
       topics: array('0+', { name: string('0+'), partitionIndexes: int32List('0+') }),
@@ -22,7 +22,7 @@ export const writeTxnMarkers = defineApi({
   },
   response: {
     markers: array('0+', {
-      producerId: int64('0+'),
+      producerId: int64Exact('0+'),
       topics: array('0+', {
         name: string('0+'),
         partitions: array('0+', { partitionIndex: int32('0+'), errorCode: int16('0+') }),

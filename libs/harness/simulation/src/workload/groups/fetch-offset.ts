@@ -23,7 +23,7 @@ export async function fetchOffset(
     requireStable: false,
   });
   const found = answer?.errorCode === 0 ? answer.topics[0]?.partitions[0] : undefined;
-  if (found?.errorCode === 0) return { offset: found.committedOffset, nodeId: coordinator.nodeId };
+  if (found?.errorCode === 0) return { offset: Number(found.committedOffset), nodeId: coordinator.nodeId };
   lookup.forget();
   return undefined;
 }

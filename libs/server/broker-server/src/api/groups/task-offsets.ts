@@ -1,9 +1,10 @@
 import type { TaskOffsets } from '@milena/coordinator';
+import type { Int64 } from '@milena/model';
 
 interface WireOffset {
   readonly subtopologyId: string;
   readonly partition: number;
-  readonly offset: number;
+  readonly offset: Int64;
 }
 
 /** How far stores are restored, as messages list it. */
@@ -19,9 +20,9 @@ export function listedOffsets(offsets: TaskOffsets): readonly WireOffset[] {
 
 /** Reads it. */
 export function offsetsFrom(listed: readonly WireOffset[]): TaskOffsets {
-  const offsets = new Map<string, Map<number, number>>();
+  const offsets = new Map<string, Map<number, Int64>>();
   for (const { subtopologyId, partition, offset } of listed) {
-    const known = offsets.get(subtopologyId) ?? new Map<number, number>();
+    const known = offsets.get(subtopologyId) ?? new Map<number, Int64>();
     offsets.set(subtopologyId, known.set(partition, offset));
   }
   return offsets;

@@ -6,6 +6,7 @@ import { batchesOf } from '@milena/record-batch';
 import type { FetchEntry, FetchOutcome } from '../../fetch/fetch-request';
 import type { Isolation } from '../../partition/isolation';
 import type { ApiHandler, RequestContext } from '../api-handler';
+import { OFFSET_MAX } from '../offset-range';
 import { isolationOf } from './isolation-level';
 import { LeaderHints } from './leader-hints';
 import { requestedPartition } from '../requested-topic';
@@ -27,8 +28,6 @@ const TOPIC_IDS_SINCE = 13;
 const ZSTD_SINCE = 10;
 /** What is sent to older ones is looked at, and must be read for it. */
 const LOOKED_AT_BYTES_MAX = 1024 * 1024;
-/** Far beyond any log, and near enough to it that offsets counted from here stay safe integers. */
-const FETCH_OFFSET_MAX = Number.MAX_SAFE_INTEGER - 2 ** 33;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
@@ -109,7 +108,7 @@ function fetchEntry(
   return success({
     topicPartition: { topic: name, partition: partition.partition },
     topicId: id,
-    fetchOffset: offset(Math.min(partition.fetchOffset, FETCH_OFFSET_MAX)),
+    fetchOffset: offset(Math.min(partition.fetchOffset, OFFSET_MAX)),
     currentLeaderEpoch: partition.currentLeaderEpoch,
     lastFetchedEpoch: partition.lastFetchedEpoch,
     maxBytes: Math.max(0, partition.partitionMaxBytes),

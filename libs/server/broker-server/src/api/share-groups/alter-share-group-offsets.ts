@@ -1,5 +1,6 @@
 import { alterShareGroupOffsets } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
+import { isOffsetInRange } from '../offset-range';
 import { requestedPartition } from '../requested-topic';
 import { topicIdOf } from './describe-share-group-offsets';
 import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
@@ -11,13 +12,14 @@ export const alterShareGroupOffsetsApi: ApiHandler<typeof alterShareGroupOffsets
   async handle({ groupId, topics }, { broker }) {
     if (!isSharingOn(broker)) return { ...SHARING_IS_OFF, responses: [] };
     const image = broker.image();
-    const errorOf = (name: string, partition: number) => {
-      const found = requestedPartition(image, { name }, partition);
-      return found.ok ? 'NONE' : found.error.code;
+    const errorOf = (name: string, wanted: { readonly partitionIndex: number; readonly startOffset: number }) => {
+      const found = requestedPartition(image, { name }, wanted.partitionIndex);
+      if (!found.ok) return found.error.code;
+      return isOffsetInRange(wanted.startOffset) ? 'NONE' : 'OFFSET_OUT_OF_RANGE';
     };
     const offsets = topics.flatMap(({ topicName, partitions }) =>
       partitions
-        .filter(({ partitionIndex }) => errorOf(topicName, partitionIndex) === 'NONE')
+        .filter((wanted) => errorOf(topicName, wanted) === 'NONE')
         .map(({ partitionIndex: partition, startOffset }) => {
           return { groupId, topicId: topicIdOf(image, topicName), partition, startOffset };
         }),
@@ -29,9 +31,9 @@ export const alterShareGroupOffsetsApi: ApiHandler<typeof alterShareGroupOffsets
       responses: topics.map(({ topicName, partitions }) => ({
         topicName,
         topicId: topicIdOf(image, topicName),
-        partitions: partitions.map(({ partitionIndex }) => ({
-          partitionIndex,
-          ...errorWithText(errorOf(topicName, partitionIndex)),
+        partitions: partitions.map((wanted) => ({
+          partitionIndex: wanted.partitionIndex,
+          ...errorWithText(errorOf(topicName, wanted)),
         })),
       })),
     };

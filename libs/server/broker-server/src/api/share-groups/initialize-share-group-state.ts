@@ -1,5 +1,6 @@
 import { initializeShareGroupState } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
+import { isOffsetInRange } from '../offset-range';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
@@ -8,6 +9,10 @@ export const initializeShareGroupStateApi: ApiHandler<typeof initializeShareGrou
   api: initializeShareGroupState,
   handle: (request, { broker }) =>
     answerPartitions(request, async (key, { stateEpoch, startOffset }) =>
-      errorWithText(await broker.shares.states.here.initialize({ key, stateEpoch, startOffset })),
+      errorWithText(
+        isOffsetInRange(startOffset)
+          ? await broker.shares.states.here.initialize({ key, stateEpoch, startOffset })
+          : 'OFFSET_OUT_OF_RANGE',
+      ),
     ),
 };

@@ -1,5 +1,6 @@
 import { writeShareGroupState } from '@milena/kafka-protocol';
 import type { ApiHandler } from '../api-handler';
+import { isOffsetInRange } from '../offset-range';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
@@ -7,7 +8,12 @@ import { answerPartitions } from './state-answers';
 export const writeShareGroupStateApi: ApiHandler<typeof writeShareGroupState> = {
   api: writeShareGroupState,
   handle: (request, { broker }) =>
-    answerPartitions(request, async (key, { partition: _, stateBatches: batches, ...state }) =>
-      errorWithText(await broker.shares.states.here.write({ key, ...state, batches })),
-    ),
+    answerPartitions(request, async (key, { partition: _, stateBatches: batches, ...state }) => {
+      const offsets = [
+        state.startOffset,
+        ...batches.flatMap(({ firstOffset, lastOffset }) => [firstOffset, lastOffset]),
+      ];
+      if (!offsets.every(isOffsetInRange)) return errorWithText('OFFSET_OUT_OF_RANGE');
+      return errorWithText(await broker.shares.states.here.write({ key, ...state, batches }));
+    }),
 };

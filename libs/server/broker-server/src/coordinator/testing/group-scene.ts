@@ -1,6 +1,6 @@
 import type { CommitOffsetsRequest, JoinGroupRequest, JoinGroupResponse } from '@milena/coordinator';
 import { OFFSETS_TOPIC, type PartitionChangeRecord } from '@milena/metadata';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, type Int64 } from '@milena/model';
 import { BrokerScene, type SceneOptions } from '../../testing/broker-scene';
 import type { GroupCoordinators } from '../group-coordinators';
 
@@ -78,7 +78,7 @@ export class GroupScene extends BrokerScene {
   }
 
   /** The offset that a broker tells for partition 0 of `events`, or its error. */
-  async committed(id: number, groupId: string): Promise<number | string> {
+  async committed(id: number, groupId: string): Promise<Int64 | string> {
     const topics = [{ topic: 'events', partitions: [0] }];
     const fetched = await this.time.resolve(this.groups(id).fetchOffsets({ groupId, topics }));
     return fetched.error === 'NONE' ? (fetched.topics[0]?.partitions[0]?.offset ?? -1) : fetched.error;
