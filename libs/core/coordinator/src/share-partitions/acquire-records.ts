@@ -61,7 +61,8 @@ export function acquireRecords(
         const runLast = runs.within(run.first, run.first + recordsMax - 1)[0]?.last ?? run.last;
         const records = Math.max(lastOffset - firstOffset, runLast - run.first) + 1;
         const throttledMax = throttledRecordsMax({ deliveryCount: run.deliveryCount, records }, deliveriesMax);
-        const deliveryCount = run.deliveryCount + 1;
+        // A new leader repeats the last attempt if its predecessor persisted the count while the record was acquired.
+        const deliveryCount = run.deliveryCount + (run.deliveryCount < deliveriesMax ? 1 : 0);
         isThrottled ||= throttledMax < Infinity;
         if (count === 0) countMax = Math.min(countMax, throttledMax);
         else if (isThrottled && acquired.some((range) => range.deliveryCount !== deliveryCount)) return acquired;

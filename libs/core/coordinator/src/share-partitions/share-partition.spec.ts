@@ -107,6 +107,26 @@ describe('a partition that a group shares', () => {
     ]);
   });
 
+  it('keeps to the delivery count limit when a leader change interrupts the last attempt', () => {
+    const batches = [{ firstOffset: 0, lastOffset: 0 }];
+    const { shared, keep } = given('a', 1);
+    shared.release('a', LIMITS);
+    shared.acquire({ ...ALL, memberId: 'b', batches }, LIMITS);
+    const next = new SharePartition(keep());
+    expect(next.acquire({ ...ALL, memberId: 'c', batches }, LIMITS)).toMatchObject([{ deliveryCount: 2 }]);
+    next.release('c', LIMITS);
+    expect(next.startOffset).toBe(1);
+  });
+
+  it('needs a write before it confirms a late acknowledgement of a record that is archived only in memory', () => {
+    const { shared, acknowledge, keep } = given('a', 1);
+    shared.release('a', LIMITS);
+    shared.acquire({ ...ALL, memberId: 'b', batches: [{ firstOffset: 0, lastOffset: 0 }] }, LIMITS);
+    shared.expire(1_000, LIMITS);
+    keep(false);
+    expect(acknowledge('b', said('accept', 0))).toEqual({ ok: true, value: true });
+  });
+
   it('gives no more than the locks allow, and nobody what is no record', () => {
     const shared = new SharePartition({ startOffset: 0, deliveryCompleteCount: 0, batches: [] });
     const batches = [

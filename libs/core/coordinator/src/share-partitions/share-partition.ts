@@ -121,7 +121,8 @@ export class SharePartition {
           : { ...run, state: this.#stateAfter(type, run, limits), settledBy },
       );
     }
-    return success(acknowledgements.some(({ type }) => type !== 'renew'));
+    // Also for records before the start offset: the write that moved it past an expired record may have failed.
+    return success(said.some(({ type }) => type !== 'renew'));
   }
 
   /** A member is gone: others get what it had. Whether it had anything. */
