@@ -50,12 +50,14 @@ export class LedSharePartition {
   readonly #timer: DeadlineTimer;
   #shared: SharePartition | undefined;
   #stateEpoch = 0;
+  #leaderEpoch: number;
   #writing: Promise<ErrorName> | undefined;
   #nextWrite: Promise<ErrorName> | undefined;
   #isClosed = false;
 
   constructor(private readonly options: LedSharePartitionOptions) {
     const { clock, timers } = options.platform;
+    this.#leaderEpoch = options.partition.leader.leaderEpoch;
     this.#timer = new DeadlineTimer({
       clock,
       timers,
@@ -66,9 +68,8 @@ export class LedSharePartition {
 
   /** Reads what is kept. Whoever comes before that is done is given nothing yet. */
   async load(): Promise<ErrorName> {
-    const { states, key, partition, settings, firstOffset, onFree } = this.options;
-    const { leaderEpoch } = partition.leader;
-    const kept = await states.read({ key, leaderEpoch });
+    const { states, key, partition, settings, firstOffset } = this.options;
+    const kept = await states.read({ key, leaderEpoch: this.#leaderEpoch });
     if (!kept.ok) return kept.error.code;
     const { stateEpoch, startOffset, batches, deliveryCompleteCount } = kept.value;
     const isNew = startOffset < 0;
@@ -76,15 +77,26 @@ export class LedSharePartition {
     if (!begins.ok) return begins.error.code;
     if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
     this.#stateEpoch = stateEpoch;
-    this.#shared = new SharePartition({
+    const shared = new SharePartition({
       startOffset: begins.value,
       deliveryCompleteCount,
       batches: stateBatchesFromWire(batches),
     });
     // Where a group begins is decided once: the next leader would find the end of the log elsewhere.
-    const error = isNew ? await this.#keep() : 'NONE';
-    onFree();
-    return error;
+    const error = isNew ? await this.#write(shared) : 'NONE';
+    if (error !== 'NONE') return error;
+    return this.#serve(shared);
+  }
+
+  /**
+   * Follows the partition into its current leader epoch. False if an epoch was skipped: another broker may have led in it, so
+   * that the state in memory is stale.
+   */
+  followLeaderEpoch(): boolean {
+    const { leaderEpoch } = this.options.partition.leader;
+    if (leaderEpoch > this.#leaderEpoch + 1) return false;
+    this.#leaderEpoch = leaderEpoch;
+    return true;
   }
 
   /** Reads what somebody may be given next; undefined when there is nothing. */
@@ -147,6 +159,13 @@ export class LedSharePartition {
     while (this.#writing !== undefined) await this.#writing;
   }
 
+  #serve(shared: SharePartition): ErrorName {
+    if (this.#isClosed) return 'NOT_LEADER_OR_FOLLOWER';
+    this.#shared = shared;
+    this.options.onFree();
+    return 'NONE';
+  }
+
   #endLocks(): void {
     const { settings, onFree, key, platform } = this.options;
     if (this.#shared?.expire(this.#nowMs(), settings()) !== true) return;
@@ -159,7 +178,7 @@ export class LedSharePartition {
   #keep(): Promise<ErrorName> {
     const before = this.#writing;
     if (before === undefined) {
-      const writing = this.#write().finally(() => (this.#writing = undefined));
+      const writing = this.#write(this.#shared).finally(() => (this.#writing = undefined));
       this.#writing = writing;
       return writing;
     }
@@ -170,15 +189,13 @@ export class LedSharePartition {
     return this.#nextWrite;
   }
 
-  async #write(): Promise<ErrorName> {
-    const { states, key, partition, onGivenUp, onFree, onOutdated } = this.options;
-    const shared = this.#shared;
+  async #write(shared: SharePartition | undefined): Promise<ErrorName> {
+    const { states, key, onGivenUp, onFree, onOutdated } = this.options;
     if (shared === undefined) return 'NOT_LEADER_OR_FOLLOWER';
     const { write, progress, givenUp } = shared.beginWrite();
     if (givenUp.length > 0) await onGivenUp(givenUp);
-    const { leaderEpoch } = partition.leader;
     const state = { ...progress, batches: stateBatchesToWire(progress.batches), stateEpoch: this.#stateEpoch };
-    const error = await states.write({ key, ...state, leaderEpoch });
+    const error = await states.write({ key, ...state, leaderEpoch: this.#leaderEpoch });
     shared.endWrite(write, error === 'NONE');
     this.#timer.schedule();
     onFree();

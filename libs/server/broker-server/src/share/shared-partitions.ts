@@ -12,6 +12,9 @@ import { shareRecordSettings, type ShareRecordSettings } from './share-record-se
 import type { ShareStateKeeper } from './share-states';
 import { WaitingMembers } from './waiting-members';
 
+/** Backoff after a failed load. A waiting ShareFetch starts the next load as soon as the share partition is forgotten. */
+const LOAD_RETRY_MS = 100;
+
 /** What the shared partitions of a broker work with. */
 export interface SharedPartitionsOptions {
   readonly platform: Platform;
@@ -61,6 +64,9 @@ export class SharedPartitions implements PartitionObserver {
     const name = `${partition.topicId}:${partition.topicPartition.partition}`;
     if (partition.leaderState !== undefined) this.#led.set(name, partition);
     else if (this.#led.get(name) === partition) this.removed(partition);
+    for (const [groupId, shared] of this.#shared.get(partition) ?? []) {
+      if (!shared.led.followLeaderEpoch()) this.#forget(partition, groupId, shared);
+    }
   }
 
   committed(partition: Partition): void {
@@ -92,7 +98,7 @@ export class SharedPartitions implements PartitionObserver {
     void led.load().then((error) => {
       if (error === 'NONE') return;
       platform.logger.warn('what a group has read of a partition is not known yet', { ...key, error });
-      forget();
+      platform.timers.after(LOAD_RETRY_MS, forget);
     });
     return shared;
   }

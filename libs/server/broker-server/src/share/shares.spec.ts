@@ -1,7 +1,7 @@
 import type { AcknowledgementBatch } from '@milena/coordinator';
 import { bytesNow } from '@milena/bytes';
 import { SHARE_VERSION_FEATURE, type MetadataRecord } from '@milena/metadata';
-import { offset } from '@milena/model';
+import { failure, offset } from '@milena/model';
 import { batchesOf, decodeRecords } from '@milena/record-batch';
 import { topicRecords } from '../api/testing/fake-broker';
 import { GroupScene } from '../coordinator/testing/group-scene';
@@ -137,6 +137,44 @@ describe('a share group', () => {
       [4, 4, 1],
     ]);
     expect(await brokers.take(2, 'n', 0)).toEqual([]);
+  });
+
+  test('reloads its state when the leader learns in one step that another broker has led in between', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    await brokers.join('m');
+    expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
+    // The write of the leader of epoch 1, at which all but the last record were accepted.
+    const progress = { startOffset: 4, deliveryCompleteCount: 0, batches: [] };
+    const write = { key: { groupId: 'g', ...PLACE }, stateEpoch: 100, leaderEpoch: 1, ...progress };
+    expect(await brokers.time.resolve(brokers.shares(2).states.anywhere.write(write), 60_000)).toBe('NONE');
+    const change = { type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0 } as const;
+    brokers.log.append([2, 1].map((leader) => ({ ...change, leader })));
+    await brokers.time.advance(1_000);
+    expect(await brokers.take(1, 'n', 0)).toEqual([[4, 4, 1]]);
+  });
+
+  test('delivers no record before its first start offset is persisted', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    await brokers.join('m');
+    const write = jest.spyOn(brokers.shares(1).states.anywhere, 'write').mockImplementationOnce(async () => {
+      await new Promise<void>((resolve) => brokers.time.timers.after(800, resolve));
+      return 'COORDINATOR_NOT_AVAILABLE';
+    });
+    expect(await brokers.take(1, 'm', 0)).toEqual([]);
+    expect(await brokers.take(1, 'm', 1, { maxWaitMs: 2_000 })).toEqual([[0, 1, 1]]);
+    expect(write).toHaveBeenCalledTimes(2);
+  });
+
+  test('backs off when the share coordinator rejects the read of its state', async () => {
+    const brokers = new ShareScene();
+    await brokers.startShares();
+    await brokers.join('m');
+    const read = jest.spyOn(brokers.shares(1).states.anywhere, 'read');
+    for (let times = 0; times < 100; times += 1) read.mockResolvedValueOnce(failure('FENCED_LEADER_EPOCH', 'fenced'));
+    expect(await brokers.take(1, 'm', 0, { maxWaitMs: 450 })).toEqual([]);
+    expect(read).toHaveBeenCalledTimes(5);
   });
 
   test('acquires nothing for a member that may no longer read what is in its session', async () => {
