@@ -1,25 +1,48 @@
 import type { StateBatch } from './share-state';
 
-/** What is known of records from an offset on, once more is known of some of them: later words count. */
+/**
+ * Merges the state batches of a write into the persisted ones, from `startOffset` on. A write that timed out can arrive after a
+ * newer one, so a record never becomes available again and its delivery count never falls. Kafka's `PersisterStateBatchCombiner`
+ * also ranks overlapping batches by their contents.
+ */
 export function mergeBatches(
   before: readonly StateBatch[],
   after: readonly StateBatch[],
   startOffset: number,
 ): readonly StateBatch[] {
   let merged: readonly StateBatch[] = before;
-  for (const batch of after) {
-    const { firstOffset, lastOffset } = batch;
-    const beneath = merged.flatMap((each) => [
-      ...(each.firstOffset < firstOffset ? [{ ...each, lastOffset: Math.min(each.lastOffset, firstOffset - 1) }] : []),
-      ...(each.lastOffset > lastOffset ? [{ ...each, firstOffset: Math.max(each.firstOffset, lastOffset + 1) }] : []),
-    ]);
-    merged = [...beneath, batch];
-  }
+  for (const batch of after) merged = withBatch(merged, batch);
   const kept = merged
     .filter(({ lastOffset }) => lastOffset >= startOffset)
     .map((each) => ({ ...each, firstOffset: Math.max(each.firstOffset, startOffset) }))
     .sort((left, right) => left.firstOffset - right.firstOffset);
   return joined(kept);
+}
+
+function withBatch(batches: readonly StateBatch[], batch: StateBatch): readonly StateBatch[] {
+  const result: StateBatch[] = [];
+  let added: readonly StateBatch[] = [batch];
+  for (const each of batches) {
+    if (each.lastOffset < batch.firstOffset || each.firstOffset > batch.lastOffset) result.push(each);
+    else if (isAhead(each, batch)) {
+      result.push(each);
+      added = added.flatMap((part) => without(part, each));
+    } else result.push(...without(each, batch));
+  }
+  return [...result, ...added];
+}
+
+/** Whether the records of `left` are further on in their delivery than those of `right`. */
+function isAhead(left: StateBatch, right: StateBatch): boolean {
+  if (right.state !== 'available') return false;
+  return left.state !== 'available' || left.deliveryCount > right.deliveryCount;
+}
+
+/** The parts of a batch that lie outside the offsets of another batch. */
+function without(batch: StateBatch, { firstOffset, lastOffset }: StateBatch): readonly StateBatch[] {
+  const head = { ...batch, lastOffset: Math.min(batch.lastOffset, firstOffset - 1) };
+  const tail = { ...batch, firstOffset: Math.max(batch.firstOffset, lastOffset + 1) };
+  return [head, tail].filter((part) => part.firstOffset <= part.lastOffset);
 }
 
 function joined(batches: readonly StateBatch[]): readonly StateBatch[] {

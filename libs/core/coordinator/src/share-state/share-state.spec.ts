@@ -1,4 +1,5 @@
 import { decodeShareStateRecord, encodeShareStateRecord } from './share-state-record-codec';
+import type { StateBatch } from './share-state';
 import type { ShareStateRecord } from './share-state-record';
 import {
   deleteShareState,
@@ -49,7 +50,7 @@ describe('what is kept of shared partitions', () => {
     expect([second?.key.length, second?.value?.length]).toEqual([25, 46]);
   });
 
-  it('is merged: what was said last of a record counts', () => {
+  it('is merged with the state batches of each write', () => {
     const kept = new Kept();
     kept.initialize(2, 0);
     kept.write('available', 0, 9);
@@ -62,6 +63,26 @@ describe('what is kept of shared partitions', () => {
     const inAnyOrder = [...kept.records].sort((left, right) => (left.type < right.type ? -1 : 1));
     const last = new Map(inAnyOrder.map((record) => [record.type, record])).values();
     expect(ShareStatesImage.empty.replay(last).find(key)?.batches).toEqual(kept.image.find(key)?.batches);
+  });
+
+  it('is not set back by a delayed write of the same leader', () => {
+    const kept = new Kept();
+    kept.initialize(2, 0);
+    const write = (deliveryCompleteCount: number, ...batches: StateBatch[]) => {
+      const request = { startOffset: 0, stateEpoch: 2, leaderEpoch: 0, deliveryCompleteCount, batches };
+      kept.decide((image) => writeShareState(image, key, request, moment));
+    };
+    const newer: StateBatch[] = [
+      { firstOffset: 0, lastOffset: 2, state: 'available', deliveryCount: 3 },
+      { firstOffset: 3, lastOffset: 4, state: 'acknowledged', deliveryCount: 1 },
+      { firstOffset: 5, lastOffset: 5, state: 'archived', deliveryCount: 2 },
+    ];
+    write(3, ...newer);
+    write(0, { firstOffset: 0, lastOffset: 7, state: 'available', deliveryCount: 2 });
+    expect(kept.image.find(key)?.batches).toEqual([
+      ...newer,
+      { firstOffset: 6, lastOffset: 7, state: 'available', deliveryCount: 2 },
+    ]);
   });
 
   it('has a snapshot after so many updates, and none of what came before it counts', () => {
