@@ -83,6 +83,9 @@ const OF_REPLICAS = [
   'the end of a transaction came again, late',
 ] as const;
 
+/** Of share groups. */
+const OF_SHARE_GROUPS = ['a share consumer died holding records', 'a record reached the delivery count limit'] as const;
+
 /** A fault that was brought about. */
 type Storm = `storm: ${FaultAction['do']}`;
 
@@ -111,7 +114,7 @@ export const RARE_STATES = {
   quorum: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_QUORUM],
   controller: [...STORMS, ...STORMS_OF_MACHINES, ...OF_ELECTIONS, ...OF_CONTROLLER],
   zookeeper: STORMS,
-  cluster: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS],
+  cluster: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_ELECTIONS, ...OF_REPLICAS, ...OF_SHARE_GROUPS],
   'zookeeper-mode': [...STORMS, ...OF_ZOOKEEPER_MODE],
 } as const satisfies Record<ProfileName, readonly string[]>;
 

@@ -14,6 +14,12 @@ export interface PlantedBugs extends InSyncSetBugs {
   readonly answerCommitsBeforeHighWatermark?: boolean;
   /** Bug 19: a transaction counts as decided as soon as its coordinator wrote that, before the high watermark passes it. */
   readonly decideBeforeHighWatermark?: boolean;
+  /** A share partition with `share.partition.max.record.locks` records in flight does not redeliver them. */
+  readonly blockRedeliveryAtLockLimit?: boolean;
+  /** A share partition redelivers a poison record together with its neighbours until all of them are archived. */
+  readonly skipRedeliveryThrottling?: boolean;
+  /** Record locks last a tenth of `share.record.lock.duration.ms`. */
+  readonly expireRecordLocksEarly?: boolean;
   /** A new coordinator answers from what it knew as a follower, without the rest of the log. */
   readonly coordinateWithoutTail?: boolean;
   /** Bug 21: readers of committed transactions get what open ones wrote. */

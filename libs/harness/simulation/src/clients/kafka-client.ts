@@ -114,6 +114,11 @@ export class KafkaClient {
     return response.body;
   }
 
+  /** Closes all connections, as the end of the client's process does. */
+  disconnect(): void {
+    for (const connection of this.#connections.values()) connection.close();
+  }
+
   pause(ms: number): Promise<void> {
     return new Promise((resolve) => this.world.time.timers.after(ms, resolve));
   }

@@ -25,7 +25,7 @@ export class KafkaConnection {
     this.#channel = world.outside.connect(broker, 'kafka');
     this.#stream = this.#channel.openStream(KAFKA_CONNECTION, {
       onMessage: (frame) => this.#receive(frame),
-      onClosed: () => this.#end(),
+      onClosed: () => this.close(),
     });
   }
 
@@ -36,7 +36,7 @@ export class KafkaConnection {
   /** Resolves to the answer frame, undefined when there will be none. */
   ask(request: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
     return new Promise((answered) => {
-      const timer = this.world.time.timers.after(timeoutMs, () => this.#end());
+      const timer = this.world.time.timers.after(timeoutMs, () => this.close());
       this.#unanswered.push({ answered, timer });
       this.#stream.send(request);
     });
@@ -49,7 +49,8 @@ export class KafkaConnection {
     first.answered(Buffer.from(frame));
   }
 
-  #end(): void {
+  /** Closes the connection; requests in flight get no response. */
+  close(): void {
     if (this.#isOver) return;
     this.#isOver = true;
     this.#stream.cancel();

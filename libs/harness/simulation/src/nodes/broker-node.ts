@@ -24,6 +24,7 @@ import { plantInGroups } from './planted-groups';
 import { plantInLogs } from './planted-logs';
 import { plantInPlatform, type PortBug } from './planted-ports';
 import { plantInPeerServices } from './planted-requests';
+import { plantInShares } from './planted-shares';
 import { plantInTransactions } from './planted-transactions';
 import { simulatedConfig } from './simulated-config';
 
@@ -56,6 +57,13 @@ const BROKER_KEYS = {
   'group.consumer.min.session.timeout.ms': `${GROUP_SESSION_MS}`,
   'group.consumer.heartbeat.interval.ms': '100',
   'group.consumer.min.heartbeat.interval.ms': '100',
+  'group.share.session.timeout.ms': `${GROUP_SESSION_MS}`,
+  'group.share.min.session.timeout.ms': `${GROUP_SESSION_MS}`,
+  'group.share.heartbeat.interval.ms': '300',
+  'group.share.min.heartbeat.interval.ms': '300',
+  'group.share.assignment.interval.ms': '200',
+  'share.coordinator.write.timeout.ms': '1000',
+  'share.coordinator.snapshot.update.records.per.snapshot': '10',
 } as const;
 
 /** Nobody authenticates here, so that keys need not be hard to guess. */
@@ -250,15 +258,13 @@ export class BrokerNode implements WatchedBroker {
       serviceHost: this.#peerServices(life, peers),
       ...directories,
       stateFolder: DATA_FOLDER,
-      requestHandler: (context) =>
-        createApiHandler(
-          {
-            ...context,
-            groups: plantInGroups(context.groups, this.options.port),
-            transactions: plantInTransactions(context.transactions, this.options.port),
-          },
-          API_PORTS,
-        ),
+      requestHandler: (context) => {
+        const { port } = this.options;
+        const groups = plantInGroups(context.groups, port);
+        const shares = plantInShares(context.shares, port);
+        const transactions = plantInTransactions(context.transactions, port);
+        return createApiHandler({ ...context, groups, shares, transactions }, API_PORTS);
+      },
       onFatal,
       plantedBugs: this.options.plantedBugs,
     });

@@ -57,6 +57,10 @@ export type PortBug =
   | 'the last stable offset ignores unreplicated markers'
   /** A Fetch response omits the aborted transactions that began before the fetch offset. */
   | 'aborted transactions are listed from the fetch offset'
+  /** ShareAcknowledge reports success although the share coordinator was not available. */
+  | 'failed share state writes are confirmed'
+  | 'a release counts as an accept'
+  | 'a reject counts as a release'
   /** A member's partitions are given to others before it has heard that it is to let them go. */
   | 'members have let go of everything'
   /** Offsets are committed whoever asks, and in whatever epoch. */

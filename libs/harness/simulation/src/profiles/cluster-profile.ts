@@ -29,6 +29,7 @@ import { OffsetCommitter } from '../workload/groups/offset-committer';
 import { PartitionMover } from '../workload/partition-mover';
 import { RebornTopics } from '../workload/reborn-topics';
 import { RecordTraffic, TRAFFIC_TOPIC, type RecordTrafficOptions } from '../workload/records/record-traffic';
+import { ShareGroupWorkload } from '../workload/share-groups/share-group-workload';
 import { createTopics } from '../workload/topics-of-cluster';
 import { TransactionWorkload } from '../workload/transactions/transaction-workload';
 import { untilDone } from '../until-done';
@@ -42,6 +43,8 @@ const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.clea
 /** So that brokers find several segments when they start, and what they remember of producers at the end of each. */
 const OF_MANY_SEGMENTS = { 'segment.ms': '1500' };
 const SET_UP_MS = 10_000;
+/** Longest time for a share group to finish its backlog, once every replica is in sync. */
+const SHARE_GROUP_MS = 30_000;
 const FAULTY_MS = 10_000;
 const FAULTY_MS_SIMPLER = [500, 1_000, 2_000, 4_000, 6_000, 8_000];
 const CHECK_STATE_EVERY_MS = 1_000;
@@ -100,6 +103,8 @@ class SimulatedCluster {
   readonly #reborn: RebornTopics | undefined;
   /** In a third. */
   readonly #mover: PartitionMover | undefined;
+  /** In 30 % of the runs. */
+  readonly #shareGroup: ShareGroupWorkload | undefined;
 
   constructor(seed: number, options: ProfileOptions) {
     const world = createWorld(seed, options);
@@ -137,6 +142,7 @@ class SimulatedCluster {
     this.#transactions = this.#createTransactions();
     this.#reborn = this.#createRebornTopics();
     this.#mover = this.#createMover();
+    this.#shareGroup = ShareGroupWorkload.draw({ world, brokers: this.brokers, image: () => this.#image });
   }
 
   async play(run: Run): Promise<void> {
@@ -148,6 +154,9 @@ class SimulatedCluster {
     for (const node of this.brokers) await world.time.resolve(node.format());
     for (const { machine } of [...this.controllers, ...this.brokers]) machine.start();
     await this.#until(run, SET_UP_MS, 'the topics could not be created', this.#createTopics());
+    const shareGroup = this.#shareGroup;
+    if (shareGroup) await this.#until(run, SET_UP_MS, 'the share group was not configured', shareGroup.configure());
+    shareGroup?.run();
     const { traffic } = this;
     const producing = traffic.run();
     for (const committer of this.#committers) committer.run();
@@ -172,6 +181,7 @@ class SimulatedCluster {
     }
     for (const worker of [traffic, ...this.#committers, this.#group, this.#transactions, this.#reborn, this.#mover])
       worker?.stop();
+    shareGroup?.stop();
     await this.#until(run, RECOVERY_MS, 'not every batch was acknowledged', producing);
     await this.#until(run, RECOVERY_MS, 'not every transaction was ended', Promise.resolve(transacting));
     await this.#until(run, RECOVERY_MS, 'no answer about a topic', operating);
@@ -190,6 +200,7 @@ class SimulatedCluster {
     );
     const stable = Promise.resolve(this.#transactions?.conclude());
     await this.#until(run, TRANSACTIONS_MS, 'T7: a transaction stayed open', stable);
+    if (shareGroup) await this.#until(run, SHARE_GROUP_MS, 'SH8: records are unfinished', shareGroup.conclude());
     this.#checkState();
     checkReplicasEqual(world, this.brokers, traffic.partitions);
   }
@@ -228,7 +239,11 @@ class SimulatedCluster {
   }
 
   get #keptPartitions(): readonly TopicPartition[] {
-    return [...this.traffic.partitions, ...(this.#transactions?.written ?? [])];
+    return [
+      ...this.traffic.partitions,
+      ...(this.#transactions?.written ?? []),
+      ...(this.#shareGroup?.partitions ?? []),
+    ];
   }
 
   get #compactedPartitions(): readonly TopicPartition[] {
@@ -308,6 +323,7 @@ class SimulatedCluster {
     const controllers = this.controllers.map(({ endpoint }) => endpoint);
     return createTopics({ world: this.world, random: this.#random, controllers }, [
       { name: TRAFFIC_TOPIC, partitions: this.traffic.partitions.length, configs: { ...configs, ...OF_MANY_SEGMENTS } },
+      ...(this.#shareGroup?.topics(configs) ?? []),
       // As a broker would create it on first use, but with the promise of this run.
       { name: OFFSETS_TOPIC, partitions: OFFSETS_PARTITIONS, configs: { ...configs, ...COMPACTED } },
       ...(this.#transactions?.topics(configs, COMPACTED) ?? []),

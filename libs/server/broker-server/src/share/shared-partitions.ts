@@ -6,6 +6,7 @@ import type { Platform } from '@milena/platform';
 import type { GroupConfigs } from '../coordinator/group-configs';
 import type { Partition } from '../partition/partition';
 import type { PartitionObserver } from '../partition/partition-observer';
+import type { PlantedBugs } from '../planted-bugs';
 import type { ReplicaManager } from '../replica-manager';
 import { LedSharePartition } from './led-share-partition';
 import { shareRecordSettings, type ShareRecordSettings } from './share-record-settings';
@@ -24,6 +25,7 @@ export interface SharedPartitionsOptions {
   /** Nobody of a group gets these records any more; that is kept once this is done. */
   readonly onGivenUp: (groupId: string, partition: Partition, givenUp: readonly GivenUpRecords[]) => Promise<void>;
   readonly replicas: () => Pick<ReplicaManager, 'listOffsets'>;
+  readonly plantedBugs?: PlantedBugs;
 }
 
 /** A partition in a share group, and who waits for its records. */
@@ -79,7 +81,7 @@ export class SharedPartitions implements PartitionObserver {
   }
 
   #share(key: SharedPartition, partition: Partition, groups: Map<string, SharedHere>): SharedHere {
-    const { platform, configs, states, onGivenUp } = this.options;
+    const { platform, configs, states, onGivenUp, plantedBugs = {} } = this.options;
     const waiting = new WaitingMembers();
     const forget = (): void => this.#forget(partition, key.groupId, shared);
     const led = new LedSharePartition({
@@ -87,6 +89,7 @@ export class SharedPartitions implements PartitionObserver {
       key,
       partition,
       states,
+      plantedBugs,
       onGivenUp: (givenUp) => onGivenUp(key.groupId, partition, givenUp),
       settings: () => shareRecordSettings(configs, key.groupId),
       firstOffset: (...where) => this.#firstOffset(...where),

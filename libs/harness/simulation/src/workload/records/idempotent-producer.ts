@@ -42,6 +42,8 @@ export interface IdempotentProducerOptions {
   readonly history: ProducedHistory;
   /** Longest pause between two batches of a partition. */
   readonly pauseMsMax: number;
+  /** Most records in a batch; 3 by default. */
+  readonly batchRecordsMax?: number;
 }
 
 /** What is sent to a partition at one time. */
@@ -107,14 +109,14 @@ export class IdempotentProducer {
   }
 
   async #produceTo(index: number, stream: ChoiceStream<ProduceAction>, identity: Identity): Promise<void> {
-    const { world, name, pauseMsMax } = this.options;
+    const { world, name, pauseMsMax, batchRecordsMax = BATCH_RECORDS_MAX } = this.options;
     const random = world.random.fork(`batches of ${name} for ${index}`);
     for (;;) {
       const action = await stream.next(
         () => 1 + random.below(pauseMsMax),
         () => ({
           do: 'produce',
-          records: 1 + random.below(BATCH_RECORDS_MAX),
+          records: 1 + random.below(batchRecordsMax),
           batches: random.chance(0.5) ? 1 : 1 + random.below(BATCHES_MAX),
         }),
       );
