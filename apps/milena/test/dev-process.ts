@@ -86,9 +86,11 @@ export class Running {
     this.ended = once(child, 'close').then(([code]) => code as number | null);
   }
 
-  static start(argv: readonly string[]): Running {
+  /** Starts a process; `variables` are added to the environment of this process. */
+  static start(argv: readonly string[], variables: Readonly<Record<string, string>> = {}): Running {
     const [program = '', ...args] = argv;
-    return new Running(spawn(program, args, { cwd: ROOT, stdio: ['ignore', 'pipe', 'pipe'] }));
+    const env = { ...process.env, ...variables };
+    return new Running(spawn(program, args, { cwd: ROOT, env, stdio: ['ignore', 'pipe', 'pipe'] }));
   }
 
   get stdout(): string {
@@ -104,6 +106,18 @@ export class Running {
     const line = once(createInterface({ input: this.child.stdout! }), 'line').then(([text]) => text as string);
     const ended = this.ended.then((code) => Promise.reject(new Error(`ended with ${code}: ${this.stderr}`)));
     return Promise.race([line, ended]);
+  }
+
+  /** Resolves when stderr contains `text`; rejects with stderr when the process ends before. */
+  logged(text: string): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        if (this.stderr.includes(text)) resolve();
+      };
+      this.child.stderr?.on('data', check);
+      check();
+      void this.ended.then((code) => reject(new Error(`ended with ${code}: ${this.stderr}`)));
+    });
   }
 
   /** Sends SIGTERM; the exit code. */

@@ -1,8 +1,8 @@
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { endpointText, KeyCounts, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
-import { noHandshake, paced, type Handshake, type Secured } from '@milena/tls';
+import { listenOn, noHandshake, paced, type Handshake, type Secured } from '@milena/tls';
 import type { AnswerSharing } from './answer-output';
 import { blockList } from './block-list';
 import { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
@@ -131,18 +131,13 @@ class Listener implements KafkaListener {
 
   async start(): Promise<Endpoint> {
     const { name, host, port } = this.#options;
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', (cause: NodeJS.ErrnoException) =>
-        reject(new ListenFailure(name, { host, port }, cause)),
-      );
-      this.#server.listen({ host, port, backlog: 511 }, resolve);
+    const endpoint = await listenOn(this.#server, { host, port }).catch((cause: unknown) => {
+      throw new ListenFailure(name, { host, port }, cause as NodeJS.ErrnoException);
     });
-    this.#server.removeAllListeners('error');
     this.#server.on('error', (error) =>
       this.#options.logger.warn('accepting a connection failed', { error: error.message }),
     );
     this.#startTimers();
-    const endpoint = { host, port: (this.#server.address() as AddressInfo).port };
     this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
     return endpoint;
   }

@@ -7,9 +7,29 @@ import { grpcStatusName } from './grpc-status';
 export const CANCELLED: ChannelFailure = { reason: 'cancelled', message: 'cancelled by the caller' };
 
 /** What it means that a socket failed, by the system's code or a text that has it. A peer that cannot be reached may be alive. */
-export function socketFailureReason(text: string): ChannelFailureReason {
+function socketFailureReason(text: string): ChannelFailureReason {
   if (text.includes('ECONNREFUSED')) return 'refused';
   return /ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|Name resolution failed|ENOTFOUND|EAI_/.test(text) ? 'timeout' : 'reset';
+}
+
+/** One failed attempt to connect, or the error of an established connection. */
+type SocketError = NodeJS.ErrnoException & { readonly address?: string };
+
+/** Whether the attempt failed only because this machine has no IPv6 connectivity, which proves nothing about the peer. */
+function lacksIpv6({ code, address = '' }: SocketError): boolean {
+  return address.includes(':') && (code === 'ENETUNREACH' || code === 'EADDRNOTAVAIL');
+}
+
+/**
+ * Classifies the error of a socket. For a name with several addresses, Node tries each and reports an AggregateError with
+ * the code of the first attempt. The peer counts as `refused` only if every address refused: it may listen on just one.
+ */
+export function socketFailure(error: SocketError): ChannelFailure {
+  const { errors } = error as { readonly errors?: readonly SocketError[] };
+  if (errors === undefined) return { reason: socketFailureReason(error.code ?? ''), message: error.message };
+  const attempts = errors.filter((attempt) => !lacksIpv6(attempt));
+  const isRefused = attempts.length > 0 && attempts.every(({ code }) => code === 'ECONNREFUSED');
+  return { reason: isRefused ? 'refused' : 'timeout', message: errors.map(({ message }) => message).join(', ') };
 }
 
 /**

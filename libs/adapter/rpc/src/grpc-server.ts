@@ -1,4 +1,4 @@
-import { createServer, type AddressInfo, type Server as NetServer, type Socket } from 'node:net';
+import { createServer, type Server as NetServer, type Socket } from 'node:net';
 import {
   Server,
   ServerCredentials,
@@ -25,7 +25,7 @@ import {
   type UnaryHandler,
 } from '@milena/platform';
 import { Health } from '@milena/proto';
-import type { Secured } from '@milena/tls';
+import { listenOn, type Secured } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
@@ -275,17 +275,10 @@ class RegisteringServer implements GrpcServer {
     invariant(this.#listening === undefined, 'methods are registered before the server starts', { method });
   }
 
-  #listen(sockets: NetServer): Promise<Endpoint> {
-    const { host, port } = this.options;
-    return new Promise((resolve, reject) => {
-      sockets.once('error', reject);
-      sockets.listen({ ...(host === '' ? {} : { host }), port }, () => {
-        sockets.off('error', reject);
-        sockets.on('error', (error) => this.#logger.error('accepting connections failed', { error: error.message }));
-        const { address, port: boundPort } = sockets.address() as AddressInfo;
-        resolve({ host: host === '' ? address : host, port: boundPort });
-      });
-    });
+  async #listen(sockets: NetServer): Promise<Endpoint> {
+    const endpoint = await listenOn(sockets, this.options);
+    sockets.on('error', (error) => this.#logger.error('accepting connections failed', { error: error.message }));
+    return endpoint;
   }
 
   #watch(socket: Socket, connections: PeerConnections): void {

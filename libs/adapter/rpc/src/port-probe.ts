@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import type { Endpoint } from '@milena/model';
+import { socketFailure } from './channel-failure';
 
 /**
  * Whether a TCP connection to the port is refused: true only when the machine answers that nobody listens. Silence, an
@@ -21,6 +22,6 @@ export function isPortRefused({ host, port }: Endpoint, timeoutMs: number): Prom
     };
     const deadline = setTimeout(() => finish(false), timeoutMs);
     socket.once('connect', () => finish(false));
-    socket.on('error', (error: NodeJS.ErrnoException) => finish(error.code === 'ECONNREFUSED'));
+    socket.on('error', (error) => finish(socketFailure(error).reason === 'refused'));
   });
 }

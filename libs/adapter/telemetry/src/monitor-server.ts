@@ -1,7 +1,6 @@
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { Endpoint } from '@milena/model';
-import { secureHttp, type Handshake } from '@milena/tls';
+import { listenOn, secureHttp, type Handshake } from '@milena/tls';
 import type { MonitorHandler } from './monitor-handler';
 import { limitPipelining } from './pipelining-limit';
 
@@ -57,15 +56,9 @@ export function createMonitorServer(
   };
 }
 
-function listening(server: Server, { host, port }: Endpoint): Promise<Endpoint | undefined> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.once('close', () => resolve(undefined));
-    server.listen({ ...(host === '' ? {} : { host }), port }, () => {
-      server.off('error', reject);
-      server.on('error', () => undefined);
-      const { address, port: boundPort } = server.address() as AddressInfo;
-      resolve({ host: host === '' ? address : host, port: boundPort });
-    });
-  });
+async function listening(server: Server, endpoint: Endpoint): Promise<Endpoint | undefined> {
+  const closed = new Promise<undefined>((resolve) => server.once('close', () => resolve(undefined)));
+  const bound = await Promise.race([listenOn(server, endpoint), closed]);
+  server.on('error', () => undefined);
+  return bound;
 }

@@ -2,5 +2,6 @@ export { issueCertificate, makeAuthority, type CertificateRequest, type KeyPair 
 export { clientOptions } from './client-options';
 export { createHandshake, noHandshake, type Handshake, type Secured, type TlsPeer } from './handshake';
 export { KeyStores, type SslKeys } from './key-stores';
+export { listenOn } from './listen-on';
 export { secureHttp } from './secure-http';
 export { paced } from './paced';

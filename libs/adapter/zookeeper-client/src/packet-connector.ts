@@ -76,7 +76,8 @@ function carryPackets(
       socket.destroy(error);
     }
   });
-  socket.on('error', (error) => (reason = error.message));
+  // The error for a name with several addresses has a code and no message.
+  socket.on('error', ({ message, code = '' }: NodeJS.ErrnoException) => (reason = message || code));
   socket.on('close', () => handlers.onClosed(reason));
   return { send: (packet) => output.send(packet), close: () => void socket.destroy() };
 }

@@ -1,8 +1,8 @@
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
-import type { Handshake } from '@milena/tls';
+import { listenOn, type Handshake } from '@milena/tls';
 import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import { OpenConnections } from './open-connections';
@@ -63,14 +63,9 @@ class Listener implements ZookeeperListener {
 
   async start(): Promise<Endpoint> {
     const { host, port, logger } = this.#options;
-    await new Promise<void>((resolve, reject) => {
-      this.#server.once('error', reject);
-      this.#server.listen({ ...(host === '' ? {} : { host }), port, backlog: 511 }, resolve);
-    });
-    this.#server.removeAllListeners('error');
+    const endpoint = await listenOn(this.#server, { host, port });
     this.#server.on('error', (error) => logger.warn('accepting a connection failed', { error: error.message }));
     this.#sweep = setInterval(() => this.#enforceTimeouts(), this.#sweepIntervalMs()).unref();
-    const endpoint = { host, port: (this.#server.address() as AddressInfo).port };
     logger.info('listening for zookeeper clients', { endpoint: endpointText(endpoint) });
     return endpoint;
   }

@@ -1,9 +1,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { AddressInfo, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { CallContext, Logger } from '@milena/platform';
 import { limitPipelining } from '@milena/telemetry';
-import { secureHttp, type Handshake } from '@milena/tls';
+import { listenOn, secureHttp, type Handshake } from '@milena/tls';
 
 const CONNECTIONS_MAX = 1000;
 /** Requests of one connection that wait for their answers; clients send one at a time. */
@@ -74,14 +74,8 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
   };
 }
 
-function listening(server: Server, { host, port, logger }: AdminHttpServerOptions): Promise<Endpoint> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ ...(host === '' ? {} : { host }), port }, () => {
-      server.off('error', reject);
-      server.on('error', (error) => logger.error('accepting connections failed', { error: error.message }));
-      const { address, port: boundPort } = server.address() as AddressInfo;
-      resolve({ host: host === '' ? address : host, port: boundPort });
-    });
-  });
+async function listening(server: Server, { host, port, logger }: AdminHttpServerOptions): Promise<Endpoint> {
+  const endpoint = await listenOn(server, { host, port });
+  server.on('error', (error) => logger.error('accepting connections failed', { error: error.message }));
+  return endpoint;
 }

@@ -8,7 +8,7 @@ const USER_BYTES_MAX = 256;
 
 /** The identities that a client has by its address and its certificate. */
 export function firstIdentities(remoteAddress: string, principal: string | undefined): readonly ClientIdentity[] {
-  const address = { scheme: 'ip', user: remoteAddress.replace(/:\d+$/, '') };
+  const address = { scheme: 'ip', user: remoteAddress.replace(/^\[|\]?:\d+$/g, '') };
   return principal === undefined ? [address] : [address, { scheme: 'x509', user: principal.slice('User:'.length) }];
 }
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { MalformedInput } from '@milena/bytes';
 import type { ChannelFailure, ChannelStream, StreamHandlers } from '@milena/platform';
-import { CANCELLED, socketFailureReason } from '../channel-failure';
+import { CANCELLED, socketFailure } from '../channel-failure';
 import { rethrowOutside } from '../pass-through';
 import { END, lengthBytes, PREFACE } from './framing';
 import { ReusedBuffer } from './reused-buffer';
@@ -20,9 +20,7 @@ export class FramedStream implements ChannelStream {
     private readonly maxQueuedBytes: number,
   ) {
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on('error', ({ code = '', message }: NodeJS.ErrnoException) =>
-      this.fail({ reason: socketFailureReason(code), message }),
-    );
+    socket.on('error', (error) => this.fail(socketFailure(error)));
     socket.on('close', () => this.fail({ reason: 'reset', message: 'the connection broke' }));
     socket.write(PREFACE);
   }
