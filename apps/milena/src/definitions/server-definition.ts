@@ -17,7 +17,7 @@ export function addServer(program: Command, { environment }: ProgramContext): vo
     .command('format')
     .description('prepare the log folder of a node, once, before its first start')
     .option('--config <file>', 'the server.properties of the node; KAFKA_* variables alone without it')
-    .requiredOption('--cluster-id <id>', 'id of the cluster, as made by storage random-uuid')
+    .requiredOption('--cluster-id <id>', 'id of the cluster: any text, such as the output of storage random-uuid')
     .option('--set <key=value>', 'over the file and the environment; may be repeated', repeated, [])
     .addOption(new Option('--standalone', 'first and only voter of a new quorum').conflicts('initialControllers'))
     .option('--initial-controllers <voters>', 'first voters of a new quorum: id@host:port:directoryId,...')

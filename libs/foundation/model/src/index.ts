@@ -33,6 +33,7 @@ export {
 export { isUuid, METADATA_TOPIC_ID, randomUuid, uuidFromBytes, uuidToBytes, ZERO_UUID, type Uuid } from './uuid';
 export { METADATA_PARTITION, parseTopicPartition, topicPartitionName, type TopicPartition } from './topic-partition';
 export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
+export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { addressBytes } from './address-bytes';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { KeyCounts } from './key-counts';

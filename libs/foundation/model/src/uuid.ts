@@ -1,6 +1,6 @@
 import { invariant } from './invariant';
 
-/** A 128-bit id in Kafka's text form: 22 characters of unpadded base64url. Topic ids, directory ids, cluster ids. */
+/** A 128-bit id in Kafka's text form: 22 characters of unpadded base64url. Topic ids, directory ids, generated cluster ids. */
 export type Uuid = string;
 
 /** Kafka's "no id". */

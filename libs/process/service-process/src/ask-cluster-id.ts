@@ -1,13 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
 import { describeQuorumRpc } from '@milena/cluster-protocol';
-import { endpointText, type Endpoint } from '@milena/model';
+import { endpointText, isClusterId, type Endpoint } from '@milena/model';
 import type { Channel, Connector, Platform, Timer } from '@milena/platform';
 
 const ANSWER_WITHIN_MS = 2_000;
 /** Pause after every controller was asked in vain. */
 const PAUSE_MS = 250;
-/** What may stand in a meta.properties file; ids we make are 22 characters. */
-const CLUSTER_ID = /^[\w.-]{1,128}$/;
 
 /** A question to the quorum that is repeated until one of its nodes answers. */
 export interface ClusterIdQuestion {
@@ -71,7 +69,7 @@ export function askClusterId(options: ClusterIdQuestionOptions): ClusterIdQuesti
 function clusterIdIn(bytes: Uint8Array): string | undefined {
   try {
     const { clusterId } = describeQuorumRpc.decodeResponse(bytes);
-    return CLUSTER_ID.test(clusterId) ? clusterId : undefined;
+    return isClusterId(clusterId) ? clusterId : undefined;
   } catch (error) {
     if (error instanceof MalformedInput) return undefined;
     throw error;

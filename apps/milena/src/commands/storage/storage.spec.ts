@@ -1,6 +1,8 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nodeDisk } from '@milena/platform-node';
+import { readMetaProperties } from '@milena/raft-driver';
 import { commandOutcome } from '../../../test/command-outcome';
 import { dumpMetadata } from '../metadata/metadata-dump';
 import { formatStorageCommand, type FormatOptions } from './storage';
@@ -182,10 +184,20 @@ describe('storage format', () => {
     });
   });
 
-  it('refuses a cluster id that is none', async () => {
+  it.each(['MkU3OEVBNTcwNTJENDM2Qk', 'my cluster', 'YWJj+/==', ' é\\:#\n'])(
+    'accepts the cluster id %j, as Kafka does',
+    async (clusterId) => {
+      const config = configured(...CONTROLLER, ASKING);
+      expect(await format(config, { standalone: true, clusterId })).toMatchObject({ code: 0 });
+      expect(readMetaProperties(nodeDisk, data())).toMatchObject({ clusterId });
+    },
+  );
+
+  it.each([0, 4_097])('rejects a cluster id of %d characters', async (length) => {
     const config = configured(...CONTROLLER, ASKING);
-    const message = '--cluster-id mine: must be an id as storage random-uuid makes';
-    expect(await format(config, { standalone: true, clusterId: 'mine' })).toEqual({ code: 2, stdout: '', message });
+    const message = '--cluster-id must have 1 to 4096 characters; milena storage random-uuid generates an id';
+    const clusterId = 'a'.repeat(length);
+    expect(await format(config, { standalone: true, clusterId })).toEqual({ code: 2, stdout: '', message });
     expect(existsSync(data())).toBe(false);
   });
 });

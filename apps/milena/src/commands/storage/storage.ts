@@ -1,6 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import type { NodeConfig } from '@milena/config';
-import { isUuid, parseReachableEndpoint, randomUuid, ZERO_UUID } from '@milena/model';
+import {
+  CLUSTER_ID_CHARACTERS_MAX,
+  isClusterId,
+  isUuid,
+  parseReachableEndpoint,
+  randomUuid,
+  ZERO_UUID,
+} from '@milena/model';
 import { formatStorage, UnusableLogFolder, type FirstVoter, type FirstVoters } from '@milena/raft-driver';
 import { CommandFailure } from '../../command-failure';
 import { printRows, type OutputFormat } from '../../output/printer';
@@ -29,8 +36,11 @@ export interface FormatOptions {
 /** `milena storage format`: prepares the folders of one node. */
 export async function formatStorageCommand(options: FormatOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment, options.set);
-  if (!isUuid(options.clusterId)) {
-    throw new CommandFailure(2, `--cluster-id ${options.clusterId}: must be an id as storage random-uuid makes`);
+  if (!isClusterId(options.clusterId)) {
+    throw new CommandFailure(
+      2,
+      `--cluster-id must have 1 to ${CLUSTER_ID_CHARACTERS_MAX} characters; milena storage random-uuid generates an id`,
+    );
   }
   const voters = firstVoters(config, options);
   const bootstrapRecords = [

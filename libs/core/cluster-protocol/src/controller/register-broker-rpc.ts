@@ -26,7 +26,7 @@ export const registerBrokerRpc = defineRpc(
     }),
     fromWire: (message): RegisterBrokerRequest => ({
       principal: message.principal,
-      clusterId: uuidFromWire(message.clusterId),
+      clusterId: message.clusterId,
       brokerId: naturalFromWire(message.brokerId, 'broker id'),
       incarnationId: uuidFromWire(message.incarnationId),
       listeners: message.listeners.map(listenerFromWire),

@@ -19,7 +19,7 @@ export const registerControllerRpc = defineRpc(
       features: request.features.map(featureToWire),
     }),
     fromWire: (message): RegisterControllerRequest => ({
-      clusterId: uuidFromWire(message.clusterId),
+      clusterId: message.clusterId,
       controllerId: naturalFromWire(message.controllerId, 'controller id'),
       incarnationId: uuidFromWire(message.incarnationId),
       listeners: message.listeners.map(listenerFromWire),

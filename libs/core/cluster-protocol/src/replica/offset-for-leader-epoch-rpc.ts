@@ -29,7 +29,7 @@ export const offsetForLeaderEpochRpc = {
   decodeRequest(bytes: Uint8Array): ReplicaEpochEndRequest {
     const message = decodeMessage(OffsetForLeaderEpochRequestSchema, bytes);
     return {
-      clusterId: uuidFromWire(message.clusterId),
+      clusterId: message.clusterId,
       replicaId: naturalFromWire(message.replicaId, 'replica id'),
       brokerEpoch: offsetFromWire(message.brokerEpoch),
       queries: message.topics.flatMap(({ topicId, partitions }) =>

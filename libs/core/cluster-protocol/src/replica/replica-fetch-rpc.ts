@@ -52,7 +52,7 @@ export const replicaFetchRpc = {
   decodeRequest(bytes: Uint8Array): ReplicaFetchRequest {
     const message = decodeMessage(ReplicaFetchRequestSchema, bytes);
     return {
-      clusterId: uuidFromWire(message.clusterId),
+      clusterId: message.clusterId,
       replicaId: naturalFromWire(message.replicaId, 'replica id'),
       brokerEpoch: offsetFromWire(message.brokerEpoch),
       maxWaitMs: naturalFromWire(message.maxWaitMs, 'wait'),

@@ -19,6 +19,11 @@ it('reads what it writes, and what Kafka writes', async () => {
   expect(decodeMetaProperties(kafkas, 'meta.properties')).toEqual(properties);
 });
 
+it('reads a cluster id that Java escaped', () => {
+  const kafkas = `node.id=101\ndirectory.id=${properties.directoryId}\nversion=1\ncluster.id=\\ a b\\:\\u00E9\\t\\=\\= \n`;
+  expect(decodeMetaProperties(kafkas, 'meta.properties').clusterId).toBe(' a b:é\t== ');
+});
+
 it('knows nothing of a folder that was never formatted', () => {
   expect(readMetaProperties(createMemoryDisk(), '/logs')).toBeUndefined();
 });

@@ -10,6 +10,7 @@ export const META_PROPERTIES_FILE = 'meta.properties';
 const MAX_BYTES = 64 * 1024;
 /** What the comment begins with. Kafka's files have none. */
 const CHECKSUM = '#crc32c=';
+const CONTROLS: Readonly<Record<string, string>> = { t: '\t', n: '\n', r: '\r', f: '\f' };
 
 /** Whose folder this is: one file per log folder, written by `format` only. */
 export interface MetaProperties {
@@ -29,13 +30,25 @@ export class UnusableLogFolder extends Error {
  */
 export function encodeMetaProperties(properties: MetaProperties): string {
   const lines = [
-    `cluster.id=${properties.clusterId}`,
+    `cluster.id=${escaped(properties.clusterId)}`,
     `directory.id=${properties.directoryId}`,
     `node.id=${properties.nodeId}`,
     'version=1',
     '',
   ].join('\n');
   return `${CHECKSUM}${checksumOf(lines)}\n${lines}`;
+}
+
+/** A value in the syntax of Java properties files, in printable ASCII without spaces. */
+function escaped(value: string): string {
+  return value.replace(/[^!-~]|\\/g, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
+/** The value that a text in the syntax of Java properties files stands for. */
+function unescaped(text: string): string {
+  return text.replace(/\\(u[\da-fA-F]{4}|.)/g, (_, escape: string) =>
+    escape.length > 1 ? String.fromCharCode(Number.parseInt(escape.slice(1), 16)) : (CONTROLS[escape] ?? escape),
+  );
 }
 
 function checksumOf(lines: string): string {
@@ -50,11 +63,11 @@ export function decodeMetaProperties(text: string, path: string): MetaProperties
   }
   const values = new Map<string, string>();
   for (const line of text.split(/\r?\n/)) {
-    const match = /^\s*([^#!\s=:][^\s=:]*)\s*[=:]\s*(.*?)\s*$/.exec(line);
+    const match = /^\s*([^#!\s=:][^\s=:]*)\s*[=:]\s*(.*)$/.exec(line);
     if (match?.[1] !== undefined) values.set(match[1], match[2] ?? '');
   }
   const value = (key: string, valid: RegExp): string => {
-    const found = values.get(key);
+    const found = values.get(key)?.trimEnd();
     if (found === undefined) throw new UnusableLogFolder(`${path} has no ${key}`);
     if (!valid.test(found)) throw new UnusableLogFolder(`${path} has ${key}=${found}, which is not usable`);
     return found;
@@ -62,7 +75,10 @@ export function decodeMetaProperties(text: string, path: string): MetaProperties
   value('version', /^1$/);
   const directoryId = value('directory.id', /^\S+$/);
   if (!isUuid(directoryId)) throw new UnusableLogFolder(`${path} has directory.id=${directoryId}, which is not usable`);
-  return { clusterId: value('cluster.id', /^\S+$/), nodeId: Number(value('node.id', /^\d{1,9}$/)), directoryId };
+  value('cluster.id', /./);
+  // Java does not escape trailing spaces, and they are part of the id.
+  const clusterId = unescaped(values.get('cluster.id') ?? '');
+  return { clusterId, nodeId: Number(value('node.id', /^\d{1,9}$/)), directoryId };
 }
 
 /** Reads the file of a log folder; undefined when the folder was never formatted. */
