@@ -3,6 +3,11 @@ import { loadConfig } from './load-config';
 const NODE =
   'process.roles=broker,gateway node.id=1 controller.listener.names=CONTROLLER controller.quorum.bootstrap.servers=localhost:9093';
 const PUBLISHED = 'listeners=OUT://:9092,INTERNAL://localhost:9094';
+const LOCAL = 'listeners=OUT://localhost:9092,INTERNAL://localhost:9094';
+const CLEARTEXT = 'sasl.allow.cleartext.credentials=true';
+const ISSUER = ['expected.issuer=a', 'expected.audience=b', 'jwks.endpoint.url=file:/keys.json']
+  .map((key) => `sasl.oauthbearer.${key}`)
+  .join(' ');
 const MAP = 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL';
 const SHIM = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://:2181,GRPC://localhost:1 ${MAP},ZOOKEEPER:SASL_PLAINTEXT`;
 const SHARED_SASL =
@@ -25,6 +30,10 @@ describe('a configuration', () => {
     `${SHARED_SASL} ${MAP}`,
     `${SHARED_SASL} allow.unauthenticated.network.access=true`,
     `${TWO_PORTS},ZOOKEEPER_SECURE:SSL listener.name.zookeeper_secure.ssl.client.auth=required`,
+    `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`,
+    `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=OAUTHBEARER ${ISSUER}`,
+    `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN,OAUTHBEARER ${ISSUER} ${CLEARTEXT}`,
+    `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN listener.name.out.${CLEARTEXT}`,
   ])('may have %s', (keys) => expect(problems(keys)).toBe(''));
 
   it.each([
@@ -42,7 +51,15 @@ describe('a configuration', () => {
     ],
     [`${MAP},CONTROLLER:SASL_SSL`, /CONTROLLER has no SASL/],
     ['admin.listeners=GRPC://localhost:1,HTTP://0.0.0.0:2', /HTTP.*anybody/],
-    [`${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`, /sends its secret/],
+    [
+      `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`,
+      /PLAIN.*unencrypted.*sasl.allow.cleartext.credentials/,
+    ],
+    [
+      `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=OAUTHBEARER ${ISSUER} allow.unauthenticated.network.access=true`,
+      /OAUTHBEARER.*unencrypted/,
+    ],
+    [`${MAP},HTTP:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN ${CLEARTEXT}`, /use HTTP:SASL_SSL/],
     [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],
     [`${PUBLISHED} ${MAP},OUT:TLS`, /a security protocol is one of/],
     [SHIM, /ZOOKEEPER has no users/],

@@ -65,7 +65,8 @@ function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, securi
     if (bind === undefined) continue;
     const listener = security(name);
     const isZookeeper = Object.values(ofShim).includes(bind);
-    if (listener.hasSasl) yield* isZookeeper ? ofDigest(listener) : ofSasl(listener);
+    if (listener.hasSasl)
+      yield* isZookeeper ? ofDigest(listener) : [...saslFindings(listener), ...ofCleartext(listener, bind)];
     const needsLogin =
       listener.hasSasl && (!isZookeeper || server.boolean('zookeeper.session.require.client.sasl.auth'));
     if (!needsLogin && listener.clientAuth !== 'required') yield* unlessPrivate(server, name, bind);
@@ -91,18 +92,30 @@ function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
     ];
 }
 
-function* ofSasl({ name, hasTls, keys }: ListenerSecurity): Iterable<Finding> {
+function* ofCleartext({ name, hasTls, keys }: ListenerSecurity, bind: Endpoint): Iterable<Finding> {
+  const key = 'sasl.allow.cleartext.credentials';
+  if (hasTls || LOOPBACK.test(bind.host) || keys().boolean(key)) return;
+  for (const mechanism of keys().list('sasl.enabled.mechanisms'))
+    if (mechanism === 'PLAIN' || mechanism === 'OAUTHBEARER')
+      yield [
+        'sasl.enabled.mechanisms',
+        `${mechanism} sends credentials unencrypted to ${name}://${endpointText(bind)}; use ${name}:SASL_SSL, bind the listener to localhost, or set ${key}=true`,
+      ];
+}
+
+/** Checks the mechanisms of a SASL listener, and the keys that OAUTHBEARER requires. */
+export function* saslFindings({ name, keys }: ListenerSecurity): Iterable<Finding> {
   const key = 'sasl.enabled.mechanisms';
   const mechanisms = keys().list(key);
   if (mechanisms.length === 0 || mechanisms.some((each) => !MECHANISMS.includes(each)))
     yield [key, `of ${name} must be some of ${MECHANISMS.join(', ')}`];
-  for (const open of hasTls ? [] : mechanisms.filter((each) => each === 'PLAIN' || each === 'OAUTHBEARER'))
-    yield [key, `${open} sends its secret as it is; use ${name}:SASL_SSL`];
   if (!mechanisms.includes('OAUTHBEARER')) return;
   const tokens = keys('OAUTHBEARER');
   for (const needed of ['sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const)
     if (!tokens.text(needed)) yield [needed, `is required for OAUTHBEARER of ${name}`];
-  const { protocol, hostname = '' } = URL.parse(tokens.string('sasl.oauthbearer.jwks.endpoint.url') ?? '') ?? {};
+  const url = tokens.string('sasl.oauthbearer.jwks.endpoint.url') ?? '';
+  // Node 20.8, on which milena-kafka runs, has no URL.parse.
+  const { protocol, hostname } = URL.canParse(url) ? new URL(url) : { protocol: '', hostname: '' };
   if (protocol !== 'https:' && protocol !== 'file:' && !(protocol === 'http:' && LOOPBACK.test(hostname)))
     yield ['sasl.oauthbearer.jwks.endpoint.url', `of ${name} must be https:, file:, or http: on loopback`];
 }

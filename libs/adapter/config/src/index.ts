@@ -9,6 +9,6 @@ export { propertiesText, readProperties } from './properties-file';
 export { serviceArguments, type ParsedServiceArguments, type ServiceArguments } from './service-arguments';
 export type { ZookeeperConfig } from './zookeeper-config';
 export type { ZookeeperTls } from './zookeeper-tls';
-export { STANDARD_AUTHORIZER } from './check-security';
+export { saslFindings, STANDARD_AUTHORIZER } from './check-security';
 export type { ListenerSecurity } from './listener-security';
 export { servicesUseTls } from './service-security';

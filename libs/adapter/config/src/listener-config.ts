@@ -44,7 +44,11 @@ export function listenerConfig(server: ServerConfig, hostname: string, problems:
       report(server, 'advertised.listeners', `${name} is not one of listeners`, problems);
     }
   }
-  const listeners = bound.map((item) => nodeListener(item, advertised, hostname, server, problems));
+  // As in Kafka, a controller listener may bind a wildcard address without an entry in advertised.listeners.
+  const implied = bound
+    .filter(({ name, endpoint }) => controllerNames.includes(name) && !isReachableHost(endpoint.host))
+    .map(({ name, endpoint }) => ({ name, endpoint: { ...endpoint, host: '' } }));
+  const listeners = bound.map((item) => nodeListener(item, [...advertised, ...implied], hostname, server, problems));
   const controller = listeners.find(({ name }) => controllerNames.includes(name));
   const peer = listeners.find(({ name }) => name === peerName && name !== controller?.name);
   const clients = listeners.filter(({ name }) => (isBroker || name !== peerName) && !controllerNames.includes(name));
@@ -73,7 +77,8 @@ function nodeListener(
   problems: ConfigProblem[],
 ): NodeListener {
   const given = advertised.find((item) => item.name === name);
-  const told = given?.endpoint ?? { host: endpoint.host === '' ? hostname : endpoint.host, port: endpoint.port };
+  const { host, port } = given?.endpoint ?? endpoint;
+  const told = { host: host === '' ? hostname : host, port };
   if (!isReachableHost(told.host)) {
     const message = `${name}://${endpointText(told)} is no address others can connect to; name a host, as in advertised.listeners=${name}://${hostname}:${told.port}`;
     report(server, given === undefined ? 'listeners' : 'advertised.listeners', message, problems);

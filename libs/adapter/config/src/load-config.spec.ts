@@ -51,6 +51,26 @@ describe('loadConfig', () => {
     expect(configOf(CONTROLLER).listeners.controller?.advertised).toEqual({ host: 'localhost', port: 9093 });
   });
 
+  it.each(['', '0.0.0.0', '[::]'])('advertises the host name for the controller listener %s:9093', (host) => {
+    const { controller } = configOf(`${CONTROLLER}${OPEN}listeners=CONTROLLER://${host}:9093\n`).listeners;
+    expect(controller?.advertised).toEqual({ host: 'kafka-1', port: 9093 });
+  });
+
+  it('advertises the host name for an advertised listener without a host', () => {
+    const { clients } = configOf(`${BROKER}advertised.listeners=PLAINTEXT://:19092\n`).listeners;
+    expect(clients[0]?.advertised).toEqual({ host: 'kafka-1', port: 19092 });
+  });
+
+  it('takes broker.id for node.id, as Kafka does in KRaft mode', () => {
+    const loaded = load(BROKER.replace('node.id=1', 'broker.id=5'));
+    expect(loaded).toMatchObject({ ok: true, config: { nodeId: 5 }, warnings: [] });
+  });
+
+  it('prefers KAFKA_CFG_* variables to KAFKA_* variables, which an image may have set', () => {
+    const environment = { KAFKA_CFG_LOG_DIRS: '/bitnami', KAFKA_LOG_DIRS: '/var/lib/milena' };
+    expect(configOf(BROKER, { environment }).dataFolders).toEqual(['/bitnami']);
+  });
+
   it('puts the command line over the environment over the file', () => {
     const file = `${BROKER}num.partitions=2\nlog.dirs=/a\nbroker.rack=file\n`;
     const environment = { KAFKA_NUM_PARTITIONS: '3', KAFKA_LOG_DIRS: '/b', PATH: '/bin' };

@@ -5,20 +5,24 @@ import { ZOOKEEPER_MODE_KEYS } from './keys/zookeeper-mode-keys';
 const NO_ID = -1;
 
 /**
- * Adds what a configuration in ZooKeeper mode says without words: that the node is a broker, and its id. Elsewhere the keys
- * of that mode are taken out; gives a warning for each.
+ * Adds what a configuration in ZooKeeper mode says without words: that the node is a broker, and its id. In KRaft mode,
+ * `broker.id` stands in for a missing `node.id`, and the other keys of ZooKeeper mode are removed with a warning each.
  */
 export function settleMode(written: Map<string, ConfigEntry>): readonly ConfigProblem[] {
   const zookeeper = written.get('zookeeper.connect');
   const imply = (key: string, text: string, { origin }: ConfigEntry): void => {
     if (!written.has(key)) written.set(key, { key, text, origin });
   };
+  const id = written.get('broker.id');
   if (zookeeper !== undefined && !written.has('process.roles')) {
-    const id = written.get('broker.id');
     imply('process.roles', 'broker', zookeeper);
     imply('node.id', id?.text ?? `${NO_ID}`, id ?? zookeeper);
     imply('controller.listener.names', 'CONTROLLER', zookeeper);
     return [];
+  }
+  if (id !== undefined && !written.has('node.id')) {
+    imply('node.id', id.text, id);
+    written.delete('broker.id');
   }
   const message = 'is a key of ZooKeeper mode, which process.roles excludes; it has no effect';
   return Object.keys(ZOOKEEPER_MODE_KEYS).flatMap((key) => {

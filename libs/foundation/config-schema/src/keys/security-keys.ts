@@ -55,6 +55,12 @@ export const SECURITY_KEYS = {
     default: '0',
     doc: 'SASL sessions expire after this time, or when their token does (KIP-368); 0 or less sets no limit.',
   },
+  'sasl.allow.cleartext.credentials': {
+    ...OURS,
+    type: 'boolean',
+    default: 'false',
+    doc: 'Whether a SASL_PLAINTEXT listener that is not bound to loopback may offer PLAIN and OAUTHBEARER, which send passwords and tokens unencrypted.',
+  },
   'sasl.enabled.mechanisms': {
     ...NOT_DYNAMIC,
     type: 'list',

@@ -14,7 +14,7 @@ export const ZOOKEEPER_MODE_KEYS = {
     min: -1,
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Id of a broker in ZooKeeper mode, when node.id is not set. Without one, or with -1, ZooKeeper gives a new one, which the log folder keeps.',
+    doc: 'Id of the node when node.id is not set, also in KRaft mode. In ZooKeeper mode without an id, or with -1, ZooKeeper gives a new one, which the log folder keeps.',
   },
   'broker.id.generation.enable': {
     type: 'boolean',
