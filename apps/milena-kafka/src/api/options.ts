@@ -40,7 +40,10 @@ export interface KafkaOptions {
   readonly port?: number;
   /** A folder in which everything is kept for the next start; without one it is in memory, up to 1 GiB a broker. */
   readonly dataDir?: string;
-  /** Any key of a Kafka broker, but for those that say where it listens and writes. */
+  /**
+   * Any key of a Kafka broker, except those for listeners, log directories, TLS and ACLs. With `sasl.enabled.mechanisms`,
+   * clients must authenticate, with the security protocol SASL_PLAINTEXT.
+   */
   readonly config?: Config;
   /** The same as `KAFKA_*` or `KAFKA_CFG_*` variables; what does not apply is left out, and `config` holds over them. */
   readonly env?: Readonly<Record<string, string | number | boolean | undefined>>;

@@ -10,6 +10,7 @@ import { HOST } from '../control/json-lines';
 import { Life } from './life';
 import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
 import type { RequestFaults } from './request-faults';
+import { clientListenerName, createLogins, SASL_LISTENER } from './sasl-listener';
 import { serverConfig } from './server-config';
 
 const CONNECTIONS_MAX = 10_000;
@@ -88,7 +89,7 @@ export class BrokerNode {
   #createListener({ logger, meter }: Platform, { server, life }: NodeStart): KafkaListener {
     const { activity } = this.around;
     const listener = createKafkaListener({
-      ...{ name: 'PLAINTEXT', host: HOST, port: this.#port, logger, meter },
+      ...{ name: clientListenerName(server), host: HOST, port: this.#port, logger, meter },
       limits: connectionLimits(server, CONNECTIONS_MAX),
       handle: async (frame, connection, turn) => {
         const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
@@ -114,8 +115,12 @@ export class BrokerNode {
     if (!logs.ok) throw new Error(logs.error.message);
     this.logs = logs.value;
     const channel = () => createActiveControllerChannel({ ...base, bootstrap: [CONTROLLER] });
+    const logins = createLogins(server, platform.logger);
+    const address = { host: HOST, port: this.#port };
     const listeners = [
-      { name: 'PLAINTEXT', host: HOST, port: this.#port, securityProtocol: 'PLAINTEXT' },
+      // With SASL this listener has no socket: only the probes of the handle use it, in memory.
+      { name: 'PLAINTEXT', ...address, securityProtocol: 'PLAINTEXT' },
+      ...(logins === undefined ? [] : [{ name: SASL_LISTENER, ...address, securityProtocol: SASL_LISTENER } as const]),
       { name: 'INTERNAL', ...base.serviceHost.endpoint, securityProtocol: 'PLAINTEXT' },
     ] as const;
     const rack = server.string('broker.rack');
@@ -127,7 +132,8 @@ export class BrokerNode {
       },
       logDirectories: [{ ...base.directory, logs: logs.value }],
       stateFolder: base.folder,
-      requestHandler: (context) => createApiHandler(context, { deriveScramKeys }),
+      requestHandler: (context) =>
+        createApiHandler(context, { deriveScramKeys, logins: (name) => (name === SASL_LISTENER ? logins : undefined) }),
     });
   }
 }

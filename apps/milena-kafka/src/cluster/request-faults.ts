@@ -1,5 +1,5 @@
 import type { BrokerContext } from '@milena/broker-server';
-import { ByteReader } from '@milena/bytes';
+import { ByteReader, MalformedInput } from '@milena/bytes';
 import { nearestKey } from '@milena/config-schema';
 import { includesVersion, KAFKA_APIS, readRequestHeader, refusalOf, type Frame } from '@milena/kafka-protocol';
 import { isErrorName, type ErrorName } from '@milena/model';
@@ -82,7 +82,9 @@ export class RequestFaults {
   /** Answers as a FrameHandler does; `carryOut` is the broker. */
   async apply(from: ClientRequest, carryOut: () => Promise<Frame | undefined>): Promise<Frame | undefined> {
     const reader = new ByteReader(from.frame);
-    const { apiKey, apiVersion, correlationId, clientId } = readRequestHeader(reader);
+    const header = headerOf(reader);
+    if (header === undefined) return carryOut();
+    const { apiKey, apiVersion, correlationId, clientId } = header;
     const api = APIS.get(apiKey);
     if (api === undefined || !includesVersion(api.versions, apiVersion)) return carryOut();
     const request = api.decodeRequest(reader, apiVersion);
@@ -138,5 +140,15 @@ export class RequestFaults {
       this.#connections.set(closed, { ...sender, close });
       closed.addEventListener('abort', () => this.#connections.delete(closed));
     }
+  }
+}
+
+/** Undefined for a frame without a request header, such as the SASL messages that follow SaslHandshake version 0. */
+function headerOf(reader: ByteReader): ReturnType<typeof readRequestHeader> | undefined {
+  try {
+    return readRequestHeader(reader);
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
   }
 }

@@ -10,7 +10,7 @@ import type { Config, KafkaOptions } from '../api/options';
 
 /** Keys that say who a node is, where it listens and writes, and how that is secured. */
 const OWN_KEYS =
-  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|sasl|authorizer|audit|controller\.quorum)\..*|.*listener.*)$/;
+  /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|authorizer|audit|controller\.quorum)\..*|.*listener.*)$/;
 
 /** Nobody waits long for a member of KIP-848's groups to hear of a change either. */
 const BRISK_GROUPS = {
@@ -59,7 +59,7 @@ export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfi
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
   const resolved = resolveServerConfig([
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && BRISK_GROUPS) }),
-    ...environmentEntries(variables).filter(({ key }) => !OWN_KEYS.test(key)),
+    ...environmentEntries(variables).filter(({ key }) => !OWN_KEYS.test(key) && !key.startsWith('sasl.')),
     ...entriesOf({
       ...config,
       'process.roles': 'broker,controller',

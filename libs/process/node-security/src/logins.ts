@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { ListenerSecurity } from '@milena/config';
 import type { MetadataImage, ScramMechanism } from '@milena/metadata';
 import type { Logger } from '@milena/platform';
-import { scramHashes } from '@milena/platform-node';
+import { scramHashes } from '@milena/platform-node/scram-keys';
 import {
   digestServer,
   jaasOptions,

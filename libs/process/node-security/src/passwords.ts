@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
-import { deriveScramKeys, scramHashes } from '@milena/platform-node';
+import { deriveScramKeys, scramHashes } from '@milena/platform-node/scram-keys';
 import { WRONG_PASSWORD, type Proven, type Unproven } from '@milena/security';
 import { Turns } from './turns';
 

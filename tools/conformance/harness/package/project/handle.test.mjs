@@ -1,7 +1,10 @@
 // What a test asks of its Kafka, and what it is told when it asks for something wrong.
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
+import { generateKeyPairSync, sign } from 'node:crypto';
+import { mkdtempSync, writeFileSync } from 'node:fs';
 import { afterEach, describe, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { startKafka } from 'milena-kafka';
 import { useKafka } from 'milena-kafka/node-test';
 import { clientOf, consumerOf, patiently, producerOf, valuesOf } from './clients.mjs';
 
@@ -200,6 +203,46 @@ describe('a Kafka', () => {
     [() => kafka.clock.advance('a week'), /no duration/],
   ];
   for (const [ask, told] of mistakes) test(`says ${told}`, () => assert.rejects(ask, told));
+});
+
+describe('a Kafka with SASL', () => {
+  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  const keys = `${mkdtempSync('jwks-')}/keys.json`;
+  writeFileSync(keys, JSON.stringify({ keys: [publicKey.export({ format: 'jwk' })] }));
+  const kafka = useKafka({
+    topics: ['orders'],
+    config: {
+      'sasl.enabled.mechanisms': 'PLAIN,OAUTHBEARER',
+      'sasl.jaas.config': 'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="secret";',
+      'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
+      'sasl.oauthbearer.expected.issuer': 'issuer',
+      'sasl.oauthbearer.expected.audience': 'kafka',
+    },
+  });
+  const plain = (password) => ({ mechanism: 'plain', username: 'alice', password });
+  const bearer = (aud) => {
+    const parts = [{ alg: 'RS256' }, { sub: 'alice', iss: 'issuer', aud, exp: Math.floor(Date.now() / 1000) + 3600 }];
+    const signed = parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
+    const value = `${signed}.${sign('sha256', Buffer.from(signed), privateKey).toString('base64url')}`;
+    return { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value }) };
+  };
+
+  for (const sasl of [plain('secret'), bearer('kafka')])
+    test(`serves a client that authenticates with ${sasl.mechanism}`, async (t) => {
+      await (await producerOf(t, kafka, { sasl })).write('first');
+      assert.deepEqual(valuesOf(await kafka.messages('orders', { until: 1 })), ['first']);
+      const { seen } = await consumerOf(t, kafka, { sasl });
+      await kafka.waitForGroup('billing', { lag: 0, ...patiently });
+      assert.deepEqual(seen, ['first']);
+    });
+
+  test('rejects a wrong password, a token for another audience, and an unauthenticated client', async (t) => {
+    for (const sasl of [plain('wrong'), bearer('other'), undefined])
+      await assert.rejects(async () => (await producerOf(t, kafka, { sasl, retry: { retries: 0 } })).write('first'));
+  });
+
+  test('names the keys that OAUTHBEARER lacks', () =>
+    assert.rejects(startKafka({ config: { 'sasl.enabled.mechanisms': 'OAUTHBEARER' } }), /expected.issuer/));
 });
 
 describe('a consumer that a later hook disconnects', () => {
