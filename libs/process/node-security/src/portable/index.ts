@@ -1,0 +1,3 @@
+// SASL authentication without native packages, for milena-kafka.
+export { Logins } from '../logins';
+export { Passwords } from '../passwords';
