@@ -143,7 +143,7 @@ export class TransactionRequests {
     const found = response.body.topics[0]?.partitions[0];
     const errorCode = response.body.errorCode === 0 ? (found?.errorCode ?? -1) : response.body.errorCode;
     const attempt = this.#attempt('OffsetFetch', { ...response, body: { errorCode } }, this.#group);
-    return { ...attempt, offset: found?.committedOffset ?? -1 };
+    return { ...attempt, offset: Number(found?.committedOffset ?? -1) };
   }
 
   #attempt(
