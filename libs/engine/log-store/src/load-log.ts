@@ -7,7 +7,7 @@ import { finishSwaps } from './compaction/swap-segments';
 import { LEADER_EPOCH_FILE } from './log-flusher';
 import { mendFailedSync } from './checkpoints/failed-sync';
 import { parseLeaderEpochCheckpoint } from './checkpoints/leader-epoch-checkpoint';
-import { legacyMagicAt } from './segments/legacy-message';
+import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { LogSegment } from './segments/log-segment';
 import type { LogRecovery, PartitionLogOptions } from './partition-log';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
@@ -16,6 +16,7 @@ import { rebuildProducers } from './rebuild-producers';
 import { isTornAppend, scanValidBatches } from './segments/scan-valid-batches';
 import { parseSegmentFileName, segmentFileName } from './segments/segment-files';
 import { SegmentList } from './segments/segment-list';
+import { unsupportedMagicAt } from './segments/unsupported-magic';
 import { readTextFile } from './checkpoints/small-file';
 
 /** A log as found on disk, ready to be appended to. */
@@ -24,6 +25,7 @@ export interface LoadedLog {
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
+  readonly unsyncedMarker: UnsyncedMarker;
   /** Closed segments whose indexes were written anew and are not synced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
@@ -45,7 +47,7 @@ function listSegments({ disk, folder, logger }: PartitionLogOptions): readonly O
   const files = names.map(parseSegmentFileName).filter((file) => file !== undefined);
   const bases = new Set(files.filter(({ kind }) => kind === 'log').map((file) => file.offset));
   for (const { offset: at, kind } of files) {
-    const isOrphan = kind !== 'snapshot' && !bases.has(at);
+    const isOrphan = kind !== 'snapshot' && kind !== 'unsynced' && !bases.has(at);
     if (!isOrphan) continue;
     logger.warn('a segment has no log file: its records are gone', { folder, baseOffset: at });
     disk.removeFile(`${folder}/${segmentFileName(at, kind)}`);
@@ -79,8 +81,8 @@ function trustedEnd(segment: LogSegment): Offset | undefined {
 }
 
 /** Throws when the bytes at `position` are not corrupt but a message in a format that Milena cannot read. */
-function rejectLegacyMessage(segment: LogSegment, position: number): void {
-  const magic = legacyMagicAt(segment.file, position);
+function rejectUnsupportedFormat(segment: LogSegment, position: number, isDurable: boolean): void {
+  const magic = unsupportedMagicAt(segment.file, position, isDurable);
   if (magic === undefined) return;
   throw new Error(
     `Cannot load ${segment.path('log')}: position ${position} holds message format v${magic}, and only v2 is supported. ` +
@@ -93,6 +95,9 @@ class LogLoader {
   readonly #segments = new SegmentList();
   readonly #epochs: LeaderEpochCache;
   readonly #rebuildsEpochs: boolean;
+  readonly #marker: UnsyncedMarker;
+  /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
+  readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
   /** Epoch of the last batch that was checked. */
   #epoch = NO_EPOCH;
@@ -108,17 +113,19 @@ class LogLoader {
   #isNew = false;
 
   constructor(private readonly options: PartitionLogOptions) {
-    const { disk, folder, recoveryRules } = options;
+    const { disk, folder, recoveryRules, recoveryPoint } = options;
+    this.#marker = new UnsyncedMarker(options, disk.list(folder));
+    this.#recoveryPoint = minOffset(recoveryPoint, this.#marker.offset ?? recoveryPoint);
     const epochs = recoveryRules === undefined ? loadEpochs(disk, folder) : undefined;
     this.#epochs = epochs ?? new LeaderEpochCache();
     this.#rebuildsEpochs = epochs === undefined;
   }
 
   load(): LoadedLog {
-    const { disk, folder, logger, recoveryPoint, cleanShutdown, clock } = this.options;
+    const { disk, folder, logger, cleanShutdown, clock } = this.options;
     const bases = listSegments(this.options);
     const snapshots = new ProducerSnapshots(disk, folder, logger);
-    const firstUnsynced = bases.findLast((base) => base <= recoveryPoint) ?? ZERO_OFFSET;
+    const firstUnsynced = bases.findLast((base) => base <= this.#recoveryPoint) ?? ZERO_OFFSET;
     const all = bases.map((base) => new LogSegment(disk, folder, base, clock.wallMs()));
     this.#wasEmptied = all.every((segment) => segment.wasEmptied);
     try {
@@ -134,7 +141,7 @@ class LogLoader {
     }
     if (this.#segments.all.length === 0) this.#createFirst(this.options.logStartOffset ?? ZERO_OFFSET);
     // What was written after the last sync may belong to batches that a truncation removed again.
-    if (!cleanShutdown) snapshots.removeWhere((at) => at > recoveryPoint);
+    if (!cleanShutdown) snapshots.removeWhere((at) => at > this.#recoveryPoint);
     return this.#finish(snapshots);
   }
 
@@ -160,13 +167,21 @@ class LogLoader {
   #mayFollow({ baseOffset }: LogSegment): boolean {
     if (baseOffset <= this.#end) return baseOffset === this.#end;
     if (this.#scanned.at(-1) !== this.#segments.active) return true;
-    const { cleanShutdown, recoveryPoint, firstDirtyOffset = ZERO_OFFSET } = this.options;
-    // Kafka checkpoints the cleaner's progress at once, the recovery point only once a minute.
-    const isDurable = cleanShutdown || baseOffset <= maxOffset(recoveryPoint, firstDirtyOffset);
     const wasIndexed = this.#lastIndexedOffset >= this.#end && this.#lastIndexedOffset < baseOffset;
-    if (!isDurable || wasIndexed) return false;
+    if (baseOffset > this.#closedSegmentsDurableUpTo() || wasIndexed) return false;
     this.#lastGapEnd = baseOffset;
     return true;
+  }
+
+  /** The offset up to which no closed segment can have lost an unsynced write. */
+  #closedSegmentsDurableUpTo(): number {
+    const { cleanShutdown, isCheckpointed, recoveryPoint, firstDirtyOffset = ZERO_OFFSET } = this.options;
+    if (cleanShutdown) return Infinity;
+    if (this.#marker.offset !== undefined) return this.#marker.offset;
+    // Kafka checkpoints the cleaner's progress at once, the recovery point only once a minute.
+    const checkpointed = maxOffset(recoveryPoint, firstDirtyOffset);
+    // Neither a marker nor a checkpoint: the partition directory was copied here.
+    return checkpointed === 0 && isCheckpointed === true ? Infinity : checkpointed;
   }
 
   /** Reads the epochs from the batches of a trusted segment; false when it turns out not to be whole. */
@@ -186,7 +201,7 @@ class LogLoader {
 
   /** Checks every batch, rebuilds indexes and epochs, cuts the file before the first batch that is not valid. */
   #recover(segment: LogSegment, takesEpochs: boolean): boolean {
-    const { config, recoveryPoint, recoveryRules, logger, folder } = this.options;
+    const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, folder } = this.options;
     this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
     segment.resetIndexes();
     if (takesEpochs) this.#epochs.truncateFromEnd(segment.baseOffset);
@@ -206,7 +221,7 @@ class LogLoader {
     this.#end = end;
     const invalidBytes = segment.size - validBytes;
     if (invalidBytes === 0) return true;
-    rejectLegacyMessage(segment, validBytes);
+    rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
     recoveryRules?.beforeCut(end, segment.path('log'));
     logger.warn('log cut at the first invalid batch', { folder, offset: end, bytes: invalidBytes, recoveryPoint });
     if (!isTornAppend(segment.file, validBytes)) {
@@ -263,12 +278,13 @@ class LogLoader {
       unindexed.map(({ file }) => file),
     );
     rebuildProducers({ producers, snapshots, segments: this.#segments, logStartOffset: start, unindexed });
-    const durableEnd = minOffset(maxOffset(recoveryPoint, this.#lastGapEnd), this.#end);
+    const durableEnd = minOffset(maxOffset(this.#recoveryPoint, this.#lastGapEnd), this.#end);
     return {
       segments: this.#segments,
       epochs: this.#epochs,
       producers,
       snapshots,
+      unsyncedMarker: this.#marker,
       rebuilt,
       logStartOffset: start,
       logEndOffset: this.#end,

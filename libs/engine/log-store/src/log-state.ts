@@ -6,6 +6,7 @@ import type { LogFlusher } from './log-flusher';
 import type { LogRecovery, PartitionLogOptions } from './partition-log';
 import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
+import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { SegmentList } from './segments/segment-list';
 
 /** Everything an open log is made of, shared by the files that implement its operations. */
@@ -15,6 +16,7 @@ export interface LogState {
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
+  readonly unsyncedMarker: UnsyncedMarker;
   readonly metadata: PartitionMetadata;
   readonly flusher: LogFlusher;
   readonly recovery: LogRecovery;

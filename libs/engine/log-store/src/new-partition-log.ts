@@ -3,6 +3,7 @@ import { LeaderEpochCache, ProducerState } from '@milena/replication';
 import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import { parentFolder } from './checkpoints/small-file';
+import { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import { SupersededSegments } from './compaction/superseded-segments';
 import { LogFlusher } from './log-flusher';
 import type { LogState } from './log-state';
@@ -28,6 +29,7 @@ export function newPartitionLog(options: PartitionLogOptions & { readonly topicI
     metadata,
     producers: new ProducerState(),
     snapshots: new ProducerSnapshots(disk, folder, logger),
+    unsyncedMarker: new UnsyncedMarker(options, []),
     flusher: new LogFlusher(flushed, ZERO_OFFSET, { parents: [parentFolder(folder)], isAsLeft: false }),
     recovery: { scannedSegments: 0, truncatedBytes: 0, lostDurableData: false },
     logStartOffset: ZERO_OFFSET,

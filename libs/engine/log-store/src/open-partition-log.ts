@@ -22,7 +22,7 @@ function unsyncedParents(disk: Disk, folder: string): readonly string[] {
 /**
  * Opens the log in `options.folder`, creating it when there is none. Without a clean shutdown the segments from the
  * recovery point on are checked and cut at the first invalid batch; `recovery` of the result says what happened. Throws
- * DiskError when the disk does, and Error when recovery finds message format v0 or v1.
+ * DiskError when the disk does, and Error when recovery finds another message format than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const { disk, folder, topicId, onFailed, isRenamed = false } = options;

@@ -21,6 +21,8 @@ export interface PartitionLogOptions {
   readonly config: LogConfig;
   /** Everything below is known to be on stable storage (from recovery-point-offset-checkpoint); 0 when unknown. */
   readonly recoveryPoint: Offset;
+  /** Whether the owner checkpoints the recovery point and reports that with `recoveryPointCheckpointed` (see UnsyncedMarker). */
+  readonly isCheckpointed?: boolean;
   /** From log-start-offset-checkpoint; the log starts at this or its first segment, whichever is later. */
   readonly logStartOffset?: Offset;
   /** From cleaner-offset-checkpoint: below, the log is compacted and durable; 0 when unknown. */
@@ -224,6 +226,8 @@ export interface PartitionLog {
    * fails the log has failed, and when only room was missing (`isForWantOfRoom`) a later flush may succeed.
    */
   flush(options?: SyncOptions): Promise<Offset>;
+  /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */
+  recoveryPointCheckpointed(recoveryPoint: Offset): void;
   /** Flushes, writes a producer snapshot, trims the indexes and closes all files. A failed log only closes its files. */
   close(): Promise<void>;
   /** Closes the files without writing anything more; for a partition that is being deleted. */

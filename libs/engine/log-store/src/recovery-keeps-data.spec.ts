@@ -1,18 +1,11 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import { DiskError, silentLogger } from '@milena/platform';
-import {
-  createMemoryDisk,
-  createRecordingLogger,
-  createSeededRandom,
-  createVirtualTime,
-  type MemoryDisk,
-} from '@milena/platform/testing';
+import { DiskError } from '@milena/platform';
+import { createMemoryDisk, createRecordingLogger, type MemoryDisk } from '@milena/platform/testing';
 import { parseOffsetCheckpoint } from './checkpoints/offset-checkpoint';
 import { readTextFile, writeFile } from './checkpoints/small-file';
-import { openLogDirectory } from './directory/open-log-directory';
-import type { PartitionLogOptions } from './partition-log';
+import type { PartitionLog, PartitionLogOptions } from './partition-log';
 import { segmentFileName } from './segments/segment-files';
 import { compact, TableWriter } from './testing/keyed-log';
 import {
@@ -23,29 +16,35 @@ import {
   fileBytes,
   fill,
   FOLDER,
+  logName,
+  loseTail,
   open,
-  SMALL,
+  openDirectory,
   TOPIC_ID,
   valueOf,
 } from './testing/log-fixture';
 
 const TESTDATA = join(__dirname, '..', 'testdata');
 const BATCH_BYTES = batch(2).length;
-const logName = (base: number) => segmentFileName(at(base), 'log');
+const ORDERS = { topic: 'orders', partition: 0 };
 const quarantined = (disk: MemoryDisk) => disk.list(FOLDER).filter((name) => name.endsWith('.quarantined'));
 
 function removeIndexes(disk: MemoryDisk): void {
   for (const name of disk.list(FOLDER)) if (name.endsWith('index')) disk.removeFile(`${FOLDER}/${name}`);
 }
 
-/** Segments at 0, 20 and 40, of ten batches each. */
-async function threeSegments(): Promise<MemoryDisk> {
-  const disk = createMemoryDisk();
-  const log = open(disk);
+/** Writes segments at 0, 20 and 40, of ten batches each. */
+function fillThreeSegments(log: PartitionLog): void {
   for (const index of [0, 1, 2]) {
     if (index > 0) log.roll();
     fill(log, 10);
   }
+}
+
+async function threeSegments(): Promise<MemoryDisk> {
+  const disk = createMemoryDisk();
+  const log = open(disk);
+  fillThreeSegments(log);
   await log.close();
   return disk;
 }
@@ -60,16 +59,31 @@ describe.each(readdirSync(TESTDATA).filter((name) => name.endsWith('-compacted.j
     parseOffsetCheckpoint(bytesOf(`${kind}-offset-checkpoint`).toString()).get('compacted-0')!;
 
   describe.each([true, false])('with index files: %s', (hasIndexes) => {
-    it.each<[string, Partial<PartitionLogOptions>]>([
-      ['after a clean shutdown', { cleanShutdown: true }],
-      ['below the recovery point', { recoveryPoint: checkpoint('recovery-point') }],
-      ['below the cleaner checkpoint', { firstDirtyOffset: checkpoint('cleaner') }],
-    ])('serves every record that Kafka serves %s', (_name, options) => {
+    function copiedPartition(): MemoryDisk {
       const disk = createMemoryDisk();
       disk.makeFolder(FOLDER);
       for (const name of Object.keys(files).filter((each) => each.includes('/')))
         writeFile(disk, name.replace('compacted-0', FOLDER), bytesOf(name));
       if (!hasIndexes) removeIndexes(disk);
+      return disk;
+    }
+
+    it('serves every record that Kafka serves without any checkpoint file, also after a roll and a crash', async () => {
+      const disk = copiedPartition();
+      const log = (await openDirectory(disk)).get(ORDERS)!;
+      expect(contents(log).map((line) => parseInt(line))).toEqual(offsets);
+      log.roll();
+      disk.crash('keep');
+      expect(contents((await openDirectory(disk)).get(ORDERS)!)).toHaveLength(offsets.length);
+      expect(quarantined(disk)).toEqual([]);
+    });
+
+    it.each<[string, Partial<PartitionLogOptions>]>([
+      ['after a clean shutdown', { cleanShutdown: true }],
+      ['below the recovery point', { recoveryPoint: checkpoint('recovery-point') }],
+      ['below the cleaner checkpoint', { firstDirtyOffset: checkpoint('cleaner') }],
+    ])('serves every record that Kafka serves %s', (_name, options) => {
+      const disk = copiedPartition();
       const log = open(disk, options);
       expect(contents(log).map((line) => parseInt(line))).toEqual(offsets);
       expect(log.recovery).toMatchObject({ truncatedBytes: 0, lostDurableData: false });
@@ -82,7 +96,7 @@ describe.each(readdirSync(TESTDATA).filter((name) => name.endsWith('-compacted.j
 describe('an offset gap between two segments', () => {
   async function withGapBefore20(): Promise<MemoryDisk> {
     const disk = await threeSegments();
-    damage(disk, logName(0), (bytes) => bytes.subarray(0, BATCH_BYTES));
+    loseTail(disk, 0);
     return disk;
   }
 
@@ -124,6 +138,56 @@ describe('an offset gap between two segments', () => {
   });
 });
 
+describe('a power failure that loses the tail of a closed segment', () => {
+  const markers = (disk: MemoryDisk) => disk.list(FOLDER).filter((name) => name.endsWith('.unsynced'));
+
+  async function writtenInDirectory() {
+    const disk = createMemoryDisk();
+    const directory = await openDirectory(disk);
+    const log = valueOf(directory.getOrCreate(ORDERS, TOPIC_ID));
+    fillThreeSegments(log);
+    return { disk, directory, log };
+  }
+
+  async function logEndAfterLosingTail(disk: MemoryDisk, base: number): Promise<number> {
+    disk.crash('keep');
+    loseTail(disk, base);
+    removeIndexes(disk);
+    return (await openDirectory(disk)).get(ORDERS)!.logEndOffset;
+  }
+
+  it('ends a log that is not in any checkpoint yet', async () => {
+    const { disk } = await writtenInDirectory();
+    expect(await logEndAfterLosingTail(disk, 0)).toBe(2);
+  });
+
+  it.each([false, true])('ends a log whose checkpoint is older than a truncation (restarted: %s)', async (restarts) => {
+    const { disk, directory, log } = await writtenInDirectory();
+    await log.flush();
+    await directory.checkpoint();
+    disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'recovery-point' });
+    log.truncateTo(at(22));
+    fill(log, 4, { epoch: 1 });
+    if (restarts) disk.crash('keep');
+    const current = restarts ? (await openDirectory(disk)).get(ORDERS)! : log;
+    current.roll();
+    fill(current, 1, { epoch: 1 });
+    expect(await logEndAfterLosingTail(disk, 20)).toBe(22);
+  });
+
+  it('is ruled out once the checkpoint covers the closed segments, so the marker is removed', async () => {
+    const { disk, directory, log } = await writtenInDirectory();
+    expect(markers(disk)).toHaveLength(1);
+    await log.flush();
+    await directory.checkpoint();
+    expect(markers(disk)).toEqual([]);
+    log.roll();
+    expect(markers(disk)).toEqual(['00000000000000000040.unsynced']);
+    await directory.close();
+    expect(markers(disk)).toEqual([]);
+  });
+});
+
 it('the cleaner checkpoint never covers unsynced segments', async () => {
   const disk = createMemoryDisk();
   const unsynced = open(disk, { topicId: TOPIC_ID });
@@ -131,10 +195,8 @@ it('the cleaner checkpoint never covers unsynced segments', async () => {
   for (const key of ['a', 'b']) await writer.append(unsynced, { rows: [[key, 'value']] });
   unsynced.roll();
   disk.crash('keep');
-  const { clock, timers } = createVirtualTime();
-  const platform = { disk, clock, timers, random: createSeededRandom(1), logger: silentLogger };
-  const directory = valueOf(await openLogDirectory({ ...platform, path: '/data', config: SMALL }));
-  const log = directory.get({ topic: 'orders', partition: 0 })!;
+  const directory = await openDirectory(disk);
+  const log = directory.get(ORDERS)!;
   const checkpointed = async () => {
     await directory.checkpoint();
     return readTextFile(disk, '/data/cleaner-offset-checkpoint');
@@ -212,5 +274,47 @@ describe.each([0, 1])('a message in format v%i', (magic) => {
     const disk = await threeSegments();
     damage(disk, logName(0), () => Buffer.from(message).fill(1, message.length - 1));
     expect(open(disk).logEndOffset).toBe(0);
+  });
+});
+
+describe('a batch with magic 3 at offset 24', () => {
+  /** Sets the magic of `count` batches. Another checksum stands for a format with a different header. */
+  async function withMagic3({ count, keepsCrc }: { count: number; keepsCrc: boolean }): Promise<MemoryDisk> {
+    const disk = await threeSegments();
+    damage(disk, logName(20), (bytes) => {
+      for (let index = 2; index < 2 + count; index += 1) {
+        bytes.writeInt8(3, index * BATCH_BYTES + 16);
+        if (!keepsCrc) bytes.writeInt32BE(0, index * BATCH_BYTES + 17);
+      }
+      return bytes;
+    });
+    removeIndexes(disk);
+    return disk;
+  }
+
+  describe.each([
+    { count: 1, keepsCrc: false },
+    { count: 8, keepsCrc: true },
+  ])('%j', (change) => {
+    it.each([{ recoveryPoint: at(25) }, { cleanShutdown: true }])(
+      'fails the start and removes nothing in the durable part of the log: %j',
+      async (options) => {
+        const disk = await withMagic3(change);
+        const segments = () => [0, 20, 40].map((base) => fileBytes(disk, logName(base)));
+        const before = segments();
+        expect(() => open(disk, options)).toThrow('message format v3');
+        expect(segments()).toEqual(before);
+      },
+    );
+
+    it('is an incomplete write from the recovery point on', async () => {
+      expect(open(await withMagic3(change), { recoveryPoint: at(24) }).logEndOffset).toBe(24);
+    });
+  });
+
+  it('is bit rot when it is a single batch that is valid in format v2', async () => {
+    const disk = await withMagic3({ count: 1, keepsCrc: true });
+    expect(open(disk, { recoveryPoint: at(60) }).logEndOffset).toBe(24);
+    expect(quarantined(disk)).toHaveLength(2);
   });
 });

@@ -13,13 +13,15 @@ import {
   fill,
   FOLDER,
   idempotent,
+  logName,
+  loseTail,
   NOW,
   open,
   TOPIC_ID,
   valueOf,
 } from './testing/log-fixture';
 
-const FIRST_LOG = '00000000000000000000.log';
+const FIRST_LOG = logName(0);
 
 /** Everything a reader could notice of a log. */
 function visible(log: PartitionLog): unknown {
@@ -64,10 +66,7 @@ describe('recovery', () => {
     fill(log, 40);
     expect(log.segmentCount).toBeGreaterThan(2);
     disk.crash('keep');
-    const file = disk.open(`${FOLDER}/${FIRST_LOG}`);
-    const [first] = batchesOf(fileBytes(disk, FIRST_LOG));
-    file.truncate(first!.bytes.length);
-    file.close();
+    loseTail(disk, 0);
     const recovered = open(disk);
     expect([recovered.logEndOffset, recovered.segmentCount]).toEqual([2, 1]);
     expect(contents(recovered)).toEqual(['0..1@0']);

@@ -1,4 +1,4 @@
-import type { Offset } from '@milena/model';
+import { minOffset, type Offset } from '@milena/model';
 import { DiskError } from '@milena/platform';
 import { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
@@ -46,6 +46,7 @@ export function rollLog(log: LogState): void {
   if (log.segments.isEmpty) return;
   const { active } = log.segments;
   if (active.baseOffset === log.logEndOffset) return;
+  log.unsyncedMarker.lowerTo(minOffset(log.flusher.recoveryPoint, active.baseOffset));
   active.deactivate();
   log.flusher.rolled(active);
   log.snapshots.write(log.logEndOffset, log.producers);

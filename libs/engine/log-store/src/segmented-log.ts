@@ -200,6 +200,13 @@ export class SegmentedLog implements PartitionLog {
     return this.log.flusher.flush(options);
   }
 
+  recoveryPointCheckpointed(recoveryPoint: Offset): void {
+    const { segments, unsyncedMarker } = this.log;
+    // A truncation during the write has made the checkpoint stale already.
+    if (segments.isEmpty || this.failure !== undefined || recoveryPoint > this.recoveryPoint) return;
+    unsyncedMarker.checkpointed(recoveryPoint, { coversClosedSegments: recoveryPoint >= segments.active.baseOffset });
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

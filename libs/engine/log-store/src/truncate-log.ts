@@ -61,6 +61,7 @@ function cut(log: LogState, to: Offset): boolean {
     startOver(log, to, to);
     return true;
   }
+  if (to < log.flusher.recoveryPoint) markTruncation(log, to);
   const above = log.segments.takeAbove(to);
   const activeEnd = above[0]?.baseOffset ?? log.logEndOffset;
   removeSegments(log, above.toReversed());
@@ -98,6 +99,7 @@ function batchToCut(segment: LogSegment, to: Offset, end: Offset): ScannedBatch 
 }
 
 function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): void {
+  markTruncation(log, minOffset(log.flusher.recoveryPoint, startOffset));
   const before = log.segments.takeAll();
   const isNamesake = ({ baseOffset }: LogSegment): boolean => baseOffset === startOffset;
   removeSegments(log, before.filter(isNamesake));
@@ -113,6 +115,15 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   log.flusher.epochsChanged();
   settle(log, startOffset);
   log.logStartOffset = maxOffset(startOffset, logStartOffset);
+}
+
+/** A full disk must not prevent a truncation, which frees space. The next roll creates the marker in that case. */
+function markTruncation(log: LogState, at: Offset): void {
+  try {
+    log.unsyncedMarker.lowerTo(at);
+  } catch (error) {
+    if (!(error instanceof DiskError && error.isForWantOfRoom)) throw error;
+  }
 }
 
 function settle(log: LogState, end: Offset): void {

@@ -1,31 +1,14 @@
 import { failure, type TopicPartition } from '@milena/model';
 import { silentLogger } from '@milena/platform';
-import {
-  createMemoryDisk,
-  createSeededRandom,
-  createVirtualTime,
-  type MemoryDisk,
-  type VirtualTime,
-} from '@milena/platform/testing';
-import type { LogDirectory, LogDirectoryOptions } from './log-directory';
+import { createMemoryDisk, createSeededRandom, createVirtualTime, type MemoryDisk } from '@milena/platform/testing';
+import type { LogDirectory } from './log-directory';
 import { openLogDirectory } from './open-log-directory';
 import { readTextFile } from '../checkpoints/small-file';
-import { at, contents, fill, SMALL, TOPIC_ID, valueOf } from '../testing/log-fixture';
+import { at, contents, fill, openDirectory, SMALL, TOPIC_ID, valueOf } from '../testing/log-fixture';
 
 const OTHER_ID = 'EBESExQVFhcYGRobHB0eHw';
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const DASHED: TopicPartition = { topic: 'a-b', partition: 12 };
-
-async function openDirectory(
-  disk: MemoryDisk,
-  time: VirtualTime,
-  overrides: Partial<LogDirectoryOptions> = {},
-): Promise<LogDirectory> {
-  const { clock, timers } = time;
-  const random = createSeededRandom(1);
-  const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
-  return valueOf(await openLogDirectory({ ...base, ...overrides }));
-}
 
 describe('log directory', () => {
   it('finds its partitions again after a clean stop, with the broker epoch of that stop', async () => {

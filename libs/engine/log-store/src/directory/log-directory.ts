@@ -204,7 +204,7 @@ export class LogDirectory {
     const { disk, clock, logger } = this.options;
     const open = disk.exists(folder) ? openPartitionLog : newPartitionLog;
     return open({
-      ...{ disk, clock, logger, folder, recoveryPoint: ZERO_OFFSET, cleanShutdown: false },
+      ...{ disk, clock, logger, folder, recoveryPoint: ZERO_OFFSET, cleanShutdown: false, isCheckpointed: true },
       onRecoveryPointLowered: () => this.checkpointSoon(),
       ...known,
       ...log,
@@ -324,19 +324,32 @@ export class LogDirectory {
     const { checkpoints, retired } = this.loaded;
     const gone = [...retired.remembered];
     if (gone.length > 0) await this.#writeHighWatermarks();
-    const entries = (pick: (log: PartitionLog) => Offset) => () =>
-      [...this.#logs.values()].map((log) => ({ topicPartition: log.topicPartition, offset: pick(log) }));
-    await checkpoints.write(
-      'recovery-point',
-      entries((log) => log.recoveryPoint),
-    );
-    await checkpoints.write(
-      'log-start',
-      entries((log) => log.logStartOffset),
+    await this.#writeRecoveryPoints();
+    await checkpoints.write('log-start', () =>
+      [...this.#logs.values()].map(({ topicPartition, logStartOffset }) => ({
+        topicPartition,
+        offset: logStartOffset,
+      })),
     );
     this.#hasCompacted ||= this.#compacted().length > 0;
     if (this.#hasCompacted) await checkpoints.write('cleaner', () => this.#compacted());
     await retired.forget(gone);
+  }
+
+  async #writeRecoveryPoints(): Promise<void> {
+    let written: readonly (CheckpointedOffset & { readonly log: PartitionLog })[] = [];
+    await this.loaded.checkpoints.write('recovery-point', () => {
+      written = [...this.#logs.values()].map((log) => ({
+        log,
+        topicPartition: log.topicPartition,
+        offset: log.recoveryPoint,
+      }));
+      return written;
+    });
+    for (const { log, topicPartition, offset } of written) {
+      // The directory of a log that was deleted meanwhile may belong to another log now.
+      if (this.get(topicPartition) === log) log.recoveryPointCheckpointed(offset);
+    }
   }
 
   /** Where the logs that were ever compacted have to be next. */

@@ -154,6 +154,7 @@ function openFolders(
       logStartOffset: logStarts.get(name) ?? ZERO_OFFSET,
       firstDirtyOffset: firstDirty.get(name) ?? ZERO_OFFSET,
       cleanShutdown,
+      isCheckpointed: true,
       ...events,
     });
     found.logs.set(topicPartitionName(topicPartition), log);

@@ -1,10 +1,19 @@
 import { offset, producerId, timestampMs, ZERO_OFFSET, type Offset, type Result, type Uuid } from '@milena/model';
 import { silentLogger, type Clock } from '@milena/platform';
-import { createMemoryDisk, type MemoryDisk } from '@milena/platform/testing';
+import {
+  createMemoryDisk,
+  createSeededRandom,
+  createVirtualTime,
+  type MemoryDisk,
+  type VirtualTime,
+} from '@milena/platform/testing';
 import { decodeRecords, encodeBatch, batchesOf, type NewBatch } from '@milena/record-batch';
+import type { LogDirectory, LogDirectoryOptions } from '../directory/log-directory';
+import { openLogDirectory } from '../directory/open-log-directory';
 import { DEFAULT_LOG_CONFIG, type LogConfig } from '../log-config';
 import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
+import { segmentFileName } from '../segments/segment-files';
 
 /** Folder of the log under test. */
 export const FOLDER = '/data/orders-0';
@@ -65,6 +74,17 @@ export function open(
   });
 }
 
+/** Opens the log directory `/data`, which holds the log under test. */
+export async function openDirectory(
+  disk: MemoryDisk,
+  { clock, timers }: VirtualTime = createVirtualTime(),
+  overrides: Partial<LogDirectoryOptions> = {},
+): Promise<LogDirectory> {
+  const random = createSeededRandom(1);
+  const base = { disk, clock, timers, random, logger: silentLogger, path: '/data', config: SMALL };
+  return valueOf(await openLogDirectory({ ...base, ...overrides }));
+}
+
 /** Appends `batches` batches of `records` records each in one epoch. */
 export function fill(log: PartitionLog, batches: number, { records = 2, epoch = 0 } = {}): void {
   for (let index = 0; index < batches; index += 1) valueOf(log.appendAsLeader(batch(records), epoch));
@@ -105,3 +125,11 @@ export function damage(disk: MemoryDisk, name: string, change: (bytes: Buffer) =
 
 /** Short for a branded offset. */
 export const at = (value: number): Offset => offset(value);
+
+/** Name of the log file of the segment with this base offset. */
+export const logName = (base: number): string => segmentFileName(at(base), 'log');
+
+/** Removes all but the first batch of a segment that `fill` wrote, as a power failure may. */
+export function loseTail(disk: MemoryDisk, base: number): void {
+  damage(disk, logName(base), (bytes) => bytes.subarray(0, batch(2).length));
+}

@@ -1,0 +1,62 @@
+import { minOffset, type Offset } from '@milena/model';
+import { DiskError } from '@milena/platform';
+import type { PartitionLogOptions } from '../partition-log';
+import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
+
+/**
+ * The empty file `<offset>.unsynced` in a partition directory. It exists while recovery-point-offset-checkpoint lags behind a
+ * roll or a truncation, and it means: below the offset the log is durable, above it writes may be lost, whatever the checkpoint
+ * contains. A partition directory without the marker therefore has no unsynced closed segment written by Milena.
+ *
+ * The marker is not synced. It is created before the change that it describes, and journaling file systems persist the changes
+ * of one directory in order. A log without `isCheckpointed` never has a marker.
+ */
+export class UnsyncedMarker {
+  #offset: Offset | undefined;
+
+  /** `names` are the files in the partition directory. */
+  constructor(
+    private readonly options: Pick<PartitionLogOptions, 'disk' | 'folder' | 'isCheckpointed'>,
+    names: readonly string[],
+  ) {
+    // The names are sorted, so the lowest offset comes first. A directory that was copied over another may have several.
+    const [first, ...others] = names.map(parseSegmentFileName).filter((file) => file?.kind === 'unsynced');
+    this.#offset = first?.offset;
+    for (const other of others) if (other !== undefined) options.disk.removeFile(this.#path(other.offset));
+  }
+
+  /** Undefined when there is no marker. */
+  get offset(): Offset | undefined {
+    return this.#offset;
+  }
+
+  /** Creates the marker at `at`, or moves it down there. Throws DiskError. */
+  lowerTo(at: Offset): void {
+    if (this.options.isCheckpointed === true) this.#moveTo(minOffset(at, this.#offset ?? at));
+  }
+
+  /** The checkpoint contains `recoveryPoint`, and the log is durable below it. A failure only makes the next recovery scan more. */
+  checkpointed(recoveryPoint: Offset, { coversClosedSegments }: { readonly coversClosedSegments: boolean }): void {
+    if (this.#offset === undefined) return;
+    try {
+      if (coversClosedSegments) this.#moveTo(undefined);
+      else if (recoveryPoint > this.#offset) this.#moveTo(recoveryPoint);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+    }
+  }
+
+  #moveTo(to: Offset | undefined): void {
+    const { disk } = this.options;
+    const from = this.#offset;
+    if (to === undefined) {
+      if (from !== undefined) disk.removeFile(this.#path(from));
+    } else if (from === undefined) disk.open(this.#path(to), { create: true }).close();
+    else if (from !== to) disk.rename(this.#path(from), this.#path(to));
+    this.#offset = to;
+  }
+
+  #path(at: Offset): string {
+    return `${this.options.folder}/${segmentFileName(at, 'unsynced')}`;
+  }
+}
