@@ -5,11 +5,16 @@ import { KeptImage, type ReadImage } from './kept-image';
 import type { LogPosition } from './log-position';
 import { StoreApplier, type StoreApplierOptions } from './store-applier';
 
+/** Actions that may wait for a coordinator to load; further ones are dropped with a warning. */
+const DEFERRED_ACTIONS_MAX = 10_000;
+
 /** A leadership whose state is being read. */
-interface Loading<Image> {
+interface Loading<Image, Active> {
   /** End of the log when the leadership began: everything below must be known, and committed, before anybody is answered. */
   readonly upTo: Offset;
   readonly startedMs: number;
+  /** Run in order when the coordinator has started, before its first request. */
+  readonly deferred: ((coordinator: Active) => void)[];
   /** Set when everything is read. */
   read?: ReadImage<Image>;
 }
@@ -31,7 +36,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   readonly #kept: KeptImage<Image>;
   /** The epoch in which this broker leads. */
   #leaderEpoch: number | undefined;
-  #loading: Loading<Image> | undefined;
+  #loading: Loading<Image, Active> | undefined;
   #active: AtWork<Active> | undefined;
 
   constructor(
@@ -51,6 +56,18 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     return this.#loading === undefined ? 'NOT_COORDINATOR' : 'COORDINATOR_LOAD_IN_PROGRESS';
   }
 
+  /** Runs `action` on the coordinator: now, or when it has loaded. Does nothing on a follower. */
+  whenLoaded(action: (coordinator: Active) => void): void {
+    if (this.#active !== undefined) return action(this.#active.coordinator);
+    if (this.#loading === undefined) return;
+    const { deferred } = this.#loading;
+    if (deferred.length < DEFERRED_ACTIONS_MAX) deferred.push(action);
+    else
+      this.coordination.platform.logger.warn('dropped an event for a loading coordinator', {
+        ...this.partition.topicPartition,
+      });
+  }
+
   /** The leader or its epoch may have changed. */
   roleChanged(): void {
     const { leaderState, leader } = this.partition;
@@ -65,7 +82,8 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
       if (before < leader.leaderEpoch) this.#active?.coordinator.continueIn(leader.leaderEpoch);
       return;
     }
-    const loading = { upTo: leaderState.epochStartOffset, startedMs: this.coordination.platform.clock.monotonicMs() };
+    const startedMs = this.coordination.platform.clock.monotonicMs();
+    const loading = { upTo: leaderState.epochStartOffset, startedMs, deferred: [] };
     this.#loading = loading;
     void this.#load(loading);
   }
@@ -103,7 +121,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     this.#log('elsewhere', { leaderEpoch, count: coordinator.committed.size });
   }
 
-  async #load(loading: Loading<Image>): Promise<void> {
+  async #load(loading: Loading<Image, Active>): Promise<void> {
     const isHasty = this.coordination.plantedBugs.coordinateWithoutTail === true;
     const read = await this.#kept.readUpTo(isHasty ? ZERO_OFFSET : loading.upTo);
     if (read === undefined || this.#loading !== loading) return;
@@ -123,6 +141,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     const coordinator = this.coordination.createCoordinator(this.partition, image);
     this.#active = { coordinator, begunAt };
     coordinator.start(leaderEpoch);
+    for (const action of loading.deferred) action(coordinator);
     const tookMs = Math.round(this.coordination.platform.clock.monotonicMs() - loading.startedMs);
     this.#log('here', { leaderEpoch, count: image.size, readFrom, tookMs });
   }

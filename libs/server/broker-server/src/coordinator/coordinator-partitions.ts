@@ -50,6 +50,11 @@ export class CoordinatorPartitions<
     }
   }
 
+  /** Runs `action` on the coordinator of every partition that this broker leads: now, or when it has loaded. */
+  whenLoaded(action: (coordinator: Active) => void): void {
+    for (const { coordinated } of this.#byIndex.values()) coordinated.whenLoaded(action);
+  }
+
   roleChanged(partition: Partition): void {
     if (partition.topicPartition.topic !== this.coordination.topic || this.#store === undefined) return;
     const index = partition.topicPartition.partition;

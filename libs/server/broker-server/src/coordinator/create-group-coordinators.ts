@@ -139,7 +139,7 @@ class Coordinators implements HostedCoordinators {
     this.#partitions.forgetStrays();
     this.#surroundings.apply(delta);
     const topics = [...delta.deletedTopics.values()];
-    if (topics.length > 0) for (const coordinator of this.#partitions.active()) coordinator.topicsDeleted(topics);
+    if (topics.length > 0) this.#partitions.whenLoaded((coordinator) => coordinator.topicsDeleted(topics));
   }
 
   stop(): Promise<void> {

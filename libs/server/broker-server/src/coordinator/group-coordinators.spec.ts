@@ -177,6 +177,23 @@ describe('when leadership moves', () => {
     expect(await scene.committed(id, 'g')).toBe(9);
   });
 
+  test('the next coordinator deletes the offsets of a topic that was deleted while it was loading', async () => {
+    const scene = await threeBrokers();
+    scene.createTopic([1]);
+    expect(await scene.commit(scene.coordinatorId, { ...GROUP, offset: 5 })).toBe('NONE');
+    const next = other(scene);
+    for (const id of [1, 2, 3]) if (id !== next) scene.network.block(`host${id}`, `host${next}`);
+    scene.change({ leader: next });
+    await scene.time.advance(50);
+    scene.log.append([{ type: 'RemoveTopicRecord', topicId: scene.log.image.topicByName('events')!.id }]);
+    await scene.time.advance(50);
+    expect(await scene.committed(next, 'g')).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    scene.network.healAll();
+    await scene.awaitCoordinator();
+    await scene.time.advance(1_000);
+    expect(await scene.committed(next, 'g')).toBe(-1);
+  });
+
   test('the next one answers nobody before all it has read is committed', async () => {
     const scene = await threeBrokers();
     expect(await scene.commit(scene.coordinatorId, { ...GROUP, offset: 5 })).toBe('NONE');

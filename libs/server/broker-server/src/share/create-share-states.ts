@@ -116,7 +116,7 @@ class Coordinators implements HostedShareStates {
     this.#partitions.forgetStrays();
     const topicIds = new Set(delta.deletedTopics.keys());
     if (topicIds.size === 0) return;
-    for (const coordinator of this.#partitions.active()) void coordinator.topicsDeleted(topicIds);
+    this.#partitions.whenLoaded((coordinator) => void coordinator.topicsDeleted(topicIds));
   }
 
   async stop(): Promise<void> {
