@@ -12,7 +12,6 @@ import { ClassicRequests } from './consumer-groups/classic/classic-requests';
 import { ConsumerGroups } from './consumer-groups/consumer-groups';
 import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from './consumer-groups/consumer-heartbeat';
 import type { GroupEdit } from './consumer-groups/group-edit';
-import { consumerMembership } from './consumer-groups/offset-checks';
 import { subscribedNames } from './consumer-groups/subscriptions';
 import { Deadline, Deadlines } from './deadlines';
 import type { GroupContext } from './group-context';
@@ -40,11 +39,12 @@ import { expireOffsets, forgetTopics } from './offsets/cleanup';
 import { commitOffsets, committed, keepOffsets } from './offsets/commit-offsets';
 import { deleteGroup, deleteKeptGroup } from './offsets/delete-group';
 import { deleteOffsets, deletionError } from './offsets/delete-offsets';
-import { validateOffsetCommit, type GroupMembership } from './offsets/validate-offset-commit';
+import { groupMembership } from './offsets/group-membership';
+import { validateOffsetCommit } from './offsets/validate-offset-commit';
 import type { Partitions } from './consumer-groups/partitions';
 import { ShareGroups } from './share-groups/share-groups';
 import type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
-import { readByStreams, streamsMembership } from './streams-groups/offset-checks';
+import { readByStreams } from './streams-groups/offset-checks';
 import type { StreamsGroupDescription } from './streams-groups/describe-streams-group';
 import { StreamsGroups } from './streams-groups/streams-groups';
 import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-groups/streams-heartbeat';
@@ -220,7 +220,7 @@ export class GroupCoordinator {
   commitOffsets(request: CommitOffsetsRequest, now: Moment, respond: Respond<CommitOffsetsResponse>): void {
     const { groupId, generationId } = request;
     this.#step(now, () => {
-      const membership = this.#membership(groupId);
+      const membership = groupMembership(this.#context.image().group(groupId), this.#context.topics());
       if (membership !== undefined) {
         return keepOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
       }
@@ -292,13 +292,6 @@ export class GroupCoordinator {
       for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
       this.#forgetTopics();
     });
-  }
-
-  /** The members of a consumer group or of a streams group; undefined for any other group. */
-  #membership(groupId: string): GroupMembership | undefined {
-    const { consumer, streams } = this.#context.image().group(groupId) ?? {};
-    if (consumer !== undefined) return consumerMembership(consumer, this.#context.topics());
-    return streams === undefined ? undefined : streamsMembership(streams);
   }
 
   /** The group of the KIP-848 protocol that a classic member joins; one without members becomes a classic group instead. */

@@ -1,15 +1,15 @@
-import { NO_EPOCH } from '@milena/model';
-import { fetchProblem } from '../consumer-groups/offset-checks';
+import { NO_EPOCH, type ErrorName } from '@milena/model';
 import type { GroupImage, GroupsImage } from '../image/groups-image';
 import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse, TopicPartitions } from '../offset-requests';
-import { streamsFetchProblem } from '../streams-groups/offset-checks';
 import type { CommittedOffset } from '../records/coordinator-record';
+import { groupMembership } from './group-membership';
 
 /** How far a group has read. The image must hold committed records only: what is told here may not be taken back. */
 export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): FetchOffsetsResponse {
   const { groupId, requireStable = false } = request;
-  const { offsets: known, consumer, streams } = image.group(groupId) ?? {};
-  const error = fetchProblem(consumer, request.member) ?? streamsFetchProblem(streams, request.member);
+  const group = image.group(groupId);
+  const known = group?.offsets;
+  const error = validateMember(group, request);
   if (error !== undefined) return { error, topics: [] };
   const topics = request.topics ?? everything(known);
   return {
@@ -22,6 +22,16 @@ export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): 
       }),
     })),
   };
+}
+
+/** Validates the member that an OffsetFetch names, in a consumer group or a streams group. Other groups validate no member. */
+function validateMember(group: GroupImage | undefined, request: FetchOffsetsRequest): ErrorName | undefined {
+  const membership = groupMembership(group);
+  if (membership === undefined || request.member === undefined) return undefined;
+  const member = membership.member(request.member.memberId);
+  if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+  if (member.memberEpoch === request.member.memberEpoch) return undefined;
+  return member.usesClassicProtocol ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH';
 }
 
 function everything(known: GroupImage['offsets'] | undefined): readonly TopicPartitions[] {

@@ -1,10 +1,8 @@
-import type { ErrorName } from '@milena/model';
-import type { FetchOffsetsRequest } from '../offset-requests';
 import type { GroupMembership } from '../offsets/validate-offset-commit';
 import { NEW_STREAMS_POSITION, type StreamsGroup } from './streams-group';
 import { sourcesOf } from './topology';
 
-/** The members of a streams group, for the validation of offset commits. A member owns the partitions of its active tasks. */
+/** The members of a streams group, for the validation of OffsetCommit and OffsetFetch. A member owns the partitions of its active tasks. */
 export function streamsMembership(group: StreamsGroup): GroupMembership {
   return {
     isEmpty: group.members.isEmpty(),
@@ -31,16 +29,6 @@ function subtopologyIdsByTopic({ topology }: StreamsGroup): ReadonlyMap<string, 
   return new Map(
     topology?.subtopologies.flatMap((each) => [...sourcesOf(each)].map((name) => [name, each.subtopologyId] as const)),
   );
-}
-
-/** Why somebody is not told what a group has committed: UNKNOWN_MEMBER_ID, STALE_MEMBER_EPOCH. */
-export function streamsFetchProblem(
-  group: StreamsGroup | undefined,
-  asking: FetchOffsetsRequest['member'],
-): ErrorName | undefined {
-  if (group === undefined || asking === undefined) return undefined;
-  if (!group.members.has(asking.memberId)) return 'UNKNOWN_MEMBER_ID';
-  return group.positions.get(asking.memberId)?.epoch === asking.memberEpoch ? undefined : 'STALE_MEMBER_EPOCH';
 }
 
 /** Topics that the group reads: what it has committed for them is kept while it has members. */
