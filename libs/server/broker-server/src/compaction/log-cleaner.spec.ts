@@ -181,6 +181,19 @@ describe('a compacted topic', () => {
     expect(read(scene, 1).length).toBeLessThan(25);
   });
 
+  it.each([
+    [3_000_000, true],
+    [900_000, false],
+  ])('on a full disk with %i of 4,000,000 reserved bytes free is compacted: %s', async (freeBytes, isCompacted) => {
+    const scene = await compactedOn([1], {}, { 'log.dir.reserve.bytes': '4000000' });
+    await fill(scene, ['a'], 45);
+    scene.disk(1).setCapacity(scene.disk(1).usedBytes() + freeBytes);
+    await scene.time.advance(1_000);
+    expect(scene.broker(1).server.takesRecords).toBe(false);
+    await scene.time.advance(BACKOFF_MS + 2 * MINUTE);
+    expect([read(scene, 1).length < 45, scene.broker(1).server.takesRecords]).toEqual([isCompacted, isCompacted]);
+  });
+
   it('goes on being written to when it cannot be compacted, which is said once', async () => {
     const scene = await compactedOn([1]);
     await fill(scene, ['a'], 25);

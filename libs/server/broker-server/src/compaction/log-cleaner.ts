@@ -118,7 +118,9 @@ export class LogCleaner {
     for (let count = 0; count < idle; count += 1) {
       const free = this.cleanable().filter(
         ({ partition }) =>
-          !this.#running.has(partition) && !partition.directory.room.isFull && !this.options.isMoving(partition),
+          !this.#running.has(partition) &&
+          partition.directory.room.allowsCompaction() &&
+          !this.options.isMoving(partition),
       );
       const next = chooseLog(free);
       if (next === undefined) return;
@@ -141,7 +143,7 @@ export class LogCleaner {
         hashSeed: random.uint32(),
         recordsBytesMax: settings.recordsBytesMax,
         compressor,
-        pause: (bytes) => (directory.room.isFull ? Promise.resolve(false) : this.#pace.pause(bytes)),
+        pause: (bytes) => (directory.room.allowsCompaction() ? this.#pace.pause(bytes) : Promise.resolve(false)),
       });
       if (!outcome.ok) this.#failed(partition, outcome.error);
       else {

@@ -1,3 +1,5 @@
+import { NO_TIMESTAMP, ZERO_OFFSET } from '@milena/model';
+import { encodeBatch } from '@milena/record-batch';
 import { BrokerScene, TOPIC } from '../testing/broker-scene';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
@@ -56,6 +58,32 @@ describe('a replica that is to be in another log directory', () => {
     await broker.time.advance(30_000);
     expect(folders(broker)).toEqual(['/data/events-0']);
     expect(broker.readable(1)).toEqual(['a', 'b']);
+  });
+
+  it('leaves a full directory while other replicas wait for free space in it', async () => {
+    const broker = await scene();
+    const others = [1, 2, 3, 4].map((partition) => ({ topic: TOPIC.name, partition }));
+    const state = { ...broker.partition, directories: [broker.directoryIds(1)[1]!] };
+    broker.log.append(
+      others.map(({ partition }) => ({ ...state, type: 'PartitionRecord', topicId: TOPIC.id, partitionId: partition })),
+    );
+    await broker.time.advance(100);
+    const { replicaManager, logDirectories } = broker.broker(1).server.context;
+    const batches = () =>
+      encodeBatch({
+        baseOffset: ZERO_OFFSET,
+        partitionLeaderEpoch: 0,
+        timestamp: NO_TIMESTAMP,
+        records: [{ value: null }],
+      });
+    const entries = others.map((topicPartition) => ({ topicPartition, batches: batches() }));
+    replicaManager.append({ acks: 1, timeoutMs: 1_000, entries }, () => undefined);
+    broker.disk(1).space = (path) => ({ totalBytes: 2 ** 30, freeBytes: path === '/data' ? 0 : 2 ** 30 });
+    await broker.time.advance(1_000);
+    for (const topicPartition of others) expect(logDirectories.place(topicPartition, '/data')).toBe('NONE');
+    expect(place(broker, '/b')).toBe('NONE');
+    await broker.time.advance(5_000);
+    expect(folders(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
   });
 
   it('stays when the other directory fails', async () => {

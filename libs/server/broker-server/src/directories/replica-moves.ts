@@ -11,7 +11,7 @@ import { completeCopy, copySlice } from './copy-log';
 
 /** What is copied between two turns of others. */
 const SLICE_BYTES = 1024 * 1024;
-/** Moves at one time; the others wait for their turn. */
+/** Concurrent moves per target directory: moves that wait for free space in one must not block the moves out of it. */
 const RUNNING_MAX = 4;
 /** Pause where there is no room for the copy, or the log is being compacted. */
 const HINDERED_MS = 500;
@@ -102,9 +102,14 @@ export class ReplicaMoves {
   }
 
   #runNext(): void {
+    if (this.#isClosed) return;
+    const counts = new Map<BrokerDirectory, number>();
+    for (const { target } of this.#running.keys()) counts.set(target, (counts.get(target) ?? 0) + 1);
     for (const move of this.#moves.values()) {
-      if (this.#isClosed || this.#running.size >= RUNNING_MAX) return;
-      if (!this.#running.has(move)) this.#running.set(move, this.#run(move));
+      const count = counts.get(move.target) ?? 0;
+      if (count >= RUNNING_MAX || this.#running.has(move)) continue;
+      counts.set(move.target, count + 1);
+      this.#running.set(move, this.#run(move));
     }
   }
 

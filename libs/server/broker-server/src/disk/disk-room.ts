@@ -21,7 +21,7 @@ export interface DiskRoomOptions {
 
 /**
  * The room on the disk of a log directory. Producers stop at the reserve. What other leaders took in before they stopped may
- * use half of it; the rest is for what keeps the broker going and makes room: offsets, metadata, checkpoints.
+ * use half of it; the rest is for what keeps the broker going and makes room: offsets, metadata, checkpoints, compaction.
  */
 export class DiskRoom {
   #space = UNKNOWN;
@@ -68,6 +68,14 @@ export class DiskRoom {
     if (this.#freeBytes - bytes < this.reserveBytes / 2) return false;
     this.#freeBytes -= bytes;
     return true;
+  }
+
+  /**
+   * Whether the log cleaner may write. Only compaction frees the space of a compacted topic, so it continues on a full disk,
+   * until a quarter of the reserve is left.
+   */
+  allowsCompaction(): boolean {
+    return !this.#isFull || this.#ask().freeBytes >= this.reserveBytes / 4;
   }
 
   /** A write found no room, whatever the disk says: a quota or the number of files may be the limit. */

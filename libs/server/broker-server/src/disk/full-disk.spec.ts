@@ -87,6 +87,25 @@ describe('a broker whose disk fills up', () => {
     expect(full.broker(2).fatal).toEqual([]);
   });
 
+  it('deletes the records that the leader has deleted, although it cannot append as a follower', async () => {
+    const full = await scene([1, 2], { 'segment.ms': '1000' });
+    await full.time.advance(2_000);
+    expect((await full.produced(1, ['in the second segment'])).error).toBe('NONE');
+    const segments = () =>
+      full
+        .disk(2)
+        .list('/data/events-0')
+        .filter((name) => name.endsWith('.log'));
+    expect(segments()).toHaveLength(2);
+    leave(full, 2, 100);
+    await full.time.advance(LOOK_MS);
+    full.produce(1, ['does not fit']);
+    const topicPartition = { topic: 'events', partition: 0 };
+    full.broker(1).server.context.replicaManager.deleteRecords([{ topicPartition, before: 1 }]);
+    await full.time.advance(5_000);
+    expect(segments()).toEqual(['00000000000000000001.log']);
+  });
+
   it('takes the first records of a new partition when there is room', async () => {
     const full = new BrokerScene();
     await full.start(1);

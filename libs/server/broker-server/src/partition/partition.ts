@@ -241,14 +241,13 @@ export class Partition {
 
   /**
    * Appends what the leader sent, and takes over its high watermark and log start. KAFKA_STORAGE_ERROR while there is no room:
-   * the replica then falls behind and leaves the ISR.
+   * the replica then falls behind and leaves the ISR, but still takes over the log start offset, which frees space.
    */
   appendAsFollower(records: Buffer, leader: { highWatermark: number; logStartOffset: number }): Result<void> {
     const isTaken = this.directory.room.takesReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
-    if (records.length > 0 && !isTaken) return failure('KAFKA_STORAGE_ERROR', 'the disk is full');
     const committed = this.#highWatermark;
     const outcome = this.#onLog(() => {
-      if (records.length > 0) {
+      if (records.length > 0 && isTaken) {
         const appended = this.log.appendAsFollower(records);
         if (!appended.ok) return appended;
         this.#acknowledged.appended();
@@ -264,7 +263,7 @@ export class Partition {
       this.log.lastStableOffset(this.#highWatermark);
       this.#options.events.onCommitted(this);
     }
-    return outcome;
+    return records.length > 0 && !isTaken ? failure('KAFKA_STORAGE_ERROR', 'the disk is full') : outcome;
   }
 
   /** All that is committed is in this log. */
