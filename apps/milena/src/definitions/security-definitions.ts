@@ -12,6 +12,11 @@ export function addSecurity(program: Command): void {
     .description('make a secured cluster of one node: authority, certificates, an administrator, files for clients')
     .argument('<folder>', 'where all of it goes')
     .option('--host <host>', HOSTS, repeated, [])
+    .option(
+      '--replication-factor <n>',
+      'replicas of the internal topics; groups and transactions wait for that many brokers',
+      count,
+    )
     .action(async (folder, options) => (await init()).initCommand(folder, options));
   program
     .command('certificate')

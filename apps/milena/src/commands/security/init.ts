@@ -9,8 +9,17 @@ import { OWN_MACHINE, SecurityFolder } from './security-folder';
 
 const ROLES = ['broker', 'controller', 'gateway', 'zookeeper'] as const;
 
+const INTERNAL_TOPIC_KEYS = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
+
+/** Options of `milena init`. */
+export interface InitOptions {
+  readonly host: readonly string[];
+  /** Replication factor of the internal topics. Unset, a broker lowers the default to the number of registered brokers. */
+  readonly replicationFactor?: number;
+}
+
 /** `milena init`: with a host the node listens to the network, else on loopback. */
-export async function initCommand(path: string, { host: hosts }: { readonly host: readonly string[] }): Promise<void> {
+export async function initCommand(path: string, { host: hosts, replicationFactor }: InitOptions): Promise<void> {
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; name a new folder`);
   const folder = new SecurityFolder(path);
@@ -30,6 +39,8 @@ export async function initCommand(path: string, { host: hosts }: { readonly host
     'admin.listeners': listeners({ GRPC: 9644, HTTP: 8080 }),
     'zookeeper.listeners': listeners({ ZOOKEEPER: 2181, GRPC: 9095 }),
     ...folder.serverKeys({ name: 'node-1', clients: 'CLIENTS' }),
+    ...(replicationFactor !== undefined &&
+      Object.fromEntries(INTERNAL_TOPIC_KEYS.map((keys) => [`${keys}.replication.factor`, `${replicationFactor}`]))),
   });
   const clusterId = randomUuid(randomBytes);
   await formatStorage({
