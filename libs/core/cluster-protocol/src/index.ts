@@ -66,6 +66,7 @@ export {
   type ReplicaLogsResponse,
 } from './broker/list-replica-logs-rpc';
 export { describeReplicaLogsRpc, type DescribeReplicaLogsRequest } from './broker/describe-replica-logs-rpc';
+export { getReplicationConfigRpc, type ReplicationConfig } from './broker/get-replication-config-rpc';
 export {
   listTopicConfigsRpc,
   type BrokerListTopicConfigsRequest,

@@ -40,7 +40,7 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows(CONTROLLER, 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes', ['zookeeper']),
   ...rows(BROKER, 'ListGroups DescribeGroup DeleteGroup ListGroupOffsets', ['gateway']),
   ...rows(BROKER, 'CommitGroupOffsets DeleteGroupOffsets FindOffsets', ['gateway']),
-  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs', ['gateway']),
+  ...rows(BROKER, 'ListReplicaLogs ListTopicConfigs GetReplicationConfig', ['gateway']),
   // In ZooKeeper mode the controller is a broker.
   ...rows(BROKER, 'DescribeReplicaLogs', ['gateway', 'controller', 'broker']),
   ...rows('replica.v1.ReplicaControlService', 'LeaderAndIsr UpdateMetadata StopReplica', ['broker']),

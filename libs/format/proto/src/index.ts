@@ -400,6 +400,8 @@ export {
   DescribeGroupResponseSchema as BrokerDescribeGroupResponseSchema,
   DescribeReplicaLogsRequestSchema as BrokerDescribeReplicaLogsRequestSchema,
   DescribeReplicaLogsResponseSchema as BrokerDescribeReplicaLogsResponseSchema,
+  GetReplicationConfigRequestSchema as BrokerGetReplicationConfigRequestSchema,
+  GetReplicationConfigResponseSchema as BrokerGetReplicationConfigResponseSchema,
   ListGroupOffsetsRequestSchema as BrokerListGroupOffsetsRequestSchema,
   ListGroupOffsetsResponseSchema as BrokerListGroupOffsetsResponseSchema,
   ListGroupsRequestSchema as BrokerListGroupsRequestSchema,

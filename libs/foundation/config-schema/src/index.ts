@@ -22,3 +22,4 @@ export {
   topicConfigLines,
 } from './config-lines';
 export { DEVELOPMENT_DEFAULTS } from './development-defaults';
+export { replicationConfig } from './replication-config';

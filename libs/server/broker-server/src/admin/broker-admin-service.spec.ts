@@ -5,6 +5,7 @@ import {
   describeGroupRpc,
   describeReplicaLogsRpc,
   findOffsetsRpc,
+  getReplicationConfigRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
   listReplicaLogsRpc,
@@ -110,6 +111,22 @@ describe('BrokerAdminService, on logs', () => {
     expect(await ask(scene, 1, listReplicaLogsRpc, { after: partition, limit: 10 })).toEqual({ logs: [] });
     const before = { topic: 'a', partition: 3 };
     expect(await ask(scene, 1, listReplicaLogsRpc, { after: before, limit: 10 })).toMatchObject({ logs: [{}] });
+  });
+
+  it('returns the replication configuration of this broker', async () => {
+    const config = {
+      'min.insync.replicas': '2',
+      'offsets.topic.replication.factor': '4',
+      'transaction.state.log.replication.factor': '5',
+    };
+    const scene = new BrokerScene({ config });
+    await scene.start(1);
+    expect(await ask(scene, 1, getReplicationConfigRpc, {})).toEqual({
+      minInsyncReplicas: 2,
+      offsetsReplicationFactor: 4,
+      transactionStateReplicationFactor: 5,
+      shareStateReplicationFactor: 3,
+    });
   });
 
   it("tells a topic's configuration as this broker has it", async () => {

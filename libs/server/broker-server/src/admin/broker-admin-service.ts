@@ -5,12 +5,14 @@ import {
   describeGroupRpc,
   describeReplicaLogsRpc,
   findOffsetsRpc,
+  getReplicationConfigRpc,
   listGroupOffsetsRpc,
   listGroupsRpc,
   listReplicaLogsRpc,
   listTopicConfigsRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
+import { replicationConfig } from '@milena/config-schema';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { BrokerContext } from '../broker-context';
@@ -64,6 +66,7 @@ export function serveBrokerAdmin(
     const found = partitions.slice(0, PARTITIONS_MAX).map((topicPartition) => replicaLogs.find(topicPartition));
     return success({ logs: found.filter((log) => log !== undefined) });
   });
+  serve(host, getReplicationConfigRpc, () => success(replicationConfig(broker.config.server)));
   serve(host, listTopicConfigsRpc, async ({ topic, metadataEnd }) => {
     if (await waitForMetadataEnd(metadataEnd, METADATA_TIMEOUT_MS)) return topicConfigs(broker, topic);
     return failure('BROKER_NOT_AVAILABLE', `this broker has not applied the metadata up to offset ${metadataEnd}`);

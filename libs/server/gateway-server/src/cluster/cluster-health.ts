@@ -1,5 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
-import type { ServerConfig } from '@milena/config-schema';
+import type { ReplicationConfig } from '@milena/cluster-protocol';
 import {
   isActiveBroker,
   offlinePartitionsByAwaitedBroker,
@@ -19,17 +19,17 @@ const MIN_ISR = 'min.insync.replicas';
 /** What health is told by besides the image. */
 export interface ClusterHealthOptions {
   readonly hasController: boolean;
-  /** Says what min.insync.replicas is where neither the topic nor the cluster's default does. */
-  readonly server: ServerConfig;
+  /** The brokers' own configuration. Its min.insync.replicas applies where neither the topic nor the cluster has one. */
+  readonly config: ReplicationConfig;
 }
 
 /** What an image says of the cluster's health. */
 export function clusterHealth(
   image: MetadataImage,
-  { hasController, server }: ClusterHealthOptions,
+  { hasController, config }: ClusterHealthOptions,
 ): MessageInitShape<typeof ClusterHealthSchema> {
   const inactive = image.brokers().filter((broker) => !isActiveBroker(broker));
-  const found = partitionTroubles(image, server);
+  const found = partitionTroubles(image, config);
   const { leaderless, underReplicated, underMinIsr } = found.counts;
   const reasons = [
     ...(hasController ? [] : ['no active controller answers']),
@@ -41,7 +41,7 @@ export function clusterHealth(
     ...counted(underMinIsr, `with fewer replicas in sync than ${MIN_ISR}`),
     ...counted(underReplicated, 'with replicas that are not in sync'),
     ...(inactive.length === 0 ? [] : [`${inactive.length} of ${image.brokers().length} brokers are fenced or leaving`]),
-    ...internalTopicFindings(image, server),
+    ...internalTopicFindings(image, config),
   ];
   const isBroken = !hasController || leaderless > 0;
   const { DEGRADED, HEALTHY, UNAVAILABLE } = ClusterHealth_Status;
@@ -61,12 +61,12 @@ function counted(count: number, what: string): readonly string[] {
   return [count === 1 ? `1 partition ${what}` : `${count} partitions ${what}`];
 }
 
-function partitionTroubles(image: MetadataImage, server: ServerConfig) {
+function partitionTroubles(image: MetadataImage, config: ReplicationConfig) {
   const counts = { leaderless: 0, underReplicated: 0, underMinIsr: 0 };
   const leaderless: string[] = [];
   const others: string[] = [];
   for (const topic of image.topics()) {
-    const minIsr = minInsyncReplicas(image, topic, server);
+    const minIsr = minInsyncReplicas(image, topic, config);
     let partition = 0;
     for (const state of topic.partitions()) {
       const name = { topic: topic.name, partition };
@@ -89,8 +89,8 @@ function isShort({ isr, replicas }: PartitionState): boolean {
   return isr.length < replicas.length;
 }
 
-function minInsyncReplicas(image: MetadataImage, { name }: TopicImage, server: ServerConfig): number {
+function minInsyncReplicas(image: MetadataImage, { name }: TopicImage, config: ReplicationConfig): number {
   const own = image.configValue({ type: 'TOPIC', name }, MIN_ISR);
   const given = own ?? image.configValue({ type: 'BROKER', name: '' }, MIN_ISR);
-  return given === undefined ? server.number(MIN_ISR) : Number(given);
+  return given === undefined ? config.minInsyncReplicas : Number(given);
 }

@@ -1,4 +1,6 @@
-import { broker, GatewayScene, topic, topicConfig } from '../testing/gateway-scene';
+import { getReplicationConfigRpc } from '@milena/cluster-protocol';
+import { success } from '@milena/model';
+import { broker, GatewayScene, served, testUuid, topic, topicConfig } from '../testing/gateway-scene';
 
 describe('ClusterService', () => {
   it('describes the cluster as of the newest record', async () => {
@@ -67,6 +69,26 @@ describe('ClusterService', () => {
       configured.log.commit([...records, broker(3)]);
       await configured.look(2);
       expect(await health(configured)).toEqual({ status: 'STATUS_HEALTHY' });
+    });
+
+    it("compares with the brokers' configuration, not with the gateway's", async () => {
+      const records = [broker(1), broker(2), broker(3), ...topic('__consumer_offsets', 1, [1])];
+      const scene = await GatewayScene.with(records);
+      const config = {
+        minInsyncReplicas: 2,
+        offsetsReplicationFactor: 2,
+        transactionStateReplicationFactor: 3,
+        shareStateReplicationFactor: 3,
+      };
+      // Broker 1 is unreachable.
+      scene.server(
+        'broker2',
+        9094,
+        served(getReplicationConfigRpc, () => success(config)),
+      );
+      expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
+      scene.log.commit([{ type: 'PartitionChangeRecord', topicId: testUuid(1), partitionId: 0, isr: [1] }]);
+      expect(await health(scene)).toMatchObject({ underMinIsrPartitionCount: 1 });
     });
 
     it('is degraded by a fenced broker and replicas out of sync', async () => {

@@ -2,6 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { success } from '@milena/model';
 import { ClusterService } from '@milena/proto';
 import { adminMethods, type AdminAnswer, type AdminCall, type AdminMethod } from '../admin-method';
+import { brokersReplicationConfig } from './brokers-replication-config';
 import { clusterHealth } from './cluster-health';
 import { getFeature, listFeatures, updateFeature } from './features';
 import type { GatewayContext } from '../gateway-context';
@@ -12,7 +13,7 @@ import { timestampMessage } from '../timestamp';
 export function clusterService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(ClusterService, {
     getCluster: (request, call) => getCluster(context, request, call),
-    getClusterHealth: () => Promise.resolve(getClusterHealth(context)),
+    getClusterHealth: (_request, call) => getClusterHealth(context, call),
     listFeatures: (request, call) => listFeatures(context, request, call),
     getFeature: (request, call) => getFeature(context, request, call),
     updateFeature: (request, call) => updateFeature(context, request, call),
@@ -48,9 +49,11 @@ function partitionCount(image: MetadataImage): number {
   return count;
 }
 
-function getClusterHealth(context: GatewayContext) {
+async function getClusterHealth(context: GatewayContext, call: AdminCall) {
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const hasController = context.hasLiveLeader();
-  return success({ health: clusterHealth(metadata.value.image, { hasController, server: context.server }) });
+  const { image } = metadata.value;
+  const config = await brokersReplicationConfig(context, image, call);
+  return success({ health: clusterHealth(image, { hasController, config }) });
 }
