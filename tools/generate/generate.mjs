@@ -1,6 +1,6 @@
 // Lints proto/ and generates libs/format/proto/src/gen from it, docs/configuration.md from libs/foundation/config-schema, and the
 // table of Kafka's APIs in docs/protocol-coverage.md from those that libs/server/broker-server serves. docs/licences.md is from the lock
-// file. `--check` writes nothing and fails when what is checked in is stale.
+// file, and milena-kafka gets the names of APIs and errors as types. `--check` writes nothing and fails when what is checked in is stale.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,6 +8,7 @@ import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { configurationPage, renderConfigurationPage } from './configuration.mjs';
 import { licencesPage, renderLicencesPage } from './licences.mjs';
+import { packageNamesModule, renderPackageNames } from './package-names.mjs';
 import { renderCoveragePages } from './protocol-coverage.mjs';
 import { descriptorModule, renderDescriptorModule } from './descriptors.mjs';
 
@@ -48,6 +49,7 @@ async function renderPages() {
   return new Map([
     [configurationPage, await renderConfigurationPage()],
     [licencesPage, renderLicencesPage()],
+    [packageNamesModule, await renderPackageNames()],
     ...(await renderCoveragePages()),
   ]);
 }

@@ -10,7 +10,7 @@ const app = join(root, 'apps', 'milena-kafka');
 const [, , elsewhere] = process.argv;
 const folder = elsewhere ?? join(root, 'dist', 'milena-kafka');
 /** What the types of users reach. */
-const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options'];
+const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options', 'api/protocol-names'];
 const read = (...path) => readFileSync(join(...path), 'utf8');
 
 function write(name, text) {

@@ -9,6 +9,16 @@ export type {
   MessagesOptions,
   PartitionOffsets,
 } from './api/kafka';
-export type { Config, Content, Duration, KafkaOptions, NewMessage, TopicOptions, Topics } from './api/options';
+export type {
+  Config,
+  Content,
+  Duration,
+  KafkaOptions,
+  MessageInput,
+  NewMessage,
+  TopicOptions,
+  Topics,
+} from './api/options';
+export type { ApiName, ErrorName } from './api/protocol-names';
 export { shareServer, startKafka } from './start-kafka';
 export { useKafka, type Hooks } from './use-kafka';

@@ -1,4 +1,5 @@
 import type { Duration } from './options';
+import type { ApiName, ErrorName } from './protocol-names';
 
 /** Which requests are meant: those that fit all that is given. One that names the topic among others is meant as a whole. */
 export interface Scope {
@@ -28,11 +29,11 @@ export interface RequestFault extends Fault {
 /** What can be made to go wrong. APIs and errors have the names of Kafka's protocol: `'Produce'`, `'NOT_ENOUGH_REPLICAS'`. */
 export interface Faults {
   /** Requests are not carried out, and answered with the error. */
-  error(api: string, error: string, scope?: RequestScope): Promise<RequestFault>;
+  error(api: ApiName, error: ErrorName, scope?: RequestScope): Promise<RequestFault>;
   /** Requests are carried out and answered late, as is all that follows them on their connection. */
-  delay(api: string, by: Duration, scope?: RequestScope): Promise<RequestFault>;
+  delay(api: ApiName, by: Duration, scope?: RequestScope): Promise<RequestFault>;
   /** Requests are carried out, and the connection closes in place of their answer: the client cannot know that they were. */
-  dropAnswer(api: string, scope?: RequestScope): Promise<RequestFault>;
+  dropAnswer(api: ApiName, scope?: RequestScope): Promise<RequestFault>;
   /** Breaks the connections that have sent a request of the scope; resolves to their number. */
   closeConnections(scope?: Scope): Promise<number>;
   /** Ends a broker, the first by default, as `kill -9` does; resolves when others lead in its place. Undone, it starts again. */

@@ -1,5 +1,5 @@
 import type { Faults } from './faults';
-import type { Duration, KafkaOptions, NewMessage, Topics } from './options';
+import type { Duration, KafkaOptions, MessageInput, Topics } from './options';
 
 /** A record as a consumer of committed records gets it. */
 export interface Message<Body = string> {
@@ -56,7 +56,10 @@ export interface GroupCondition {
 
 /** The time of the brokers. That of the test and its clients stays as it is. */
 export interface KafkaClock {
-  /** Lets time pass at once, in which no client says anything; resolves when what fell due has been done. */
+  /**
+   * Lets time pass at once, during which no client sends anything. Resolves when expiry, retention and compaction are done.
+   * Unlike in Kafka, a segment whose newest record is older than `segment.ms` is rolled without another write, so that it can be compacted.
+   */
   advance(by: Duration): Promise<void>;
   /** Milliseconds since 1970. */
   now(): Promise<number>;
@@ -75,7 +78,7 @@ export interface Kafka extends AsyncDisposable {
   /** Writes records, to a new topic if there is none of that name; resolves to where they are. */
   produce(
     topic: string,
-    messages: NewMessage | readonly NewMessage[],
+    messages: MessageInput | readonly MessageInput[],
   ): Promise<Pick<Message, 'partition' | 'offset'>[]>;
   /** What is in a topic, by partition and offset, as bytes or as text. */
   messages(topic: string, options: MessagesOptions<Buffer> & { readonly raw: true }): Promise<Message<Buffer>[]>;

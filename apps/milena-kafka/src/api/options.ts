@@ -4,7 +4,7 @@ export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`;
 /** Kafka's configuration keys with their values. */
 export type Config = Readonly<Record<string, string | number | boolean>>;
 
-/** Text is written as UTF-8, bytes as they are, anything else as JSON. */
+/** Text is written as UTF-8, bytes as they are, a Date as its ISO text, anything else as JSON. */
 export type Content = string | Uint8Array | number | boolean | object | null;
 
 /** A record to write. Without a partition its key decides, as in Java's client and kafkajs; without both it goes to the first. */
@@ -17,6 +17,9 @@ export interface NewMessage {
   readonly timestamp?: number;
 }
 
+/** A record to write, or only its value as text or bytes. An object is always a record: write JSON as `{ value: object }`. */
+export type MessageInput = NewMessage | string | Uint8Array;
+
 /** A topic to create. */
 export interface TopicOptions {
   /** `num.partitions` by default, which is 1. */
@@ -25,7 +28,7 @@ export interface TopicOptions {
   readonly replicationFactor?: number;
   readonly config?: Config;
   /** What is in it from the beginning. */
-  readonly messages?: readonly NewMessage[];
+  readonly messages?: readonly MessageInput[];
 }
 
 /** Topics by name, or only their names. */

@@ -6,7 +6,7 @@ import { isErrorName, type ErrorName } from '@milena/model';
 import type { Timers } from '@milena/platform';
 import type { RequestScope, Scope } from '../api/faults';
 import type { Activity } from './activity';
-import { checkNames } from './check-options';
+import { checkNames, checkWhole } from './check-options';
 import { namesIn, type Names } from './request-names';
 
 /** What befalls a request. */
@@ -59,6 +59,7 @@ export class RequestFaults {
 
   add(api: string, effect: RequestEffect, scope: RequestScope): Pick<Rule, 'hits' | 'undo'> {
     checkNames(scope, [...SCOPE, 'times'], 'a scope');
+    checkWhole('times', scope.times, [1, Number.MAX_SAFE_INTEGER]);
     const apis = KAFKA_APIS.map(({ name }) => name);
     if (!apis.includes(api))
       throw new Error(`Kafka has no API ${api}; it has ${nearestKey(api, apis) ?? apis.join(', ')}`);

@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
+import { isAnyArrayBuffer } from 'node:util/types';
 
 /** What a test asks of the server: a method of one of its clusters, or `start`, for a new one. */
 export interface Call {
@@ -28,6 +29,7 @@ export const HOST = '127.0.0.1';
 function withBytes(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
   // Not instanceof: a test runner has classes of its own.
   const original = this[key];
+  if (isAnyArrayBuffer(original)) return { $bytes: Buffer.from(original).toString('base64') };
   if (!ArrayBuffer.isView(original)) return value;
   return { $bytes: Buffer.from(original.buffer, original.byteOffset, original.byteLength).toString('base64') };
 }

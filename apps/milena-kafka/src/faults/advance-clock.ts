@@ -1,6 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Cluster } from '../cluster/cluster';
 import { untilCoordinated } from '../probes/groups';
+import { partitionsOf, topicNames } from '../probes/partitions';
 
 /**
  * The end of a span is gone through timer by timer: a coordinator that finds it was away lets nothing expire for a second, and
@@ -14,6 +15,19 @@ async function untilQuiet({ time, trueTime }: Cluster): Promise<void> {
   for (let turn = 0; turn < TURNS_MAX && Math.min(time.nextInMs, trueTime.nextInMs) <= 0; turn += 1) await nextTurn();
 }
 
+/** The cleaner never compacts the active segment, and a broker rolls that only when the next record arrives. */
+function rollIdleSegments(cluster: Cluster): void {
+  const running = cluster.brokers.filter(({ server }) => server !== undefined);
+  if (running.length === 0) return;
+  for (const partition of topicNames(cluster).flatMap((name) => partitionsOf(cluster, name))) {
+    for (const log of running.flatMap(({ logs }) => logs?.get(partition) ?? [])) {
+      const newest = log.offsetOfMaxTimestamp();
+      if (!newest.ok || newest.value === undefined) continue;
+      if (cluster.time.wallMs() - newest.value.timestamp >= log.config.segmentMs) log.roll();
+    }
+  }
+}
+
 /** Lets time pass for the brokers. */
 export async function advanceClock(cluster: Cluster, ms: number): Promise<void> {
   const { time } = cluster;
@@ -25,5 +39,8 @@ export async function advanceClock(cluster: Cluster, ms: number): Promise<void> 
     await untilQuiet(cluster);
   }
   for (const server of cluster.servers) server.lookAtDisks();
+  rollIdleSegments(cluster);
+  const compacted = Promise.all(cluster.servers.map((server) => server.compactLogs()));
+  await cluster.activity.race(compacted, 'the log cleaner has not finished');
   await untilCoordinated(cluster);
 }

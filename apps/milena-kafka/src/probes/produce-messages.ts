@@ -1,7 +1,7 @@
 import { produce } from '@milena/kafka-protocol';
 import { NO_EPOCH, timestampMs, ZERO_OFFSET, type TopicPartition } from '@milena/model';
 import { encodeBatch, type NewRecord } from '@milena/record-batch';
-import type { Content, NewMessage } from '../api/options';
+import type { Content, MessageInput, NewMessage } from '../api/options';
 import { checkNames, checkWhole } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
 import { ask, granted, TIMEOUT } from './ask';
@@ -22,7 +22,8 @@ function bytesOf(content: Content = null): Buffer | null {
   return Buffer.from(typeof content === 'string' ? content : JSON.stringify(content));
 }
 
-function place(message: NewMessage, partitions: number): Placed {
+function place(input: MessageInput, partitions: number): Placed {
+  const message: NewMessage = typeof input === 'string' || input instanceof Uint8Array ? { value: input } : input;
   checkNames(message, ['key', 'value', 'headers', 'partition', 'timestamp'], 'a message');
   checkWhole('partition', message.partition, [0, partitions - 1]);
   checkWhole('timestamp', message.timestamp, [0, Number.MAX_SAFE_INTEGER]);
@@ -49,7 +50,7 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
 }
 
 /** Writes with acks=all; resolves to the place of each message. */
-export async function produceMessages(cluster: Cluster, topic: string, messages: readonly NewMessage[]) {
+export async function produceMessages(cluster: Cluster, topic: string, messages: readonly MessageInput[]) {
   const [made] = partitionsOf(cluster, topic).length === 0 ? await makeTopics(cluster, [[topic, {}]]) : [];
   const partitions = partitionsOf(cluster, topic);
   if (partitions.length === 0) granted(`create topic ${topic}`, made);

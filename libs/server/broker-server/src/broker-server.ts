@@ -99,6 +99,8 @@ export interface BrokerServer {
   beginControlledShutdown(): Promise<void>;
   /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
   lookAtDisks(): void;
+  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
+  compactLogs(): Promise<void>;
   /** Ends all work and closes the logs cleanly. */
   stop(): Promise<void>;
 }
@@ -226,6 +228,10 @@ class Broker implements BrokerServer {
   beginControlledShutdown(): Promise<void> {
     if (!this.options.config.server.boolean('controlled.shutdown.enable')) return Promise.resolve();
     return this.#lifecycle.beginControlledShutdown();
+  }
+
+  compactLogs(): Promise<void> {
+    return this.#replicas.compactLogs();
   }
 
   lookAtDisks(): void {

@@ -73,6 +73,8 @@ export interface ReplicaManagerOptions {
 export interface BrokerReplicas extends ReplicaManager {
   /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
   lookAtDisks(): void;
+  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
+  compactLogs(): Promise<void>;
   /** What administrators are told of the logs. */
   readonly logs: ReplicaLogs;
   readonly directories: BrokerDirectories;
@@ -172,6 +174,10 @@ class Replicas implements BrokerReplicas {
       lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
     });
     this.#inSyncSetChanges = this.#registerMetrics();
+  }
+
+  compactLogs(): Promise<void> {
+    return this.#cleaner.compactNow();
   }
 
   lookAtDisks(): void {

@@ -101,6 +101,12 @@ export class LogCleaner {
     });
   }
 
+  /** Compacts what is due without waiting for the backoff; resolves when no compaction is running any more. */
+  async compactNow(): Promise<void> {
+    this.#look();
+    while (this.#running.size > 0) await Promise.all(this.#running.values());
+  }
+
   /** Ends what runs; resolves when nothing of it is left. */
   async close(): Promise<void> {
     this.#isClosed = true;

@@ -26,6 +26,23 @@ describe('a Kafka', () => {
     assert.deepEqual(await kafka.messages('new', { raw: true }), [{ partition: 0, offset: 0, ...message }]);
   });
 
+  test('takes text and bytes as the value of a message', async () => {
+    await kafka.createTopics({ bare: { messages: ['seeded'] } });
+    await kafka.produce('bare', 'hello');
+    await kafka.produce('bare', [Buffer.from('a'), Uint8Array.of(98), { value: Uint8Array.of(99).buffer }]);
+    assert.deepEqual(valuesOf(await kafka.messages('bare')), ['seeded', 'hello', 'a', 'b', 'c']);
+  });
+
+  for (const brokers of [1, 3])
+    test(`compacts without another write when segment.ms has passed, with ${brokers} brokers`, async () => {
+      const other = await kafka.fresh({ brokers, topics: { prices } });
+      await other.produce('prices', { key: 'tea', value: '300' });
+      await other.clock.advance('4d');
+      assert.equal((await other.messages('prices')).length, 2);
+      await other.clock.advance('4d');
+      assert.deepEqual(valuesOf(await other.messages('prices')), ['300']);
+    });
+
   test('writes and reads 20,000 messages, in order', async () => {
     const values = Array.from({ length: 20_000 }, (_, index) => `${index}`.padStart(200));
     await kafka.produce(
@@ -190,13 +207,16 @@ describe('a Kafka', () => {
     [() => kafka.produce('a b', { value: '' }), /INVALID_TOPIC/],
     [() => kafka.produce('orders', { value: '', partition: 7 }), /from 0 to 6/],
     // @ts-expect-error not a message object, on purpose
-    [() => kafka.produce('orders', 'text'), /a message must be an object/],
+    [() => kafka.produce('orders', { id: 7 }), /a message has no id/],
     [() => kafka.fresh({ brokers: 0 }), /brokers must be/],
     [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /taken|in use/],
     [() => kafka.fresh({ config: { 'num.partition': 2 } }), /did you mean num.partitions/],
     [() => kafka.fresh({ config: { listeners: 'A://:1' } }), /listeners cannot be set/],
+    // @ts-expect-error misspelt API, on purpose
     [() => kafka.faults.error('produce', 'NONE'), /no API produce; it has Produce/],
+    // @ts-expect-error unknown error, on purpose
     [() => kafka.faults.error('Produce', 'OOPS'), /no error OOPS/],
+    [() => kafka.faults.dropAnswer('Produce', { times: 0 }), /times must be a whole number/],
     [() => kafka.faults.killBroker(2), /no broker 2/],
     [() => kafka.faults.moveLeader('orders'), /in sync are 1/],
     // @ts-expect-error not a duration, on purpose
