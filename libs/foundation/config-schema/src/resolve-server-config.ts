@@ -1,10 +1,10 @@
 import { SERVER_KEYS } from './config-tables';
 import type { ConfigEntry, ConfigProblem, ConfigValue } from './config-value';
-import { crossKeyProblems } from './cross-key-problems';
+import { crossKeyProblems } from './resolve/cross-key-problems';
 import type { KeyDefinition } from './key-definition';
 import { nearestKey } from './nearest-key';
 import { parseValue } from './parse-value';
-import { settleMode } from './settle-mode';
+import { settleMode } from './resolve/settle-mode';
 import { TypedConfig, type ServerConfig } from './typed-config';
 import { isUnsupportedKey, UNSUPPORTED_KEYS } from './unsupported-keys';
 

@@ -1,5 +1,5 @@
-import type { ConfigProblem } from './config-value';
-import type { ServerConfig } from './typed-config';
+import type { ConfigProblem } from '../config-value';
+import type { ServerConfig } from '../typed-config';
 
 /** The keys that set the default retention time. The first one that has a value applies. */
 const RETENTION_KEYS = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'] as const;

@@ -1,5 +1,5 @@
-import type { ConfigEntry, ConfigProblem } from './config-value';
-import { ZOOKEEPER_MODE_KEYS } from './keys/zookeeper-mode-keys';
+import type { ConfigEntry, ConfigProblem } from '../config-value';
+import { ZOOKEEPER_MODE_KEYS } from '../keys/zookeeper-mode-keys';
 
 /** Of a broker that ZooKeeper is to give one. */
 const NO_ID = -1;
