@@ -10,7 +10,7 @@ export function logUncleanElections(logger: Logger, image: MetadataImage, record
   const partitions = elections
     .slice(0, NAMES_MAX)
     .map(({ topicId, partitionId, leader }) => `${nameOf(image, topicId)}-${partitionId} to ${leader}`);
-  logger.warn('elected leaders out of sync: records may be lost', { elections: elections.length, partitions });
+  logger.warn('unclean leader election: records may be lost', { elections: elections.length, partitions });
   return elections.length;
 }
 

@@ -41,7 +41,7 @@ function electUncleanly(cluster: TestCluster, validateOnly: boolean) {
 
 /** What the two controllers count, and what was logged of it. */
 function told(cluster: TestCluster) {
-  const lines = cluster.logger.lines.filter(({ message }) => message.startsWith('elected leaders out of sync'));
+  const lines = cluster.logger.lines.filter(({ message }) => message.startsWith('unclean leader election'));
   return { totals: [101, 102].map((id) => cluster.total(id, UNCLEAN)), lines };
 }
 
