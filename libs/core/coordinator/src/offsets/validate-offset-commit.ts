@@ -38,10 +38,10 @@ export function validateOffsetCommit(group: GroupMembership, request: CommitOffs
   if (skipsMemberValidation(request, group)) return () => undefined;
   const member = group.member(memberId);
   if (member === undefined) return () => 'UNKNOWN_MEMBER_ID';
-  const expectsMemberEpochErrors = !member.usesClassicProtocol && transaction === undefined;
-  if (expectsMemberEpochErrors && !knowsMemberEpochs) return () => 'UNSUPPORTED_VERSION';
+  if (!member.usesClassicProtocol && transaction === undefined && !knowsMemberEpochs)
+    return () => 'UNSUPPORTED_VERSION';
   if (generationId === member.memberEpoch) return () => undefined;
-  const stale = expectsMemberEpochErrors ? 'STALE_MEMBER_EPOCH' : 'ILLEGAL_GENERATION';
+  const stale = member.usesClassicProtocol ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH';
   if (generationId > member.memberEpoch) return () => stale;
   return (topic, partition) =>
     (member.assignmentEpoch(topic, partition) ?? Infinity) <= generationId ? undefined : stale;

@@ -113,7 +113,7 @@ served:
   EndTxn:
     notes: From v5 on with a new producer epoch for the next transaction
   TxnOffsetCommit:
-    notes: Topics by id from v6
+    notes: Topics by id from v6. GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH are ILLEGAL_GENERATION below v6
   WriteTxnMarkers:
     notes: For administrators that abort a hanging transaction; coordinators use gRPC
   DescribeTransactions:

@@ -62,6 +62,8 @@ describe('TxnOffsetCommit', () => {
     ['TRANSACTION_ABORTABLE', 4, 'TRANSACTION_ABORTABLE'],
     ['GROUP_ID_NOT_FOUND', 5, 'ILLEGAL_GENERATION'],
     ['GROUP_ID_NOT_FOUND', 6, 'GROUP_ID_NOT_FOUND'],
+    ['STALE_MEMBER_EPOCH', 5, 'ILLEGAL_GENERATION'],
+    ['STALE_MEMBER_EPOCH', 6, 'STALE_MEMBER_EPOCH'],
   ])('tells %s to clients of version %i as %s', async (error, version, told) => {
     const { topics } = await broker(error).fake.answer(txnOffsetCommit, version, request(version));
     expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode(told));

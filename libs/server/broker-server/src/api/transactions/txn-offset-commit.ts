@@ -9,7 +9,7 @@ import { producerError, unlessAskedLater } from './producer-errors';
 const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 4 };
 /** First version that adds the group to the transaction by itself (KIP-890). */
 const ADDS_GROUP_SINCE = 5;
-/** First version that names topics by id, and whose clients understand that a group does not exist. */
+/** First version that names topics by id, and that can return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319). */
 const TOPIC_IDS_SINCE = 6;
 
 /** TxnOffsetCommit: offsets of a group that count once the transaction is committed. */
@@ -53,6 +53,7 @@ export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
 };
 
 function forVersion(error: ErrorName, version: number): ErrorName {
-  if (error === 'GROUP_ID_NOT_FOUND' && version < TOPIC_IDS_SINCE) return 'ILLEGAL_GENERATION';
+  const needsVersion6 = error === 'GROUP_ID_NOT_FOUND' || error === 'STALE_MEMBER_EPOCH';
+  if (needsVersion6 && version < TOPIC_IDS_SINCE) return 'ILLEGAL_GENERATION';
   return producerError(error, version, KNOWN_ERRORS);
 }
