@@ -41,15 +41,18 @@ function removeFiles({ options: { disk, folder }, flusher }: LogState, base: Off
 /**
  * Closes the active segment and begins a new one at the log end: producer snapshot there, old segment flushed in the
  * background. Does nothing while the active segment is empty and begins there already, or while there is none.
+ *
+ * `deletesAll` means that the caller deletes every closed segment next. The roll then writes no bytes unless there is producer
+ * state to persist, so that it works on a full disk.
  */
-export function rollLog(log: LogState): void {
+export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   if (log.segments.isEmpty) return;
   const { active } = log.segments;
   if (active.baseOffset === log.logEndOffset) return;
   log.unsyncedMarker.lowerTo(minOffset(log.flusher.recoveryPoint, active.baseOffset));
-  active.deactivate();
+  if (!deletesAll) active.deactivate();
   log.flusher.rolled(active);
-  log.snapshots.write(log.logEndOffset, log.producers);
+  if (!deletesAll || log.producers.size > 0) log.snapshots.write(log.logEndOffset, log.producers);
   addSegment(log, log.logEndOffset);
   // A failure is kept by the flusher and answers every later call.
   log.flusher.flush().catch((error: unknown) => {

@@ -149,6 +149,40 @@ describe('deleting the oldest', () => {
     expect(contents(log)).toEqual(['6..7@0']);
   });
 
+  describe('when all segments have expired and the disk has no free space', () => {
+    const later = timestampMs(NOW + 1001);
+    const config = { ...SMALL, retentionMs: 1000 };
+
+    it.each([3, 40])('deletes all %d batches of a log without producer state', (batches) => {
+      const disk = createMemoryDisk();
+      const log = open(disk, { config });
+      fill(log, batches);
+      const { segmentCount, logEndOffset } = log;
+      disk.setCapacity(0);
+      expect(log.deleteOldSegments(later, logEndOffset)).toBe(segmentCount);
+      expect([log.logStartOffset, log.sizeInBytes, log.failure]).toEqual([logEndOffset, 0, undefined]);
+      disk.crash('keep');
+      disk.setCapacity(Infinity);
+      expect(open(disk)).toMatchObject({ logStartOffset: logEndOffset, logEndOffset });
+    });
+
+    it('deletes the closed segments at once, and the active one when its producer snapshot can be written', async () => {
+      const disk = createMemoryDisk();
+      const log = open(disk, { config });
+      fill(log, 40);
+      valueOf(log.appendAsLeader(idempotent(2, 0), 0));
+      const { segmentCount, logEndOffset } = log;
+      disk.setCapacity(0);
+      expect(log.deleteOldSegments(later, logEndOffset)).toBe(segmentCount - 1);
+      expect(log.deleteOldSegments(later, logEndOffset)).toBe(0);
+      disk.setCapacity(Infinity);
+      expect(log.deleteOldSegments(later, logEndOffset)).toBe(1);
+      const recoveryPoint = await log.flush();
+      disk.crash('keep');
+      expect([...open(disk, { recoveryPoint }).producers()]).toHaveLength(1);
+    });
+  });
+
   it('deletes even the active segment by size when nothing is to be retained', () => {
     const log = open(createMemoryDisk(), { config: { ...SMALL, retentionBytes: 0 } });
     fill(log, 3);

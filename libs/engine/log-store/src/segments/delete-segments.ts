@@ -1,4 +1,5 @@
 import { failure, success, type Offset, type Result, type TimestampMs } from '@milena/model';
+import { DiskError } from '@milena/platform';
 import type { LogState } from '../log-state';
 import { countDeletableSegments } from '../retention';
 import { rollLog } from '../roll-log';
@@ -19,12 +20,24 @@ export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offse
 /** PartitionLog.deleteOldSegments. */
 export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark: Offset): number {
   const { segments, config, logStartOffset, logEndOffset } = log;
-  const count = countDeletableSegments({ segments, config, logStartOffset, logEndOffset, highWatermark, now });
+  let count = countDeletableSegments({ segments, config, logStartOffset, logEndOffset, highWatermark, now });
+  // Deleting the closed segments frees the space that the next call needs for the roll.
+  if (count > 0 && count === segments.all.length && !tryRollForDeletion(log)) count -= 1;
   if (count === 0) return 0;
-  if (count === segments.all.length) rollLog(log);
   moveLogStart(log, segments.endOf(count - 1, log.logEndOffset));
   dropFirst(log, count);
   return count;
+}
+
+/** Rolls so that the active segment can be deleted. Returns false if the disk has no free space for the roll. */
+function tryRollForDeletion(log: LogState): boolean {
+  try {
+    rollLog(log, { deletesAll: true });
+    return true;
+  } catch (error) {
+    if (error instanceof DiskError && error.isForWantOfRoom) return false;
+    throw error;
+  }
 }
 
 function moveLogStart(log: LogState, to: Offset): void {
