@@ -63,10 +63,14 @@ function addPlacement(topic: Command): void {
     .action(async (names: string[], options: ClusterOptions) =>
       (await reassigning()).listReassignments(names, options),
     );
-  clusterCommand(topic, 'elect-leader', 'give leaderships back to the preferred replicas')
+  clusterCommand(
+    topic,
+    'elect-leader',
+    'elect the preferred replicas, or with --unclean leaders for offline partitions',
+  )
     .argument('[topic]', 'whose partitions; those of all topics without it')
     .option('--partition <n>', 'only this one; may be repeated', repeated, [])
-    .option('--unclean', 'elect any replica for partitions without a leader, although records may be lost')
+    .option('--unclean', 'elect the longest available log of each offline partition, although records may be lost')
     .action(async (name: string | undefined, options: ElectLeaderOptions) =>
       (await import('../commands/elect-leader.js')).electLeader(name, options),
     );

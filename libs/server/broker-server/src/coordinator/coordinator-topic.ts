@@ -57,7 +57,10 @@ export class CoordinatorTopic {
     if (!this.exists) await this.#created();
     const nodeId = image().topicByName(this.kind.name)?.partition(this.partitionFor(key))?.leader ?? NO_NODE;
     if (nodeId !== NO_NODE && isActiveBroker(image().broker(nodeId))) return success({ nodeId });
-    return failure('COORDINATOR_NOT_AVAILABLE', `nobody leads the partition of '${key}' at present`);
+    const why = this.exists
+      ? `its partition of ${this.kind.name} has no leader`
+      : `${this.kind.name} could not be created yet; see the broker's log`;
+    return failure('COORDINATOR_NOT_AVAILABLE', `'${key}' has no coordinator: ${why}`);
   }
 
   /** Waits for the creation under way, or begins one. */
