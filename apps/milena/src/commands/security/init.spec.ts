@@ -4,13 +4,12 @@ import { join } from 'node:path';
 import { initCommand } from './init';
 
 describe('milena init', () => {
+  const output = { write: () => undefined };
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'milena-init-'));
-    jest.spyOn(process.stdout, 'write').mockReturnValue(true);
   });
   afterEach(() => {
-    jest.restoreAllMocks();
     rmSync(folder, { recursive: true, force: true });
   });
 
@@ -18,7 +17,7 @@ describe('milena init', () => {
     readFileSync(join(folder, 'server.properties'), 'utf8').match(/^.*replication\.factor.*$/gm);
 
   it('writes --replication-factor for all three internal topics', async () => {
-    await initCommand(folder, { host: [], replicationFactor: 3 });
+    await initCommand(folder, { host: [], replicationFactor: 3 }, output);
     expect(replicationKeys()).toEqual([
       'offsets.topic.replication.factor=3',
       'transaction.state.log.replication.factor=3',
@@ -27,7 +26,7 @@ describe('milena init', () => {
   });
 
   it('writes no factor by default, so that cluster health reports the single replica when brokers join', async () => {
-    await initCommand(folder, { host: [] });
+    await initCommand(folder, { host: [] }, output);
     expect(replicationKeys()).toBeNull();
   });
 });

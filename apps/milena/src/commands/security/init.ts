@@ -19,7 +19,11 @@ export interface InitOptions {
 }
 
 /** `milena init`: with a host the node listens to the network, else on loopback. */
-export async function initCommand(path: string, { host: hosts, replicationFactor }: InitOptions): Promise<void> {
+export async function initCommand(
+  path: string,
+  { host: hosts, replicationFactor }: InitOptions,
+  output: { write(text: string): unknown } = process.stdout,
+): Promise<void> {
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; name a new folder`);
   const folder = new SecurityFolder(path);
@@ -55,8 +59,7 @@ export async function initCommand(path: string, { host: hosts, replicationFactor
     voters: { kind: 'standalone', endpoint },
     bootstrapRecords: folder.adminRecords(),
   });
-  process.stdout
-    .write(`Cluster ${clusterId}. The password of admin, which is in the two files below and nowhere else: ${password}
+  output.write(`Cluster ${clusterId}. The password of admin, which is in the two files below and nowhere else: ${password}
 
   milena server --config ${folder.path('server.properties')}
   milena topic list --command-config ${folder.path('admin.properties')}

@@ -114,6 +114,22 @@ function describeSpace(current: Current): void {
   });
 }
 
+function describeModificationTimes(current: Current): void {
+  it('retains the modification time of a file over a rename, until the next write', () => {
+    const { disk, folder } = current();
+    const thenMs = 1_600_000_000_123;
+    disk.open(`${folder}/dated`, { create: true }).close();
+    disk.setModifiedMs(`${folder}/dated`, thenMs);
+    disk.rename(`${folder}/dated`, `${folder}/moved`);
+    const file = disk.open(`${folder}/moved`);
+    expect(disk.modifiedMs(file.path)).toBe(thenMs);
+    file.pwrite(Buffer.from('new'), 0);
+    file.close();
+    expect(disk.modifiedMs(file.path)).not.toBe(thenMs);
+    expect(codeOf(() => disk.modifiedMs(`${folder}/dated`))).toBe('ENOENT');
+  });
+}
+
 function describeNames(current: Current): void {
   it('lists names in order, and nothing for a missing folder', () => {
     const { disk, folder } = current();
@@ -154,20 +170,6 @@ function describeNames(current: Current): void {
     expect(disk.open(`${folder}/moved`, { readOnly: true }).size()).toBe(0);
     disk.removeFile(`${folder}/moved`);
     expect(codeOf(() => disk.makeReadOnly(`${folder}/moved`))).toBe('ENOENT');
-  });
-
-  it('retains the modification time of a file over a rename, until the next write', () => {
-    const { disk, folder } = current();
-    const thenMs = 1_600_000_000_123;
-    disk.open(`${folder}/dated`, { create: true }).close();
-    disk.setModifiedMs(`${folder}/dated`, thenMs);
-    disk.rename(`${folder}/dated`, `${folder}/moved`);
-    const file = disk.open(`${folder}/moved`);
-    expect(disk.modifiedMs(file.path)).toBe(thenMs);
-    file.pwrite(Buffer.from('new'), 0);
-    file.close();
-    expect(disk.modifiedMs(file.path)).not.toBe(thenMs);
-    expect(codeOf(() => disk.modifiedMs(`${folder}/dated`))).toBe('ENOENT');
   });
 
   it('renames a folder with what is in it', () => {
@@ -235,6 +237,7 @@ export function describeDiskContract(name: string, makeSubject: () => DiskContra
     describeFiles(() => subject);
     describeSpace(() => subject);
     describeNames(() => subject);
+    describeModificationTimes(() => subject);
     describeLocks(() => subject);
   });
 }

@@ -1,5 +1,5 @@
 import type { ReplicaLogState } from '@milena/cluster-protocol';
-import { offset, type TopicPartition } from '@milena/model';
+import { offset, type Offset, type TopicPartition } from '@milena/model';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { PlantedBugs } from '../planted-bugs';
@@ -45,7 +45,7 @@ function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): 
 }
 
 function epochStartsOf({ log }: Partition): NonNullable<ReplicaLogState['epochStarts']> {
-  const starts = [];
+  const starts: { epoch: number; startOffset: Offset }[] = [];
   for (let end = log.logEndOffset; end > log.logStartOffset && starts.length < EPOCH_STARTS_MAX;) {
     const epoch = log.epochAt(offset(end - 1));
     if (epoch < 0) break;

@@ -158,23 +158,31 @@ describe('a share group', () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     await brokers.join('m');
-    const write = jest.spyOn(brokers.shares(1).states.anywhere, 'write').mockImplementationOnce(async () => {
+    const persister = brokers.shares(1).states.anywhere;
+    const write = persister.write.bind(persister);
+    let writes = 0;
+    persister.write = async (request) => {
+      if (++writes > 1) return write(request);
       await new Promise<void>((resolve) => brokers.time.timers.after(800, resolve));
       return 'COORDINATOR_NOT_AVAILABLE';
-    });
+    };
     expect(await brokers.take(1, 'm', 0)).toEqual([]);
     expect(await brokers.take(1, 'm', 1, { maxWaitMs: 2_000 })).toEqual([[0, 1, 1]]);
-    expect(write).toHaveBeenCalledTimes(2);
+    expect(writes).toBe(2);
   });
 
   test('backs off when the share coordinator rejects the read of its state', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     await brokers.join('m');
-    const read = jest.spyOn(brokers.shares(1).states.anywhere, 'read');
-    for (let times = 0; times < 100; times += 1) read.mockResolvedValueOnce(failure('FENCED_LEADER_EPOCH', 'fenced'));
+    const persister = brokers.shares(1).states.anywhere;
+    const read = persister.read.bind(persister);
+    let reads = 0;
+    // Without a backoff, unlimited failures would be an endless loop.
+    persister.read = (request) =>
+      ++reads > 100 ? read(request) : Promise.resolve(failure('FENCED_LEADER_EPOCH', 'fenced'));
     expect(await brokers.take(1, 'm', 0, { maxWaitMs: 450 })).toEqual([]);
-    expect(read).toHaveBeenCalledTimes(5);
+    expect(reads).toBe(5);
   });
 
   test('acquires nothing for a member that may no longer read what is in its session', async () => {

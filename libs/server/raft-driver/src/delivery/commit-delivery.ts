@@ -24,15 +24,18 @@ export interface CommitDelivery {
   close(): void;
 }
 
-/** Delivery from `log` and `snapshots`. What a listener throws goes to `onFatal`, and nothing more is told. */
-export function createCommitDelivery(options: {
+/** What a CommitDelivery reads, and where it reports a fatal error. */
+export interface CommitDeliveryOptions {
   readonly log: RaftLog;
   readonly snapshots: SnapshotStore;
   readonly timers: Timers;
   /** The committed offset that this node found on its disk. */
   readonly committedAtStart: Offset;
   onFatal(error: unknown): void;
-}): CommitDelivery {
+}
+
+/** Delivery from `log` and `snapshots`. What a listener throws goes to `onFatal`, and nothing more is told. */
+export function createCommitDelivery(options: CommitDeliveryOptions): CommitDelivery {
   const { log, snapshots, timers, onFatal } = options;
   const progresses: ListenerProgress[] = [];
   const batches = new CommittedBatches(log);
@@ -55,10 +58,8 @@ export function createCommitDelivery(options: {
   /** Whether somebody has more to be told afterwards. */
   function tellAll(): boolean {
     for (const progress of progresses) if (isOpen()) tell(progress);
-    return (
-      state === 'changed while running' ||
-      progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark)
-    );
+    const isBehind = progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark);
+    return isBehind || state === 'changed while running';
   }
 
   function run(): void {
@@ -89,12 +90,8 @@ export function createCommitDelivery(options: {
     add(listener) {
       progresses.push(new ListenerProgress(listener, { log, batches, snapshots }));
     },
-    leadership(now) {
-      leadership = now;
-    },
-    committed(offset) {
-      highWatermark = offset;
-    },
+    leadership: (now) => void (leadership = now),
+    committed: (offset) => void (highWatermark = offset),
     truncated(end) {
       if (end >= committedAtStart) return;
       committedAtStart = end;

@@ -28,7 +28,7 @@ export async function producerOf(test, kafka, options = {}) {
 export async function consumerOf(
   test,
   kafka,
-  { work = /** @type {(count: number) => unknown} */ (() => undefined), ...options } = {},
+  /** @type {Record<string, any>} */ { work = () => undefined, ...options } = {},
 ) {
   const retry = { initialRetryTime: 20, maxRetryTime: 200, retries: 50 };
   const consumer = clientOf(kafka, options).consumer({
