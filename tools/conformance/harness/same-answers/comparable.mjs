@@ -10,6 +10,7 @@ const ownToEach = new Set([
 ]);
 const nothing = new Set([null, -1, '']);
 const idBytes = 16;
+const byProducerId = (left, right) => Number(left.ProducerID) - Number(right.ProducerID);
 
 /**
  * The answer with names in place of ids. `members` remembers member ids, which must be the same in every answer; `run` is cut
@@ -18,7 +19,9 @@ const idBytes = 16;
 export function comparable(value, { run, members }, field = '') {
   if (Array.isArray(value)) {
     if (value.length === idBytes && value.every(Number.isInteger)) return value.some(Boolean) ? 'an id' : 'no id';
-    return value.map((each) => comparable(each, { run, members }, field));
+    // Kafka lists producers in the order of a hash map, which depends on the ids that concurrent areas have left to them.
+    const ordered = field === 'ActiveProducers' ? value.toSorted(byProducerId) : value;
+    return ordered.map((each) => comparable(each, { run, members }, field));
   }
   if (typeof value === 'object' && value !== null) {
     const entries = Object.entries(value).filter(([name]) => !ignored.has(name));
