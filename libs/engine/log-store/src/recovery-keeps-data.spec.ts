@@ -175,6 +175,57 @@ describe('a power failure that loses the tail of a closed segment', () => {
     expect(await logEndAfterLosingTail(disk, 20)).toBe(22);
   });
 
+  it.each([
+    ['without a checkpoint of its owner', { recoveryPoint: at(0), isCheckpointed: false }],
+    ['above the checkpoint', { recoveryPoint: at(10), isCheckpointed: true }],
+  ])('ends a log without a marker %s', async (_name, options) => {
+    const disk = await threeSegments();
+    loseTail(disk, 20);
+    removeIndexes(disk);
+    expect(open(disk, options).logEndOffset).toBe(22);
+  });
+
+  describe('after a truncation', () => {
+    async function checkpointed() {
+      const written = await writtenInDirectory();
+      await written.log.flush();
+      await written.directory.checkpoint();
+      return written;
+    }
+
+    it('is looked for from the truncation on, although the checkpoint is higher', async () => {
+      const { disk, log } = await checkpointed();
+      log.truncateTo(at(22));
+      fill(log, 4, { epoch: 1 });
+      disk.crash('keep');
+      expect(open(disk, { recoveryPoint: at(60), isCheckpointed: true }).recoveryPoint).toBe(22);
+    });
+
+    it('needs no marker when the truncation is not below the recovery point', async () => {
+      const { disk, directory, log } = await checkpointed();
+      log.truncateTo(at(42));
+      await log.flush();
+      await directory.checkpoint();
+      fill(log, 2);
+      log.truncateTo(at(42));
+      expect(markers(disk)).toEqual([]);
+    });
+
+    it('is marked at the recovery point when the log starts again at a higher offset', async () => {
+      const { disk, log } = await checkpointed();
+      log.truncateFullyAndStartAt(at(100));
+      expect(markers(disk)).toEqual(['00000000000000000060.unsynced']);
+    });
+
+    it('stays unmarked on a full disk, but another error of the marker fails the truncation', async () => {
+      const [full, broken] = [await checkpointed(), await checkpointed()];
+      full.disk.fail({ operation: 'open', code: 'ENOSPC', pathIncludes: '.unsynced' });
+      broken.disk.fail({ operation: 'open', code: 'EIO', pathIncludes: '.unsynced' });
+      expect(full.log.truncateTo(at(22))).toBe(true);
+      expect(() => broken.log.truncateTo(at(22))).toThrow(DiskError);
+    });
+  });
+
   it('is ruled out once the checkpoint covers the closed segments, so the marker is removed', async () => {
     const { disk, directory, log } = await writtenInDirectory();
     expect(markers(disk)).toHaveLength(1);

@@ -57,7 +57,7 @@ export function electLeader(input: ElectionInput): Elected {
   if (isEligible(before.leader)) return clean(before.leader);
   const next = replicas.find(isEligible);
   if (next !== undefined) return clean(next);
-  if (replicas.length === 1 && candidates.length === 0 && rules.elrEnabled && replicas.every(canServe)) {
+  if (replicas.length === 1 && rules.elrEnabled && replicas.every(canServe)) {
     return unclean(preferred);
   }
   if (kind === 'PREFERRED' || (kind === 'ONLINE' && !rules.uncleanAllowed)) return NOBODY;

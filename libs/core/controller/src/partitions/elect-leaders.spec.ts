@@ -36,6 +36,18 @@ describe('an election that was asked for', () => {
     expect(leaderOf(scenario, 'lost')).toBe(NO_NODE);
   });
 
+  it('that is unclean takes the longest log of the active replicas', () => {
+    const scenario = new Scenario();
+    for (const id of [1, 2, 3, 4]) scenario.start(id);
+    scenario.createTopics([{ name: 't', assignments: everywhere([1, 2, 3, 4], 1) }]);
+    for (const id of [1, 2, 3, 4]) scenario.fence(id);
+    for (const id of [1, 2]) scenario.heartbeat(id);
+    const logsOf = () => [1, 2, 3].map((id) => ({ brokerId: id, lastEpoch: 0, endOffset: 10 * id, epochStarts: [] }));
+    const request = { ...ASKED, electionType: 'UNCLEAN', topics: undefined } as const;
+    scenario.commit(electLeaders(scenario.image, request, { defaults: scenario.defaults, logsOf }));
+    expect(leaderOf(scenario, 't')).toBe(2);
+  });
+
   it('follows at once when a topic allows unclean ones, however that is spelt', () => {
     const scenario = setUp();
     const allow = { name: 'unclean.leader.election.enable', operation: 'SET', value: ' TRUE' } as const;

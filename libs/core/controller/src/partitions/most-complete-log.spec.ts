@@ -51,6 +51,15 @@ it('is not certain when the reported epochs do not reach back far enough', () =>
   });
 });
 
+it.each([
+  ['the last known ELR over an equal log before it', [[0], [0]], [2], 2],
+  ['the longer of two logs of the last known ELR', [[0], [0, 0]], [1, 2], 2],
+  ['the longest log without a last known ELR', [[0], [0, 0, 0], [0, 0]], [], 2],
+])('certainly prefers %s', (_name, logs, lastKnownElr, brokerId) => {
+  const reports = logs.map((epochs, index) => reportOf(index + 1, epochs));
+  expect(mostCompleteLog(reports, lastKnownElr)).toEqual({ brokerId, isCertain: true });
+});
+
 it('chooses nothing from no logs', () => {
   expect(mostCompleteLog([], [1])).toBeUndefined();
 });

@@ -60,6 +60,19 @@ describe('an election', () => {
     expect(changed({ ...LEADERLESS, elr: [2, 3] }, { minInsyncReplicas: 1 })).toMatchObject({ isr: [2], elr: [] });
   });
 
+  it.each([
+    ['waits for a comparison of logs', { uncleanAllowed: true }, {}, NO_NODE],
+    ['takes the first active replica without ELR', { uncleanAllowed: true, elrEnabled: false }, {}, 1],
+    ['takes the most complete log', {}, { election: 'UNCLEAN', uncleanLeader: 3 }, 3],
+  ] as const)('that is unclean %s', (_name, rules, more, leader) => {
+    expect(changed(LEADERLESS, rules, more).leader).toBe(leader);
+  });
+
+  it('of the only replica after an unclean shutdown needs the ELR', () => {
+    const single = { ...LEADERLESS, replicas: [1], directories: ['d1'] };
+    expect([true, false].map((elrEnabled) => changed(single, { elrEnabled }).leader)).toEqual([1, NO_NODE]);
+  });
+
   it('that is unclean leaves the leader in its directory', () => {
     const after = changed(LEADERLESS, { uncleanAllowed: true, isActive: only(1) });
     expect(after).toMatchObject({ leader: 1, directories: ['d1', 'd2', 'd3'] });

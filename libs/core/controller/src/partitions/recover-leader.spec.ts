@@ -102,6 +102,11 @@ describe('after an unclean shutdown of every replica, without flush.messages=1',
     expect(recovered({ ...failure, ends: ends.filter(({ brokerId }) => brokerId !== down) })).toBeUndefined();
   });
 
+  it('a partition that has got a leader meanwhile is left alone', () => {
+    const state = { leader: 3, isr: [3], elr: [] };
+    expect(recovered({ ...failure, uncleanAllowed: true, state, ends: ends.slice(0, 1) })).toBeUndefined();
+  });
+
   it('no leader is elected when the logs do not show which of them is the most complete', () => {
     expect(recovered({ ...failure, ends: [end(1, 6, 80), end(2, 7, 81), end(3, 6, 40)] })).toBeUndefined();
   });
@@ -121,6 +126,7 @@ describe('logs are compared', () => {
   it.each([
     ['of those that are there', {}, rules, [1, 2]],
     ['not without flush.messages=1', {}, { ...rules, syncsFirst: false }, []],
+    ['not without ELR', {}, { ...rules, elrEnabled: false, uncleanAllowed: true }, []],
     ['not while somebody leads', { leader: 3, isr: [3] }, rules, []],
     ['not while one in sync is there', { isr: [2] }, rules, []],
     [
