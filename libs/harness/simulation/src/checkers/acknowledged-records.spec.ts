@@ -26,13 +26,14 @@ interface Held {
 
 interface Scene {
   readonly minIsr?: number;
+  readonly replicas?: readonly number[];
   readonly isr?: readonly number[];
   readonly elr?: readonly number[];
   readonly flushes?: boolean;
   readonly survivesCrashes?: boolean;
 }
 
-function imageOf({ minIsr = 2, isr = [1, 2], elr = [], flushes = false }: Scene): MetadataImage {
+function imageOf({ minIsr = 2, replicas = [1, 2, 3], isr = [1, 2], elr = [], flushes = false }: Scene): MetadataImage {
   const shared = {
     leaderRecoveryState: 'RECOVERED',
     addingReplicas: [],
@@ -45,7 +46,7 @@ function imageOf({ minIsr = 2, isr = [1, 2], elr = [], flushes = false }: Scene)
   const records: MetadataRecord[] = [
     { type: 'TopicRecord', name: 't', topicId: ID },
     {
-      ...{ type: 'PartitionRecord', topicId: ID, partitionId: 0, replicas: [1, 2, 3], directories: [ID, ID, ID] },
+      ...{ type: 'PartitionRecord', topicId: ID, partitionId: 0, replicas, directories: replicas.map(() => ID) },
       ...{ isr, elr, leader: isr[0] ?? -1, leaderEpoch: 1, partitionEpoch: 0, ...shared },
     },
     config('min.insync.replicas', `${minIsr}`),
@@ -124,6 +125,20 @@ it.each<[string, string, readonly Held[], Scene]>([
   ['one in sync has other records there', 'P10', [LEADER, { end: 4 }, { end: 6, epoch: 2 }], { isr: [1, 2, 3] }],
 ])('finds that %s', (_what, invariant, held, scene) => {
   expect(verdict(held, scene)).toMatch(invariant);
+});
+
+it.each([
+  ['had synced the records', { end: 4 }, undefined],
+  ['had not synced them', { end: 4, synced: 3 }, 'P1 acknowledged on min.insync.replicas'],
+  ['had other records', { end: 4, epoch: 0 }, 'P1 acknowledged on min.insync.replicas'],
+])('counts a replica that a reassignment removed only if it had the records: it %s', (_what, removed, invariant) => {
+  const world = createWorld(1);
+  const image = imageOf({ replicas: [1, 3], isr: [1], flushes: true });
+  const brokers = [LEADER, { end: 0 }, { end: 0 }].map((each, index) => brokerWith(index + 1, each));
+  const records = new AcknowledgedRecords({ world, brokers, image: () => image, survivesCrashes: true });
+  records.checkNow(brokerWith(2, removed));
+  records.check();
+  expect(world.violation?.invariant).toBe(invariant);
 });
 
 it('finds that a client was told of what is not committed', () => {

@@ -69,6 +69,8 @@ export class AcknowledgedRecords {
   readonly #seen = new WeakMap<ReplicaLog, SeenReplica>();
   /** The newest log of each replica, by broker and partition. */
   readonly #newest = new Map<string, SeenReplica>();
+  /** The last batch of each replica that a reassignment removed, by broker and partition. Synced, where the topic demands it. */
+  readonly #removed = new Map<string, BatchMark | undefined>();
   readonly #active = new Set<string>();
   #image: MetadataImage | undefined;
 
@@ -92,7 +94,10 @@ export class AcknowledgedRecords {
   /** Looks at a broker in the middle of an event, when its answers may be decided but not sent yet. */
   checkNow(broker: WatchedBroker): void {
     const newest = this.options.image();
-    for (const log of broker.replicas()) this.#look(broker, log, newest);
+    for (const log of broker.replicas()) {
+      this.#look(broker, log, newest);
+      this.#noteIfRemoved(broker, log, newest);
+    }
   }
 
   /** P1, P2: a client was told of records that end at `end`, as acknowledged or to read. */
@@ -103,6 +108,15 @@ export class AcknowledgedRecords {
     if (end <= committed.end) return;
     const text = `told of what is before ${end}, committed is what is before ${committed.end}`;
     this.options.world.report('P2 what clients know is committed', `${topicPartitionName(topicPartition)}: ${text}`);
+  }
+
+  /** The broker is about to delete a replica that is no longer assigned to it. A leader that lags may still count its last fetch. */
+  #noteIfRemoved(broker: WatchedBroker, { topicPartition, topicId }: ReplicaLog, image: MetadataImage): void {
+    if (topicId === undefined) return;
+    if (image.partition(topicId, topicPartition.partition)?.replicas.includes(broker.nodeId) !== false) return;
+    const isSynced = configured(image, topicPartition.topic, 'flush.messages') === '1';
+    const last = broker.batches(topicPartition, isSynced ? 'durable' : 'written').at(-1);
+    this.#removed.set(`${broker.host} ${partitionKey(topicId, topicPartition.partition)}`, last);
   }
 
   #look(broker: WatchedBroker, log: ReplicaLog, image: MetadataImage): void {
@@ -117,19 +131,27 @@ export class AcknowledgedRecords {
     if (end <= committed.end) return this.#checkElectable(broker, log, state, committed);
     const more = { end, epoch: log.epochAt((end - 1) as Offset) };
     this.#committed.set(name, more);
-    this.#checkHolders(topicPartition, state, image, more);
+    this.#checkHolders({ topicPartition, name }, state, image, more);
     for (const other of this.options.brokers) {
       const replica = other.replica(topicPartition);
       if (replica?.topicId === topicId) this.#checkElectable(other, replica, state, more);
     }
   }
 
-  #checkHolders(topicPartition: TopicPartition, state: PartitionState, image: MetadataImage, what: Committed): void {
+  #checkHolders(
+    { topicPartition, name }: { topicPartition: TopicPartition; name: string },
+    state: PartitionState,
+    image: MetadataImage,
+    what: Committed,
+  ): void {
     const { topic } = topicPartition;
     // A leader may not know yet of the replicas that a reassignment adds.
     const needed = Math.min(configuredMinIsr(image, topic), state.replicas.length - state.addingReplicas.length);
     const isSynced = configured(image, topic, 'flush.messages') === '1';
-    const holders = this.options.brokers.filter((broker) => isHolder(broker, topicPartition, what, isSynced));
+    const hadWhenRemoved = ({ host }: WatchedBroker): boolean => reaches(this.#removed.get(`${host} ${name}`), what);
+    const holders = this.options.brokers.filter(
+      (broker) => isHolder(broker, topicPartition, what, isSynced) || hadWhenRemoved(broker),
+    );
     if (isSynced) this.#checkAfterFailedSyncs(topicPartition, state, holders);
     // The leader may count a copy that went down with its machine meanwhile.
     const lostMax = this.options.survivesCrashes ? 0 : 1;
@@ -210,5 +232,10 @@ function isHolder(broker: WatchedBroker, topicPartition: TopicPartition, what: C
   const last = broker
     .batches(topicPartition, isSynced ? 'durable' : 'written')
     .findLast(({ baseOffset }) => baseOffset < what.end);
-  return last !== undefined && last.lastOffset >= what.end - 1 && last.epoch === what.epoch;
+  return reaches(last, what);
+}
+
+/** Whether a log with this batch has the committed records: the batch is of their epoch and ends at or after them. */
+function reaches(batch: BatchMark | undefined, { end, epoch }: Committed): boolean {
+  return batch !== undefined && batch.lastOffset >= end - 1 && batch.epoch === epoch;
 }
