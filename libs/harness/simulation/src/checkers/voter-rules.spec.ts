@@ -77,6 +77,16 @@ describe('R10: who leads', () => {
     else expect(world.violation?.message).toMatch(expected);
   });
 
+  it.each([
+    [5, undefined],
+    [4, 'R10 who votes'],
+  ])('a controller restarts in epoch 5 after it was a candidate in epoch %i', (epoch, invariant) => {
+    const { world, whoVotes } = setUp();
+    whoVotes.wasCandidate(epoch);
+    whoVotes.isIn(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unknown', votedId: () => -1 });
+    expect(world.violation?.invariant).toBe(invariant);
+  });
+
   it('an epoch is raised by who led the one before, and is no news to others', () => {
     const { world, whoVotes } = setUp();
     whoVotes.leads(replica([set(2, 1)]), 4, 10);

@@ -21,7 +21,7 @@ export class WhoVotes {
   readonly #granted = new Map<number, Set<string>>();
   readonly #leaders = new Map<number, number>();
   #highestEpoch = 0;
-  /** Highest epoch for which a vote was asked for. */
+  /** Highest epoch in which a candidate requested a vote, or persisted its vote for itself. */
   #askedEpoch = 0;
 
   constructor(private readonly world: World) {}
@@ -37,6 +37,11 @@ export class WhoVotes {
   /** What a controller finds at its start says that it led `epoch`. */
   hasLed(voterId: number, epoch: number): void {
     this.#leaders.set(epoch, voterId);
+  }
+
+  /** Records that a controller was a candidate in `epoch`, as shown by a Vote request or by a persisted vote for itself. */
+  wasCandidate(epoch: number): void {
+    this.#askedEpoch = Math.max(this.#askedEpoch, epoch);
   }
 
   /** A controller says that it leads `epoch`, for the first time; it knows what is committed up to `highWatermark`. */
@@ -76,7 +81,7 @@ export class WhoVotes {
   /** A candidate may crash right behind its first request, before anybody sees its role. */
   #asked(bytes: Uint8Array): void {
     const { preVote, epoch } = voteRpc.decodeRequest(bytes);
-    if (!preVote) this.#askedEpoch = Math.max(this.#askedEpoch, epoch);
+    if (!preVote) this.wasCandidate(epoch);
   }
 
   #answered(voter: string, request: Uint8Array, response: Uint8Array): void {

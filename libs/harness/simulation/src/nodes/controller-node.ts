@@ -235,6 +235,7 @@ export class ControllerNode {
     const restored = this.#votes();
     if (restored !== undefined) checkers.durableVotes.starts(nodeId, this.directoryId, restored);
     if (restored?.leaderId === nodeId) checkers.whoVotes.hasLed(nodeId, restored.leaderEpoch);
+    if (restored?.votedId === nodeId) checkers.whoVotes.wasCandidate(restored.leaderEpoch);
     const server = life.network.server(CONTROLLER_PORT);
     const gauge = new RoleGauge();
     const driver = createRaftDriver({
