@@ -27,13 +27,21 @@ interface Held {
 interface Scene {
   readonly minIsr?: number;
   readonly replicas?: readonly number[];
+  readonly partitionEpoch?: number;
   readonly isr?: readonly number[];
   readonly elr?: readonly number[];
   readonly flushes?: boolean;
   readonly survivesCrashes?: boolean;
 }
 
-function imageOf({ minIsr = 2, replicas = [1, 2, 3], isr = [1, 2], elr = [], flushes = false }: Scene): MetadataImage {
+function imageOf({
+  minIsr = 2,
+  replicas = [1, 2, 3],
+  partitionEpoch = 0,
+  isr = [1, 2],
+  elr = [],
+  flushes = false,
+}: Scene): MetadataImage {
   const shared = {
     leaderRecoveryState: 'RECOVERED',
     addingReplicas: [],
@@ -47,7 +55,7 @@ function imageOf({ minIsr = 2, replicas = [1, 2, 3], isr = [1, 2], elr = [], flu
     { type: 'TopicRecord', name: 't', topicId: ID },
     {
       ...{ type: 'PartitionRecord', topicId: ID, partitionId: 0, replicas, directories: replicas.map(() => ID) },
-      ...{ isr, elr, leader: isr[0] ?? -1, leaderEpoch: 1, partitionEpoch: 0, ...shared },
+      ...{ isr, elr, leader: isr[0] ?? -1, leaderEpoch: 1, partitionEpoch, ...shared },
     },
     config('min.insync.replicas', `${minIsr}`),
     ...(flushes ? [config('flush.messages', '1')] : []),
@@ -62,7 +70,7 @@ function imageOf({ minIsr = 2, replicas = [1, 2, 3], isr = [1, 2], elr = [], flu
   return delta.apply();
 }
 
-function brokerWith(nodeId: number, held: Held): WatchedBroker {
+function brokerWith(nodeId: number, held: Held, image?: MetadataImage): WatchedBroker {
   const { end, highWatermark = 0, epoch = 1, synced = end, isDown = false, brokerEpoch = epochOf(nodeId) } = held;
   const log = {
     ...{ topicPartition: AT, topicId: ID, logEndOffset: offset(end), recoveryPoint: offset(held.believed ?? synced) },
@@ -72,6 +80,7 @@ function brokerWith(nodeId: number, held: Held): WatchedBroker {
     Array.from({ length: last }, (_, at) => ({ baseOffset: at, lastOffset: at, epoch, crc: 0 }));
   return {
     ...{ nodeId, host: `broker-${nodeId}`, brokerEpoch: () => brokerEpoch },
+    image: () => image,
     machine: { hasFailedSync: held.believed !== undefined },
     replicas: () => (isDown ? [] : [log]),
     replica: () => (isDown ? undefined : log),
@@ -127,18 +136,25 @@ it.each<[string, string, readonly Held[], Scene]>([
   expect(verdict(held, scene)).toMatch(invariant);
 });
 
-it.each([
-  ['had synced the records', { end: 4 }, undefined],
-  ['had not synced them', { end: 4, synced: 3 }, 'P1 acknowledged on min.insync.replicas'],
-  ['had other records', { end: 4, epoch: 0 }, 'P1 acknowledged on min.insync.replicas'],
-])('counts a replica that a reassignment removed only if it had the records: it %s', (_what, removed, invariant) => {
-  const world = createWorld(1);
-  const image = imageOf({ replicas: [1, 3], isr: [1], flushes: true });
-  const brokers = [LEADER, { end: 0 }, { end: 0 }].map((each, index) => brokerWith(index + 1, each));
-  const records = new AcknowledgedRecords({ world, brokers, image: () => image, survivesCrashes: true });
-  records.checkNow(brokerWith(2, removed));
-  records.check();
-  expect(world.violation?.invariant).toBe(invariant);
+describe('a replica that a reassignment removed', () => {
+  const reassigned: Scene = { replicas: [1, 3], isr: [1], flushes: true, partitionEpoch: 1 };
+  const P1 = 'P1 acknowledged on min.insync.replicas';
+
+  it.each<[string, Held, Scene, string | undefined]>([
+    ['counts if it had synced the records and the leader lags', { end: 4 }, {}, undefined],
+    ['does not count if it had not synced them', { end: 4, synced: 3 }, {}, P1],
+    ['does not count if it had other records', { end: 4, epoch: 0 }, {}, P1],
+    ['does not count once the leader knows of the removal', { end: 4 }, reassigned, P1],
+    ['does not count after it was assigned again', { end: 4 }, { partitionEpoch: 2 }, P1],
+  ])('%s', (_what, removed, ofLeader, invariant) => {
+    const world = createWorld(1);
+    const image = imageOf(reassigned);
+    const brokers = [brokerWith(1, LEADER, imageOf(ofLeader)), brokerWith(2, { end: 0 }), brokerWith(3, { end: 0 })];
+    const records = new AcknowledgedRecords({ world, brokers, image: () => image, survivesCrashes: true });
+    records.checkNow(brokerWith(2, removed));
+    records.check();
+    expect(world.violation?.invariant).toBe(invariant);
+  });
 });
 
 it('finds that a client was told of what is not committed', () => {

@@ -19,6 +19,8 @@ export interface WatchedBroker {
   readonly machine: { readonly hasFailedSync: boolean };
   /** Epoch of the registration that its present life goes by; undefined while it has none. */
   brokerEpoch(): number | undefined;
+  /** The metadata that it has applied; undefined while it is down or recovers. */
+  image(): MetadataImage | undefined;
   /** The logs it has open: none while it is down or recovers. */
   replicas(): Iterable<ReplicaLog>;
   replica(topicPartition: TopicPartition): ReplicaLog | undefined;
@@ -52,6 +54,14 @@ interface SeenReplica {
   end: number;
 }
 
+/** A replica that a reassignment removed. */
+interface RemovedReplica {
+  /** Its last batch; the last synced one where the topic has `flush.messages=1`. */
+  readonly lastBatch: BatchMark | undefined;
+  /** A partition epoch in which the replica was no longer assigned. */
+  readonly partitionEpoch: number;
+}
+
 const NOTHING: Committed = { end: 0, epoch: -1 };
 
 /**
@@ -69,8 +79,8 @@ export class AcknowledgedRecords {
   readonly #seen = new WeakMap<ReplicaLog, SeenReplica>();
   /** The newest log of each replica, by broker and partition. */
   readonly #newest = new Map<string, SeenReplica>();
-  /** The last batch of each replica that a reassignment removed, by broker and partition. Synced, where the topic demands it. */
-  readonly #removed = new Map<string, BatchMark | undefined>();
+  /** By broker and partition. */
+  readonly #removed = new Map<string, RemovedReplica>();
   readonly #active = new Set<string>();
   #image: MetadataImage | undefined;
 
@@ -113,10 +123,21 @@ export class AcknowledgedRecords {
   /** The broker is about to delete a replica that is no longer assigned to it. A leader that lags may still count its last fetch. */
   #noteIfRemoved(broker: WatchedBroker, { topicPartition, topicId }: ReplicaLog, image: MetadataImage): void {
     if (topicId === undefined) return;
-    if (image.partition(topicId, topicPartition.partition)?.replicas.includes(broker.nodeId) !== false) return;
+    const state = image.partition(topicId, topicPartition.partition);
+    if (state === undefined || state.replicas.includes(broker.nodeId)) return;
     const isSynced = configured(image, topicPartition.topic, 'flush.messages') === '1';
-    const last = broker.batches(topicPartition, isSynced ? 'durable' : 'written').at(-1);
-    this.#removed.set(`${broker.host} ${partitionKey(topicId, topicPartition.partition)}`, last);
+    const lastBatch = broker.batches(topicPartition, isSynced ? 'durable' : 'written').at(-1);
+    const key = `${broker.host} ${partitionKey(topicId, topicPartition.partition)}`;
+    this.#removed.set(key, { lastBatch, partitionEpoch: state.partitionEpoch });
+  }
+
+  /** The removed replicas that had `what`. They count only for a leader whose metadata does not show the removal yet. */
+  #removedHolders(name: string, leaderState: PartitionState | undefined, what: Committed): readonly WatchedBroker[] {
+    return this.options.brokers.filter(({ host, nodeId }) => {
+      const removed = this.#removed.get(`${host} ${name}`);
+      if (removed === undefined || leaderState?.replicas.includes(nodeId) !== true) return false;
+      return leaderState.partitionEpoch < removed.partitionEpoch && reaches(removed.lastBatch, what);
+    });
   }
 
   #look(broker: WatchedBroker, log: ReplicaLog, image: MetadataImage): void {
@@ -131,7 +152,8 @@ export class AcknowledgedRecords {
     if (end <= committed.end) return this.#checkElectable(broker, log, state, committed);
     const more = { end, epoch: log.epochAt((end - 1) as Offset) };
     this.#committed.set(name, more);
-    this.#checkHolders({ topicPartition, name }, state, image, more);
+    const removed = this.#removedHolders(name, broker.image()?.partition(topicId, topicPartition.partition), more);
+    this.#checkHolders({ topicPartition, removed }, state, image, more);
     for (const other of this.options.brokers) {
       const replica = other.replica(topicPartition);
       if (replica?.topicId === topicId) this.#checkElectable(other, replica, state, more);
@@ -139,7 +161,7 @@ export class AcknowledgedRecords {
   }
 
   #checkHolders(
-    { topicPartition, name }: { topicPartition: TopicPartition; name: string },
+    { topicPartition, removed }: { topicPartition: TopicPartition; removed: readonly WatchedBroker[] },
     state: PartitionState,
     image: MetadataImage,
     what: Committed,
@@ -148,9 +170,8 @@ export class AcknowledgedRecords {
     // A leader may not know yet of the replicas that a reassignment adds.
     const needed = Math.min(configuredMinIsr(image, topic), state.replicas.length - state.addingReplicas.length);
     const isSynced = configured(image, topic, 'flush.messages') === '1';
-    const hadWhenRemoved = ({ host }: WatchedBroker): boolean => reaches(this.#removed.get(`${host} ${name}`), what);
     const holders = this.options.brokers.filter(
-      (broker) => isHolder(broker, topicPartition, what, isSynced) || hadWhenRemoved(broker),
+      (broker) => isHolder(broker, topicPartition, what, isSynced) || removed.includes(broker),
     );
     if (isSynced) this.#checkAfterFailedSyncs(topicPartition, state, holders);
     // The leader may count a copy that went down with its machine meanwhile.

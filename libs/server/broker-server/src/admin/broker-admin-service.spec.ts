@@ -88,6 +88,27 @@ describe('BrokerAdminService, on logs', () => {
     });
   });
 
+  it('reports the leader epochs that have records, newest first', async () => {
+    const scene = new BrokerScene();
+    await scene.start(1, 2);
+    scene.createTopic([1, 2]);
+    // Epochs 1 and 4 have no record.
+    for (const [epoch, values] of [['a', 'b'], [], ['c'], ['d', 'e'], []].entries()) {
+      const leader = 1 + (epoch % 2);
+      if (epoch > 0) scene.changePartition({ leader });
+      await scene.time.advance(1000);
+      if (values.length > 0) await scene.produced(leader, values);
+    }
+    const epochStarts = [
+      { epoch: 3, startOffset: 3 },
+      { epoch: 2, startOffset: 2 },
+      { epoch: 0, startOffset: 0 },
+    ];
+    expect(await ask(scene, 1, describeReplicaLogsRpc, { partitions: [partition] })).toMatchObject({
+      logs: [{ lastEpoch: 3, logEndOffset: 5, epochStarts }],
+    });
+  });
+
   it('finds the first record of a time, or the end, where it leads', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
