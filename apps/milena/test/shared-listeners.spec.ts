@@ -224,7 +224,8 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
   it('requires a certificate whatever ssl.client.auth says, and authorizes its user with ACLs', async () => {
     const keys = { ...TLS_KEYS, ...ACL_KEYS, 'listener.name.controller.ssl.client.auth': 'none' };
     const controller = await activeController(keys, 'SSL');
-    for (const stranger of [{}, tlsAs()]) await expect(client(controller, stranger)).rejects.toThrow();
+    for (const withoutCertificate of [{}, tlsAs()])
+      await expect(client(controller, withoutCertificate)).rejects.toThrow();
     const [admin, operator] = [await client(controller, tlsAs('admin')), await client(controller, tlsAs('operator'))];
     const outcomes = async (): Promise<string[]> => [
       errorName((await operator.request(describeQuorum, metadataLog)).errorCode),

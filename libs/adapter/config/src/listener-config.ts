@@ -78,12 +78,12 @@ function nodeListener(
 ): NodeListener {
   const given = advertised.find((item) => item.name === name);
   const { host, port } = given?.endpoint ?? endpoint;
-  const told = { host: host === '' ? hostname : host, port };
-  if (!isReachableHost(told.host)) {
-    const message = `${name}://${endpointText(told)} is no address others can connect to; name a host, as in advertised.listeners=${name}://${hostname}:${told.port}`;
+  const address = { host: host === '' ? hostname : host, port };
+  if (!isReachableHost(address.host)) {
+    const message = `${name}://${endpointText(address)} is no address others can connect to; name a host, as in advertised.listeners=${name}://${hostname}:${address.port}`;
     report(server, given === undefined ? 'listeners' : 'advertised.listeners', message, problems);
   }
-  if (endpoint.port === 0 || told.port === 0) {
+  if (endpoint.port === 0 || address.port === 0) {
     const key = endpoint.port === 0 ? 'listeners' : 'advertised.listeners';
     report(server, key, `${name} has port 0, which others cannot be told; give it a port`, problems);
   }
@@ -93,7 +93,7 @@ function nodeListener(
     report(server, 'listener.security.protocol.map', message, problems);
   }
   const securityProtocol = SECURITY_PROTOCOLS.find((each) => each === protocol) ?? 'PLAINTEXT';
-  return { name, bind: endpoint, advertised: told, securityProtocol };
+  return { name, bind: endpoint, advertised: address, securityProtocol };
 }
 
 interface RoleNames {

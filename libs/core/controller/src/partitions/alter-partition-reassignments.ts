@@ -135,7 +135,7 @@ function changed(
   return success(partitionChange({ topicId, partitionId: partition, before, target, rules }));
 }
 
-/** Who has every record there is: the in-sync replicas; where nobody is in sync the eligible ones, else the last known ELR (KIP-966). */
+/** The replicas that have every committed record: the ISR, else the ELR, else the last known ELR (KIP-966). */
 function completeReplicas({ isr, elr, lastKnownElr }: PartitionState): readonly number[] {
   if (isr.length > 0) return isr;
   return elr.length > 0 ? elr : lastKnownElr;

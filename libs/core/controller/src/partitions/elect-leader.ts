@@ -31,7 +31,7 @@ export interface ElectionInput {
   readonly uncleanLeader?: number | undefined;
 }
 
-const NOBODY: Elected = { leader: NO_NODE, unclean: false };
+const NO_LEADER: Elected = { leader: NO_NODE, unclean: false };
 
 /**
  * Elects a leader by KRaft's rules. A replica can be elected when it is in the ISR, or in the ELR while the ISR is empty,
@@ -60,14 +60,14 @@ export function electLeader(input: ElectionInput): Elected {
   if (replicas.length === 1 && rules.elrEnabled && replicas.every(canServe)) {
     return unclean(preferred);
   }
-  if (kind === 'PREFERRED' || (kind === 'ONLINE' && !rules.uncleanAllowed)) return NOBODY;
+  if (kind === 'PREFERRED' || (kind === 'ONLINE' && !rules.uncleanAllowed)) return NO_LEADER;
   const active = replicas.filter((id) => rules.isActive(id));
-  if (kind === 'ONLINE' && rules.elrEnabled && active.length > 1) return NOBODY;
+  if (kind === 'ONLINE' && rules.elrEnabled && active.length > 1) return NO_LEADER;
   return unclean(active.find((id) => id === uncleanLeader) ?? active[0]);
 }
 
 function unclean(leader: number | undefined): Elected {
-  return leader === undefined ? NOBODY : { leader, unclean: true };
+  return leader === undefined ? NO_LEADER : { leader, unclean: true };
 }
 
 function clean(leader: number): Elected {

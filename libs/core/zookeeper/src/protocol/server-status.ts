@@ -50,8 +50,9 @@ export function statText(status: ServerStatus): string {
 /** The answer to `cons`: the clients and their sessions. */
 export function consText({ clients }: Pick<ServerStatus, 'clients'>): string {
   const lines = clients.map(({ address, queued, received, sent, session, statistics }) => {
-    const told = session === undefined ? '' : `,sid=${sessionIdText(session.id)}${statistics.text(session.timeoutMs)}`;
-    return ` /${address}[1](queued=${queued},recved=${received},sent=${sent}${told})\n`;
+    const sessionFields =
+      session === undefined ? '' : `,sid=${sessionIdText(session.id)}${statistics.text(session.timeoutMs)}`;
+    return ` /${address}[1](queued=${queued},recved=${received},sent=${sent}${sessionFields})\n`;
   });
   return `${lines.join('')}\n`;
 }

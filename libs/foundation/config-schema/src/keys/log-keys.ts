@@ -145,7 +145,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit. A negative value sets no limit.',
+    doc: 'Size of a partition above which its oldest closed segments are deleted. A negative value sets no limit.',
   },
   'log.retention.check.interval.ms': {
     type: 'long',

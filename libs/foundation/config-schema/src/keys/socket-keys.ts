@@ -14,7 +14,7 @@ export const SOCKET_KEYS = {
     type: 'list',
     scope: 'both',
     update: 'read-only',
-    doc: 'What others are told to connect to, as NAME://host:port separated by commas; a listener not named here is advertised as it listens. The host name of the machine replaces an empty host, and the wildcard address of a controller listener.',
+    doc: 'The addresses that clients and other nodes connect to, as NAME://host:port separated by commas; a listener not named here is advertised as it listens. The host name of the machine replaces an empty host, and the wildcard address of a controller listener.',
   },
   'listener.security.protocol.map': {
     type: 'string',

@@ -189,7 +189,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted; below 0 for no limit. A negative value sets no limit.',
+    doc: 'Size of a partition above which its oldest closed segments are deleted. A negative value sets no limit.',
   },
   'retention.ms': {
     type: 'long',

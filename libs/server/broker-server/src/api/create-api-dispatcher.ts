@@ -92,7 +92,7 @@ async function carryOut<Parts>(
     turn,
     trace: span?.context,
   };
-  // Strangers are all one user and may name any client id: they would spend the quotas of others.
+  // Unauthenticated clients share one principal and can send any client id, so they would use up the quotas of others.
   const isCounted = sasl?.isStranger !== true;
   let problem: string | undefined;
   try {

@@ -1,7 +1,7 @@
 import { electLeadersRpc } from '@milena/cluster-protocol';
 import { electLeaders, type ElectLeadersRequest, type PartitionOutcomes } from '@milena/controller';
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
-import { NO_NODE } from '@milena/model';
+import { NO_NODE, topicPartitionName } from '@milena/model';
 import { requestReplicaLogs, type LogComparison } from '../request-replica-logs';
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
@@ -34,9 +34,14 @@ function comparisonsFor(image: MetadataImage, request: ElectLeadersRequest): rea
   const { electionType, validateOnly, topics } = request;
   if (electionType !== 'UNCLEAN' || validateOnly) return [];
   const requested =
-    topics && new Set(topics.flatMap(({ name, partitions }) => partitions.map((index) => `${name}-${index}`)));
+    topics &&
+    new Set(
+      topics.flatMap(({ name, partitions }) =>
+        partitions.map((partition) => topicPartitionName({ topic: name, partition })),
+      ),
+    );
   return [...image.hostedPartitions(NO_NODE, 'leader')].flatMap(({ topic: { name }, partition, state }) => {
-    if (requested !== undefined && !requested.has(`${name}-${partition}`)) return [];
+    if (requested !== undefined && !requested.has(topicPartitionName({ topic: name, partition }))) return [];
     const brokerIds = state.replicas.filter((id) => isActiveBroker(image.broker(id)));
     return brokerIds.length > 1 ? [{ topic: name, partition, brokerIds }] : [];
   });

@@ -34,7 +34,7 @@ export interface CommitDeliveryOptions {
   onFatal(error: unknown): void;
 }
 
-/** Delivery from `log` and `snapshots`. What a listener throws goes to `onFatal`, and nothing more is told. */
+/** Delivers from `log` and `snapshots`. If a listener throws, the error goes to `onFatal` and delivery stops. */
 export function createCommitDelivery(options: CommitDeliveryOptions): CommitDelivery {
   const { log, snapshots, timers, onFatal } = options;
   const progresses: ListenerProgress[] = [];

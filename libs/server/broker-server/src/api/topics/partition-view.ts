@@ -1,4 +1,4 @@
-import type { MetadataImage, PartitionState, TopicImage } from '@milena/metadata';
+import { hasDirectory, type MetadataImage, type PartitionState, type TopicImage } from '@milena/metadata';
 import { errorCode, NO_NODE, ZERO_UUID } from '@milena/model';
 import { clientEndpoint } from '../cluster/client-endpoints';
 
@@ -40,17 +40,15 @@ export class PartitionViews {
       leaderEpoch,
       replicaNodes: replicas,
       isrNodes: isr,
-      offlineReplicas: replicas.filter((id, index) => !this.#online(id) || !this.#hasDirectory(id, directories[index])),
+      offlineReplicas: replicas.filter(
+        (id, index) => !this.#online(id) || !hasDirectory(this.image.broker(id), directories[index] ?? ZERO_UUID),
+      ),
     };
   }
 
   #leaderError(leader: number): 'LEADER_NOT_AVAILABLE' | 'LISTENER_NOT_FOUND' {
     const broker = this.image.broker(leader);
     return broker === undefined || broker.fenced ? 'LEADER_NOT_AVAILABLE' : 'LISTENER_NOT_FOUND';
-  }
-
-  #hasDirectory(id: number, directory = ZERO_UUID): boolean {
-    return directory === ZERO_UUID || this.image.broker(id)?.directoryIds.includes(directory) === true;
   }
 
   #online(id: number): boolean {
