@@ -16,6 +16,11 @@ export interface VirtualTime {
   readonly timers: Timers;
   /** Milliseconds passed since the start; may have a fraction. */
   nowMs(): number;
+  /**
+   * Schedules `run` for exactly `atMs` (now, if that is in the past). Unlike with `timers.after`, neither the time nor the
+   * order depends on when the call is made: these events run before timers of the same time, lowest `rank` first.
+   */
+  at(atMs: number, rank: number, run: () => void): void;
   /** Count of timers that have not fired; cancelled ones count until their time has come. */
   pending(): number;
   /** Lets every promise continuation run that is ready. Time does not pass. */
@@ -73,6 +78,11 @@ class HeapTime implements VirtualTime {
 
   nowMs(): number {
     return this.#nowMs;
+  }
+
+  at(atMs: number, rank: number, run: () => void): void {
+    const sequence = Number.MIN_SAFE_INTEGER + rank;
+    if (atMs < Infinity) this.#heap.push({ atMs: Math.max(atMs, this.#nowMs), sequence, run });
   }
 
   pending(): number {

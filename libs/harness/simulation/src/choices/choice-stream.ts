@@ -29,12 +29,13 @@ function rounded(ms: number): number {
   return Math.ceil(ms * 1000) / 1000;
 }
 
-/** A stream whose actions are drawn. */
+/** A stream whose actions are drawn. Of two streams that act at the same time, the one with the lower `rank` is first. */
 export function drawnStream<A extends { readonly do: string }>(
   time: VirtualTime,
+  rank: number,
   record: Recorder<A>,
 ): ChoiceStream<A> {
-  const wait = new Wait(time);
+  const wait = new Wait(time, rank);
   return {
     isScripted: false,
     async next(pauseMs, draw) {
@@ -55,7 +56,7 @@ export function drawnStream<A extends { readonly do: string }>(
     },
     after(delayMs, draw, perform) {
       const atMs = rounded(time.nowMs() + delayMs);
-      time.timers.after(atMs - time.nowMs(), () => {
+      time.at(atMs, rank, () => {
         const action = wait.isOver ? undefined : draw();
         if (action === undefined) return;
         record(atMs, action);
@@ -69,10 +70,11 @@ export function drawnStream<A extends { readonly do: string }>(
 /** A stream of exactly these actions, which are in order of time. */
 export function scriptedStream<A extends { readonly do: string }>(
   time: VirtualTime,
+  rank: number,
   record: Recorder<A>,
   actions: readonly Action[],
 ): ChoiceStream<A> {
-  const wait = new Wait(time);
+  const wait = new Wait(time, rank);
   const left = [...actions];
   const take = ({ atMs, by: _by, ...facts }: Action): A => {
     const action = facts as unknown as A;
@@ -104,12 +106,15 @@ class Wait {
   isOver = false;
   #wake: (() => void) | undefined;
 
-  constructor(private readonly time: VirtualTime) {}
+  constructor(
+    private readonly time: VirtualTime,
+    private readonly rank: number,
+  ) {}
 
   until(atMs: number): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
-      this.time.timers.after(atMs - this.time.nowMs(), resolve);
+      this.time.at(atMs, this.rank, resolve);
     });
   }
 

@@ -42,8 +42,32 @@ describe('the actions of an actor', () => {
     const { done, made } = await act();
     const again = await act({ settings: {}, actions: JSON.parse(JSON.stringify(made.actions)) });
     expect(again.made).toEqual(made);
-    expect(again.done.map(([, what]) => what)).toEqual(done.map(([, what]) => what));
-    again.done.forEach(([atMs], index) => expect(atMs).toBeCloseTo(done[index]![0], 6));
+    expect(again.done).toEqual(done);
+  });
+
+  it('are replayed at exactly the same times and in the same order, however many empty draws preceded them', async () => {
+    const play = async (script?: Script) => {
+      const time = createVirtualTime();
+      const choices = new Choices(time, script);
+      const performed: [string, number][] = [];
+      const actor = async (name: string, pauseMs: number, drawsPerAction: number): Promise<void> => {
+        const stream = choices.stream<Deed>(name);
+        let draws = 0;
+        const draw = () => ((draws += 1) % drawsPerAction === 0 ? ({ do: 'create', what: draws } as const) : undefined);
+        while (await stream.next(() => pauseMs, draw)) performed.push([name, time.nowMs()]);
+      };
+      // The first two actors act at the same times. The third has pauses that floating point cannot represent.
+      void Promise.all([
+        actor('often', 1, 8),
+        actor('seldom', 4, 2),
+        actor('odd', 0.7, 7),
+        actor('brief', 0.0004, 900),
+      ]);
+      await time.advance(20);
+      return { performed, made: choices.made };
+    };
+    const drawn = await play();
+    expect((await play({ settings: {}, actions: drawn.made.actions })).performed).toEqual(drawn.performed);
   });
 
   it('keep their times when others are left out', async () => {

@@ -9,6 +9,7 @@ import type { Action, ChoicesMade, Script, Setting } from './script';
 export class Choices {
   readonly #settings: Setting[] = [];
   readonly #actions: Action[] = [];
+  #streams = 0;
 
   constructor(
     private readonly time: VirtualTime,
@@ -37,9 +38,10 @@ export class Choices {
   /** The actions of the actor with this name. */
   stream<A extends { readonly do: string }>(by: string): ChoiceStream<A> {
     const record = (atMs: number, action: A): void => void this.#actions.push({ atMs, by, ...action });
-    if (this.script === undefined) return drawnStream(this.time, record);
+    const rank = this.#streams++;
+    if (this.script === undefined) return drawnStream(this.time, rank, record);
     const own = this.script.actions.filter((action) => action.by === by);
     const inOrder = own.toSorted((left, right) => left.atMs - right.atMs);
-    return scriptedStream(this.time, record, inOrder);
+    return scriptedStream(this.time, rank, record, inOrder);
   }
 }
