@@ -4,6 +4,8 @@ import { createProgram } from './program';
 
 /** Runs the command line: data on stdout, messages on stderr; the exit codes are those of CommandFailure. */
 async function main(): Promise<void> {
+  // Formatted log directories contain SCRAM credentials: other users of the machine get no access to any new file.
+  process.umask(process.umask(0o077) | 0o007);
   // `milena ... | head` has read enough; that is no failure of ours, and what would go on for ever has no reader any more.
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code !== 'EPIPE') throw error;

@@ -51,7 +51,7 @@ async function rotate({ folder, addresses }, load) {
     until('records', 30_000, () => load.rows().length > from + count);
   await acknowledges(400);
   const said = load.output().length;
-  const renewed = await folder.certificate('node-1', '--role', 'broker', '--role', 'controller');
+  const renewed = await folder.certificate('node-1', '--role', 'broker', '--role', 'controller', '--force');
   for (const address of addresses)
     await until(`the new certificate at ${address}`, 10_000, async () => {
       const socket = connect({

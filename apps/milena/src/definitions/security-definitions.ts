@@ -17,6 +17,7 @@ export function addSecurity(program: Command): void {
       'replicas of the internal topics; groups and transactions wait for that many brokers',
       count,
     )
+    .option('--no-server', 'create only the certificate authority (CA) and the files of the administrator')
     .action(async (folder, options) => (await init()).initCommand(folder, options));
   program
     .command('certificate')
@@ -26,6 +27,7 @@ export function addSecurity(program: Command): void {
     .option('--host <host>', `of a node: ${HOSTS}`, repeated, [])
     .option('--role <role>', 'controller, broker, gateway, zookeeper or operator; may be repeated', repeated, [])
     .option('--days <n>', 'how long it counts', count, 365)
+    .option('--force', 'replace <name>.pem if it exists, as when you renew a certificate')
     .action(async (folder, name, options) => (await init()).certificateCommand(folder, name, options));
   addUser(program.command('user').description('users with passwords'));
   addAcl(program.command('acl').description('who may do what'));

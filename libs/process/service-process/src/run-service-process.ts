@@ -73,6 +73,8 @@ export interface ServiceProcessOptions {
 /** The whole main program of a service. What is wrong with command line or configuration ends it with exit code 2. */
 export function runServiceProcess(options: ServiceProcessOptions): void {
   const { service, role, argv, environment } = options;
+  // Every node's metadata log contains SCRAM credentials: other users of the machine get no access to any new file.
+  process.umask(process.umask(0o077) | 0o007);
   const parsed = serviceArguments(argv.slice(2));
   if (!parsed.ok) return end(service, [parsed.problem], 2);
   const { file, overrides, pretty, version } = parsed.value;

@@ -1,7 +1,7 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { initCommand } from './init';
+import { certificateCommand, initCommand } from './init';
 
 describe('milena init', () => {
   const output = { write: () => undefined };
@@ -28,5 +28,47 @@ describe('milena init', () => {
   it('writes no factor by default, so that cluster health reports the single replica when brokers join', async () => {
     await initCommand(folder, { host: [] }, output);
     expect(replicationKeys()).toBeNull();
+  });
+
+  const mode = (name: string) => statSync(join(folder, name)).mode & 0o777;
+
+  it('restricts an existing directory to its owner, because the metadata log in it has SCRAM credentials', async () => {
+    chmodSync(folder, 0o755);
+    await initCommand(folder, { host: [] }, output);
+    expect(mode('.')).toBe(0o700);
+  });
+
+  it('creates only the CA and the files of the administrator with --no-server', async () => {
+    await initCommand(folder, { host: [], server: false }, output);
+    expect(readdirSync(folder).join(' ')).toBe(
+      'admin.kcat.conf admin.properties ca.crt ca.key operator.pem operator.properties',
+    );
+  });
+
+  it('rejects the options of a server together with --no-server', async () => {
+    await expect(initCommand(folder, { host: ['a'], server: false }, output)).rejects.toThrow('--no-server');
+    expect(readdirSync(folder)).toEqual([]);
+  });
+
+  describe('followed by milena certificate', () => {
+    const options = { host: [], role: [], days: 1 };
+    const operatorKey = () => readFileSync(join(folder, 'operator.pem'), 'utf8');
+    beforeEach(() => initCommand(folder, { host: [], server: false }, output));
+
+    it('replaces an existing key only with --force', async () => {
+      const before = operatorKey();
+      await expect(certificateCommand(folder, 'operator', options, output)).rejects.toThrow(
+        /operator\.pem already exists.*--force/,
+      );
+      expect(operatorKey()).toBe(before);
+      await certificateCommand(folder, 'operator', { ...options, force: true }, output);
+      expect(operatorKey()).not.toBe(before);
+    });
+
+    it('does not inherit the permissions of a leftover temporary file', async () => {
+      writeFileSync(join(folder, 'alice.pem.new'), '', { mode: 0o644 });
+      await certificateCommand(folder, 'alice', options, output);
+      expect(mode('alice.pem')).toBe(0o600);
+    });
   });
 });

@@ -16,18 +16,40 @@ export interface InitOptions {
   readonly host: readonly string[];
   /** Replication factor of the internal topics. Unset, a broker lowers the default to the number of registered brokers. */
   readonly replicationFactor?: number;
+  /** False with `--no-server`: only the certificate authority (CA) and the files of the administrator are created. */
+  readonly server?: boolean;
 }
+
+/** Options of `milena certificate`. */
+export interface CertificateOptions {
+  readonly host: readonly string[];
+  readonly role: readonly string[];
+  readonly days: number;
+  /** Whether an existing key and certificate may be replaced. */
+  readonly force?: boolean;
+}
+
+interface Output {
+  write(text: string): unknown;
+}
+
+const CA_ADVICE =
+  'Clients need ca.crt. Keep ca.key off the servers: it can issue a certificate for any user or role.\n';
 
 /** `milena init`: with a host the node listens to the network, else on loopback. */
 export async function initCommand(
   path: string,
-  { host: hosts, replicationFactor }: InitOptions,
-  output: { write(text: string): unknown } = process.stdout,
+  { host: hosts, replicationFactor, server = true }: InitOptions,
+  output: Output = process.stdout,
 ): Promise<void> {
+  if (!server && (hosts.length > 0 || replicationFactor !== undefined))
+    throw new CommandFailure(2, '--host and --replication-factor configure a server; omit them with --no-server');
   if (existsSync(path) && readdirSync(path).length > 0)
     throw new CommandFailure(1, `${path} is not empty; name a new folder`);
   const folder = new SecurityFolder(path);
   const password = await folder.make();
+  if (!server)
+    return void output.write(`The password of admin is in ${folder.path('admin.properties')}.\n${CA_ADVICE}`);
   await folder.issue('node-1', { roles: ROLES, hosts: [...hosts, ...OWN_MACHINE] });
   const [host = '127.0.0.1'] = hosts;
   const listeners = (ports: Readonly<Record<string, number>>, at = hosts.length > 0 ? '' : host): string =>
@@ -65,22 +87,25 @@ export async function initCommand(
   milena topic list --command-config ${folder.path('admin.properties')}
   kcat -F ${folder.path('admin.kcat.conf')} -b ${host} -L
 
-Clients need ca.crt. Whoever has ca.key can be anybody: no server needs it.
-`);
+${CA_ADVICE}`);
 }
 
 /** `milena certificate`. */
 export async function certificateCommand(
   path: string,
   name: string,
-  { host, role, days }: { readonly host: readonly string[]; readonly role: readonly string[]; readonly days: number },
+  { host, role, days, force = false }: CertificateOptions,
+  output: Output = process.stdout,
 ): Promise<void> {
   const folder = new SecurityFolder(path);
   if (!existsSync(folder.path('ca.key'))) throw new CommandFailure(3, `${path} has no ca.key; milena init makes one`);
   if (!/^\w[\w.@-]{0,63}$/.test(name)) throw new CommandFailure(2, 'a name has up to 64 letters, digits and . @ _ -');
   const roles = SERVICE_ROLES.filter((each) => role.includes(each));
   if (roles.length < new Set(role).size) throw new CommandFailure(2, `a role is one of ${SERVICE_ROLES.join(', ')}`);
+  const file = folder.path(`${name}.pem`);
+  if (!force && existsSync(file))
+    throw new CommandFailure(1, `${file} already exists; add --force to replace its key and certificate`);
   const isNode = ROLES.some((each) => role.includes(each));
   await folder.issue(name, { roles, days, hosts: [...host, ...(isNode ? OWN_MACHINE : [])] });
-  process.stdout.write(`${folder.path(`${name}.pem`)}\n`);
+  output.write(`${file}\n`);
 }

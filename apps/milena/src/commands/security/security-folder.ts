@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { roleUri, type ServiceRole } from '@milena/security';
@@ -25,17 +25,22 @@ export class SecurityFolder {
     return resolve(this.folder, name);
   }
 
-  /** Whole or not at all, as a server that reads it again wants it. */
+  /** Replaces a file atomically, because a running server reloads it. */
   write(name: string, content: string | Readonly<Record<string, string>>): void {
-    writeFileSync(this.path(`${name}.new`), typeof content === 'string' ? content : propertiesText(content), {
+    const temporary = this.path(`${name}.new`);
+    // The mode applies only to a file that is created.
+    rmSync(temporary, { force: true });
+    writeFileSync(temporary, typeof content === 'string' ? content : propertiesText(content), {
       mode: 0o600,
+      flag: 'wx',
     });
-    renameSync(this.path(`${name}.new`), this.path(name));
+    renameSync(temporary, this.path(name));
   }
 
   /** Resolves to the password of `admin`. */
   async make(): Promise<string> {
-    mkdirSync(this.folder, { recursive: true, mode: 0o700 });
+    mkdirSync(this.folder, { recursive: true });
+    chmodSync(this.folder, 0o700);
     const { key, certificate } = await makeAuthority({
       name: `Milena ${newPassword().slice(0, 8)}`,
       days: AUTHORITY_DAYS,
