@@ -23,11 +23,7 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 const storesBy = (keys: Readonly<Record<string, string | undefined>>) =>
-  new KeyStores(
-    (key) => keys[key],
-    silentLogger,
-    () => nowMs,
-  );
+  new KeyStores((key) => keys[key], silentLogger, { nowMs: () => nowMs });
 const storesOf = (own?: KeyPair) =>
   storesBy({
     'ssl.keystore.key': own?.key,

@@ -1,7 +1,9 @@
+import { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { SERVER_KEYS } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
+import { peerCertificate } from './peer-certificate';
 import { pemContent, pkcs12Content, type StoreContent } from './store-content';
 
 /** Gives the text of one of Kafka's `ssl.*` keys, of a listener or a client. */
@@ -65,6 +67,14 @@ function load(keys: SslKeys): Loaded {
   }
 }
 
+/** Optional settings of KeyStores. */
+export interface KeyStoresOptions {
+  /** Gets the URIs in the keystore's certificate at every load, none without a keystore. Throws to reject the keystore. */
+  readonly checkUris?: (uris: readonly string[]) => void;
+  /** Monotonic clock, milliseconds. */
+  readonly nowMs?: () => number;
+}
+
 /** A keystore and a truststore. Connections that are open keep what they began with. */
 export class KeyStores {
   #loaded: Loaded;
@@ -75,26 +85,34 @@ export class KeyStores {
   constructor(
     readonly keys: SslKeys,
     private readonly logger: Logger,
-    private readonly nowMs = (): number => performance.now(),
+    private readonly options: KeyStoresOptions = {},
   ) {
     this.#stamp = this.#stampNow();
-    this.#loaded = load(keys);
+    this.#loaded = this.#load();
   }
 
   /** The same object until a file has changed. */
   current(): Loaded {
-    if (this.nowMs() - this.#lookedAtMs < LOOK_EVERY_MS) return this.#loaded;
-    this.#lookedAtMs = this.nowMs();
+    const nowMs = this.options.nowMs?.() ?? performance.now();
+    if (nowMs - this.#lookedAtMs < LOOK_EVERY_MS) return this.#loaded;
+    this.#lookedAtMs = nowMs;
     const stamp = this.#stampNow();
     if (stamp === this.#stamp) return this.#loaded;
     this.#stamp = stamp;
     try {
-      this.#loaded = load(this.keys);
+      this.#loaded = this.#load();
       this.logger.info('certificates were read again');
     } catch (error) {
       this.logger.error('the certificates from before stay in use', { reason: (error as Error).message });
     }
     return this.#loaded;
+  }
+
+  #load(): Loaded {
+    const loaded = load(this.keys);
+    const { cert } = loaded.options;
+    this.options.checkUris?.(typeof cert === 'string' ? peerCertificate(new X509Certificate(cert)).uris : []);
+    return loaded;
   }
 
   #stampNow(): string {

@@ -8,4 +8,4 @@ export { digestServer } from './sasl/digest-md5';
 export { jaasOptions, parseBearer, parsePlain } from './sasl/first-messages';
 export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';
 export { scramClient, scramServer } from './sasl/scram';
-export { mayCall, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';
+export { mayCall, PROCESS_ROLES, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';

@@ -1,5 +1,8 @@
+/** The values of `process.roles`. */
+export const PROCESS_ROLES = ['controller', 'broker', 'gateway', 'zookeeper'] as const;
+
 /** What a certificate of a service can be for: the roles of processes, and a person who looks after the quorum. */
-export const SERVICE_ROLES = ['controller', 'broker', 'gateway', 'zookeeper', 'operator'] as const;
+export const SERVICE_ROLES = [...PROCESS_ROLES, 'operator'] as const;
 
 /** One of them. */
 export type ServiceRole = (typeof SERVICE_ROLES)[number];
@@ -8,8 +11,6 @@ export type ServiceRole = (typeof SERVICE_ROLES)[number];
 export function roleUri(role: ServiceRole): string {
   return `spiffe://milena/${role}`;
 }
-
-const NODES = ['controller', 'broker', 'gateway', 'zookeeper'] as const;
 
 function rows(service: string, methods: string, roles: readonly ServiceRole[]) {
   return methods.split(' ').map((method) => [`/milena.${service}/${method}`, roles] as const);
@@ -24,7 +25,7 @@ const [RAFT, CONTROLLER, BROKER] = [
 /** Who may call each RPC between services, by its path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
   ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
-  ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', NODES),
+  ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
   ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),
   ...rows(RAFT, 'AddVoter RemoveVoter', ['controller', 'broker', 'gateway', 'operator']),
   ...rows('controller.v1.ControllerLifecycleService', 'RegisterController', ['controller']),

@@ -6,6 +6,7 @@ import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@m
 import { mayCall, principalMapper, roleUri, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
 import { AuditLog } from './audit-log';
+import { callingListener, checkOwnRoles } from './check-own-roles';
 import { Logins } from './logins';
 import { Passwords } from './passwords';
 
@@ -110,12 +111,12 @@ export class NodeSecurity {
     };
   }
 
-  /** For calls to other services. */
+  /** For calls to other services. Every process calls this when it starts; throws if its certificate lacks one of its roles. */
   calling(): Pick<GrpcConnectorOptions, 'tls'> {
-    const { serviceListeners, security, server } = this.config;
-    const listener = serviceListeners.find((name) => security(name).hasTls);
-    if (listener === undefined || server.string('inter.service.plaintext') === 'spoken') return {};
-    const stores = naming(listener, () => this.#serviceStores(listener));
+    const listener = callingListener(this.config);
+    if (listener === undefined) return {};
+    const stores = naming(listener, () => this.#serviceStores(listener, SERVICE_TLS_VERSION));
+    if (this.config.server.string('inter.service.plaintext') === 'spoken') return {};
     const onFailed = this.#onRefused(listener);
     return { tls: { options: (host) => clientOptions(stores, host), onFailed } };
   }
@@ -127,10 +128,9 @@ export class NodeSecurity {
   #sharedHandshake(listener: string): Handshake {
     const { hasTls, hasSasl, clientAuth, keys } = this.config.security(listener);
     const versions = [...keys().list('ssl.enabled.protocols'), SERVICE_TLS_VERSION].join();
-    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? versions : keys().text(key));
     const ofClients = clientAuth === 'none' ? 'optional' : clientAuth;
     const handshake = createHandshake({
-      stores: new KeyStores(text, this.logger.child({ listener })),
+      stores: this.#serviceStores(listener, versions),
       clientAuth: hasTls ? ofClients : 'required',
       protocols: ['h2'],
       principalOf: String,
@@ -153,10 +153,11 @@ export class NodeSecurity {
     return false;
   }
 
-  #serviceStores(listener: string): KeyStores {
+  #serviceStores(listener: string, versions: string): KeyStores {
     const keys = this.config.security(listener).keys();
-    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? SERVICE_TLS_VERSION : keys.text(key));
-    return new KeyStores(text, this.logger.child({ listener }));
+    const text: SslKeys = (key) => (key === 'ssl.enabled.protocols' ? versions : keys.text(key));
+    const checkUris = (uris: readonly string[]): void => checkOwnRoles(this.config, listener, uris);
+    return new KeyStores(text, this.logger.child({ listener }), { checkUris });
   }
 
   #onRefused(listener: string): (facts: object) => void {

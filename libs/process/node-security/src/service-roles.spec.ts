@@ -1,0 +1,142 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { loadConfig } from '@milena/config';
+import { silentLogger, type Channel } from '@milena/platform';
+import { createGrpcConnector, createGrpcServer } from '@milena/rpc';
+import { roleUri, type ServiceRole } from '@milena/security';
+import { issueCertificate, makeAuthority } from '@milena/tls';
+import { NodeSecurity } from './node-security';
+
+jest.setTimeout(60_000);
+
+const HOST = '127.0.0.1';
+const folder = mkdtempSync(join(tmpdir(), 'milena-roles-'));
+const pem = (name: string): string => join(folder, `${name}.pem`);
+const opened: (() => unknown)[] = [];
+
+beforeAll(async () => {
+  const ca = await makeAuthority({ name: 'ca', days: 1 });
+  writeFileSync(pem('ca'), ca.certificate);
+  const issue = async (role: ServiceRole): Promise<void> => {
+    const request = { name: role, days: 1, hosts: [HOST], uris: [roleUri(role)] };
+    const { key, certificate } = await issueCertificate(ca, request);
+    writeFileSync(pem(role), key + certificate);
+  };
+  await Promise.all([issue('controller'), issue('broker')]);
+});
+afterEach(async () => {
+  jest.restoreAllMocks();
+  for (const close of opened.splice(0).reverse()) await close();
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function load(keys: readonly string[]): NodeSecurity {
+  const overrides = [
+    ...['node.id=1', `log.dirs=${folder}`, 'listener.security.protocol.map=CONTROLLER:SSL,INTERNAL:SSL'],
+    ...['ssl.keystore.type=PEM', 'ssl.truststore.type=PEM', `ssl.truststore.location=${pem('ca')}`],
+    ...keys,
+  ];
+  const loaded = loadConfig({ environment: {}, hostname: HOST, overrides });
+  if (!loaded.ok) throw new Error(loaded.problems.join('\n'));
+  return new NodeSecurity(loaded.config, silentLogger);
+}
+
+const INTERNAL = `INTERNAL://${HOST}:9094`;
+
+/** A node with these process.roles and the certificate of that name. */
+function node(roles: string, certificate: string | undefined, ...more: string[]): NodeSecurity {
+  const listeners = [
+    ...(roles.includes('controller') ? [`CONTROLLER://${HOST}:9093`] : []),
+    ...(roles.includes('broker') ? [INTERNAL] : []),
+  ];
+  return load([
+    ...[`process.roles=${roles}`, 'controller.listener.names=CONTROLLER', 'inter.broker.listener.name=INTERNAL'],
+    `controller.quorum.bootstrap.servers=${HOST}:9093`,
+    ...(listeners.length > 0 ? [`listeners=${listeners.join()}`] : []),
+    ...(certificate === undefined ? [] : [`ssl.keystore.location=${pem(certificate)}`]),
+    ...more,
+  ]);
+}
+
+const zookeeperModeBroker = (certificate: string): NodeSecurity =>
+  load([
+    ...[`zookeeper.connect=${HOST}:2181`, `listeners=${INTERNAL}`, 'inter.broker.listener.name=INTERNAL'],
+    `ssl.keystore.location=${pem(certificate)}`,
+  ]);
+
+const VOTE = '/milena.raft.v1.RaftService/Vote';
+const READ_INDEX = '/milena.raft.v1.RaftService/ReadIndex';
+const RAFT_FETCH = '/milena.raft.v1.RaftService/Fetch';
+const ALTER_PARTITION = '/milena.controller.v1.ControllerService/AlterPartition';
+const WRITE_MARKERS = '/milena.transaction.v1.TransactionService/WriteMarkers';
+
+/** A channel from `caller` to a listener of `callee` that echoes every request, and the requests that it received. */
+async function connect(caller: NodeSecurity, callee: NodeSecurity, listener: string) {
+  const server = createGrpcServer({ host: HOST, port: 0, ...callee.serving(listener) });
+  const received: Uint8Array[] = [];
+  for (const method of [VOTE, READ_INDEX, ALTER_PARTITION, WRITE_MARKERS])
+    server.unary(method, (request) => {
+      received.push(request);
+      return Promise.resolve({ ok: true, value: request });
+    });
+  server.stream(RAFT_FETCH, (stream) => ({
+    onMessage(request) {
+      received.push(request);
+      stream.send(request);
+    },
+    onClosed() {},
+  }));
+  const channel = createGrpcConnector(caller.calling()).connect(await server.start(), 'spec');
+  opened.push(
+    () => server.stop(),
+    () => channel.close(),
+  );
+  return { channel, received };
+}
+
+/** Resolves to `ok`, or to the message of the failure. */
+async function call(channel: Channel, method: string): Promise<string> {
+  const outcome = await channel.unary(method, Buffer.from('request'), { timeoutMs: 30_000 });
+  return outcome.ok ? 'ok' : outcome.error.message;
+}
+
+describe('the certificate of a node', () => {
+  it.each([
+    ['broker,controller', 'broker', 'controller', '--role controller --role broker'],
+    ['broker,controller', 'controller', 'broker', '--role controller --role broker'],
+    ['controller', 'broker', 'controller', '--role controller'],
+    ['broker', 'controller', 'broker', '--role broker'],
+    ['gateway', 'broker', 'gateway', '--role gateway'],
+    ['zookeeper', 'broker', 'zookeeper', '--role zookeeper'],
+  ])('with process.roles=%s is rejected if it has only the %s role', (roles, certificate, missing, options) => {
+    expect(() => node(roles, certificate).calling()).toThrow(
+      new RegExp(
+        `${certificate}.pem lacks the ${missing} role .* milena certificate <folder> <name> ${options} --host`,
+      ),
+    );
+  });
+
+  it('is required, in ZooKeeper mode too, and from the first step of enabling TLS', () => {
+    expect(() => node('gateway', undefined).calling()).toThrow('lacks the gateway role');
+    expect(() => zookeeperModeBroker('controller').calling()).toThrow('lacks the broker role');
+    expect(() => node('gateway', 'broker', 'inter.service.plaintext=spoken').calling()).toThrow('the gateway role');
+    expect(node('broker', 'broker', 'inter.service.plaintext=spoken').calling()).toEqual({});
+  });
+
+  it('needs the broker role in a separate keystore of the inter-broker listener', () => {
+    const broker = node('broker', 'broker', `listener.name.internal.ssl.keystore.location=${pem('controller')}`);
+    broker.calling();
+    expect(() => broker.serving('INTERNAL')).toThrow(/^listener INTERNAL: .* lacks the broker role/);
+  });
+
+  it('stays in use, for calls in both directions, when its file is replaced by one without the role', async () => {
+    writeFileSync(pem('renewed'), readFileSync(pem('controller')));
+    const controller = node('controller', 'renewed');
+    const { channel } = await connect(controller, controller, 'CONTROLLER');
+    writeFileSync(pem('renewed'), `${readFileSync(pem('broker'), 'utf8')}\n`);
+    const now = performance.now.bind(performance);
+    jest.spyOn(performance, 'now').mockImplementation(() => now() + 2_000);
+    expect(await call(channel, VOTE)).toBe('ok');
+  });
+});
