@@ -58,6 +58,8 @@ export class GrpcChannel implements Channel {
   readonly #cancels = new Set<() => void>();
   readonly #callers = new Map<string, FramedCaller>();
   #client: Client | undefined;
+  /** The URI that the connections of `#client` require in the server's certificate. */
+  #serverUri: string | undefined;
   #closed = false;
 
   constructor(
@@ -92,7 +94,7 @@ export class GrpcChannel implements Channel {
 
   #grpcUnary(method: string, request: Uint8Array, { timeoutMs, trace, callId }: CallOptions): Promise<UnaryOutcome> {
     return new Promise((resolve) => {
-      const client = this.#currentClient();
+      const client = this.#currentClient(method);
       let over = false;
       const finish = (outcome: UnaryOutcome): void => {
         if (over) return;
@@ -149,7 +151,7 @@ export class GrpcChannel implements Channel {
   }
 
   #openGrpcStream(method: string, handlers: StreamHandlers, settings: ClientStreamSettings): ChannelStream {
-    const client = this.#currentClient();
+    const client = this.#currentClient(method);
     if (!(client instanceof Client)) {
       setImmediate(() => handlers.onClosed(client));
       return { send() {}, end() {}, cancel() {} };
@@ -175,12 +177,15 @@ export class GrpcChannel implements Channel {
   }
 
   /** The client to use, or why there is none: the channel is closed, or grpc-js cannot read the endpoint's host. */
-  #currentClient(): Client | ChannelFailure {
+  #currentClient(method: string): Client | ChannelFailure {
     if (this.#closed) return CANCELLED;
     const { tls, channelOptions } = this.settings;
-    if (this.#client !== undefined && isIdle(this.#client)) this.#drop(this.#client);
+    const serverUri = tls?.serverUri?.(method);
+    if (this.#client !== undefined && (isIdle(this.#client) || serverUri !== this.#serverUri)) this.#drop(this.#client);
+    this.#serverUri = serverUri;
+    const target = { endpoint: this.endpoint, method };
     try {
-      this.#client ??= new Client(endpointText(this.endpoint), clientCredentials(this.endpoint, tls), channelOptions);
+      this.#client ??= new Client(endpointText(this.endpoint), clientCredentials(target, tls), channelOptions);
       return this.#client;
     } catch (error) {
       // A host may come from a peer; one that does not parse is no better than one that does not resolve.

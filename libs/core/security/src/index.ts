@@ -8,4 +8,5 @@ export { digestServer } from './sasl/digest-md5';
 export { jaasOptions, parseBearer, parsePlain } from './sasl/first-messages';
 export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';
 export { scramClient, scramServer } from './sasl/scram';
+export { serverRole } from './server-role';
 export { mayCall, PROCESS_ROLES, roleUri, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from './service-callers';

@@ -3,7 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { Logger } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@milena/rpc';
-import { mayCall, principalMapper, roleUri, type Audit } from '@milena/security';
+import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
 import { AuditLog } from './audit-log';
 import { callingListener, checkOwnRoles } from './check-own-roles';
@@ -118,7 +118,9 @@ export class NodeSecurity {
     const stores = naming(listener, () => this.#serviceStores(listener, SERVICE_TLS_VERSION));
     if (this.config.server.string('inter.service.plaintext') === 'spoken') return {};
     const onFailed = this.#onRefused(listener);
-    return { tls: { options: (host) => clientOptions(stores, host), onFailed } };
+    const mode = this.config.zookeeper === undefined ? 'kraft' : 'zookeeper';
+    const serverUri = (method: string): string => roleUri(serverRole(method, mode));
+    return { tls: { options: (host) => clientOptions(stores, host), serverUri, onFailed } };
   }
 
   /**

@@ -101,6 +101,18 @@ async function call(channel: Channel, method: string): Promise<string> {
   return outcome.ok ? 'ok' : outcome.error.message;
 }
 
+/** Like `call`, on a framed stream. */
+function fetch(channel: Channel): Promise<string | undefined> {
+  return new Promise((resolve) => {
+    const stream = channel.openStream(RAFT_FETCH, {
+      borrowsMessages: true,
+      onMessage: () => resolve('ok'),
+      onClosed: (failure) => resolve(failure?.message),
+    });
+    stream.send(Buffer.from('request'));
+  });
+}
+
 describe('the certificate of a node', () => {
   it.each([
     ['broker,controller', 'broker', 'controller', '--role controller --role broker'],
@@ -138,5 +150,29 @@ describe('the certificate of a node', () => {
     const now = performance.now.bind(performance);
     jest.spyOn(performance, 'now').mockImplementation(() => now() + 2_000);
     expect(await call(channel, VOTE)).toBe('ok');
+  });
+});
+
+describe('a caller', () => {
+  it.each(['https', ''])(
+    'sends nothing to a broker at the address of a controller, with ssl.endpoint.identification.algorithm=%s',
+    async (algorithm) => {
+      const caller = node('broker', 'broker', `ssl.endpoint.identification.algorithm=${algorithm}`);
+      const { channel, received } = await connect(caller, node('broker', 'broker'), 'INTERNAL');
+      expect(await call(channel, READ_INDEX)).toContain('lacks URI:spiffe://milena/controller');
+      expect(await fetch(channel)).toContain('lacks URI:spiffe://milena/controller');
+      expect(received).toEqual([]);
+    },
+  );
+
+  it('does not call a controller as a broker, also over a connection that is open', async () => {
+    const { channel } = await connect(node('broker', 'broker'), node('controller', 'controller'), 'CONTROLLER');
+    expect([await call(channel, READ_INDEX), await fetch(channel)]).toEqual(['ok', 'ok']);
+    expect(await call(channel, WRITE_MARKERS)).toContain('lacks URI:spiffe://milena/broker');
+  });
+
+  it('expects a broker as the controller in ZooKeeper mode', async () => {
+    const { channel } = await connect(zookeeperModeBroker('broker'), zookeeperModeBroker('broker'), 'INTERNAL');
+    expect(await call(channel, ALTER_PARTITION)).toBe('ok');
   });
 });

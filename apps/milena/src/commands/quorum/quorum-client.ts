@@ -2,6 +2,7 @@ import { errorInfo, parseEndpoint, type Endpoint, type Result } from '@milena/mo
 import { createQuorumLeaderChannel, type QuorumLeaderChannel } from '@milena/raft-driver';
 import type { ResponseFacts } from '@milena/raft';
 import { createGrpcConnector } from '@milena/rpc';
+import { roleUri } from '@milena/security';
 import { CommandFailure } from '../../command-failure';
 import { clientSecurity, type CommandConfig } from '../../kafka/client-security';
 import type { OutputFormat } from '../../output/printer';
@@ -19,9 +20,10 @@ export async function askQuorum<Response extends ResponseFacts & { readonly mess
   { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
   ask: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,
 ): Promise<Response> {
+  const { tls } = clientSecurity({ commandConfig });
   const quorum = createQuorumLeaderChannel({
     platform: storagePlatform(),
-    connector: createGrpcConnector(clientSecurity({ commandConfig })),
+    connector: createGrpcConnector({ ...(tls && { tls: { ...tls, serverUri: () => roleUri('controller') } }) }),
     bootstrap: controllers(bootstrapController),
   });
   try {

@@ -17,10 +17,10 @@ export interface FramedCall extends ClientStreamSettings {
   readonly grpcOnly: GrpcOnlyPeers;
 }
 
-function connectTo({ endpoint, tls }: FramedCall, onread: OnReadOpts): Socket {
+function connectTo({ endpoint, method, tls }: FramedCall, onread: OnReadOpts): Socket {
   try {
     const to = { host: endpoint.host, port: endpoint.port, onread };
-    return tls === undefined ? connect(to) : connectSecurely(endpoint, tls, to);
+    return tls === undefined ? connect(to) : connectSecurely({ endpoint, method }, tls, to);
   } catch (error) {
     // The endpoint comes from a peer, and Node throws on one that cannot be.
     return new Socket().destroy(error as Error);
