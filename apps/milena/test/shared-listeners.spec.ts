@@ -4,6 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
+import { fetchSnapshotRpc } from '@milena/cluster-protocol';
 import { STANDARD_AUTHORIZER } from '@milena/config';
 import {
   apiVersions,
@@ -168,6 +169,26 @@ describe('the only listener of a broker serves clients and replication', () => {
     expect(await call(broker, HEALTH, tlsAs('node'))).toBe('ok');
     expect(await call(broker, HEALTH)).toBe('closed');
   });
+});
+
+it('the controller listener denies a Raft fetch as a voter to a certificate without the controller role', async () => {
+  cluster = new InProcessCluster(TLS_KEYS);
+  await folder.issue('shim', { roles: ['zookeeper'] });
+  const channel = createGrpcConnector(tlsAs('shim')).connect(await cluster.startController(), 'spec');
+  opened.push(channel);
+  const errorAs = async (id: number): Promise<unknown> => {
+    const piece = { epoch: 1_000, snapshotId: { offset: offset(1), epoch: 1 }, position: 0, maxBytes: 1 };
+    const request = fetchSnapshotRpc.encodeRequest({
+      type: 'fetchSnapshot',
+      clusterId: CLUSTER_ID,
+      replica: { id },
+      ...piece,
+    });
+    const outcome = await channel.unary(fetchSnapshotRpc.method, request, { timeoutMs: TIMEOUT_MS });
+    return outcome.ok ? fetchSnapshotRpc.decodeResponse(outcome.value).error : outcome.error;
+  };
+  expect(await errorAs(CONTROLLER_ID)).toBe('CLUSTER_AUTHORIZATION_FAILED');
+  expect(await errorAs(7)).toBe('UNKNOWN_LEADER_EPOCH');
 });
 
 describe.each(['max.connections', 'max.connections.per.ip'])('%s on a shared listener', (limit) => {

@@ -64,11 +64,17 @@ export interface EndQuorumEpochResponse extends ResponseFacts {
   readonly type: 'endQuorumEpoch';
 }
 
+/** The sender of a Fetch or FetchSnapshot request. */
+export interface Fetcher {
+  readonly replica: ReplicaKey;
+  /** Whether the sender is not authorized to act as a voter. The receiver sets this; it is never on the wire. */
+  readonly isObserverOnly?: boolean;
+}
+
 /** Asks for records; the fetch offset of a voter also acknowledges that everything before it is on its disk. */
-export interface FetchRequest {
+export interface FetchRequest extends Fetcher {
   readonly type: 'fetch';
   readonly clusterId: Uuid;
-  readonly replica: ReplicaKey;
   /** The epoch the fetching replica is in (currentLeaderEpoch). */
   readonly epoch: number;
   readonly fetchOffset: Offset;
@@ -106,10 +112,9 @@ export interface FetchResponse extends ResponseFacts {
 }
 
 /** Asks the leader for a piece of a snapshot (KIP-630); counts as contact, acknowledges nothing. */
-export interface FetchSnapshotRequest {
+export interface FetchSnapshotRequest extends Fetcher {
   readonly type: 'fetchSnapshot';
   readonly clusterId: Uuid;
-  readonly replica: ReplicaKey;
   /** The epoch the fetching replica is in. */
   readonly epoch: number;
   readonly snapshotId: OffsetAndEpoch;

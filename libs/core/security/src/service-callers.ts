@@ -25,6 +25,7 @@ const [RAFT, CONTROLLER, BROKER] = [
 /** Who may call each RPC between services, by its path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
   ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
+  // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
   ...rows(RAFT, 'Fetch FetchSnapshot ReadIndex', PROCESS_ROLES),
   ...rows(RAFT, 'DescribeQuorum', SERVICE_ROLES),
   ...rows(RAFT, 'AddVoter RemoveVoter', ['controller', 'broker', 'gateway', 'operator']),

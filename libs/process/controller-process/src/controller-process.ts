@@ -85,6 +85,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     locksLogFolder: !isFolderLocked,
     connector,
     serviceHost: server,
+    voterAccess: security.voterAccess(listener.name),
     endpoint: listener.advertised,
     staticVoters: config.quorum.voters,
     bootstrapServers: config.quorum.bootstrap,

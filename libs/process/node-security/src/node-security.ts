@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
-import type { Logger } from '@milena/platform';
+import type { CallContext, Logger } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@milena/rpc';
 import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
@@ -71,18 +71,19 @@ export class NodeSecurity {
         return true;
       },
       takesPlaintext,
-      admits: (api, { peer: remoteAddress, tls }) => {
-        if (tls === undefined ? takesPlaintext : mayCall(tls.uris, api)) return true;
-        this.audit({
-          event: 'denied',
-          listener,
-          remoteAddress,
-          principal: tls?.principal,
-          api,
-          by: 'the roles of its certificate',
-        });
+      admits: (api, caller) => {
+        if (caller.tls === undefined ? takesPlaintext : mayCall(caller.tls.uris, api)) return true;
+        this.#auditDenial(listener, api, caller);
         return false;
       },
+    };
+  }
+
+  /** Requires the controller role for a Raft fetch as a voter. `serving` has already decided whether plaintext callers are accepted. */
+  voterAccess(listener: string) {
+    return {
+      allows: ({ tls }: CallContext): boolean => tls === undefined || tls.uris.includes(roleUri('controller')),
+      onDenied: (api: string, caller: CallContext): void => this.#auditDenial(listener, api, caller),
     };
   }
 
@@ -153,6 +154,11 @@ export class NodeSecurity {
   #reject(listener: string, { remoteAddress: host = '', remotePort: port = 0 }: Socket, reason: string): false {
     this.#onRefused(listener)({ remoteAddress: `${host.includes(':') ? `[${host}]` : host}:${port}`, reason });
     return false;
+  }
+
+  #auditDenial(listener: string, api: string, { peer: remoteAddress, tls }: CallContext): void {
+    const by = 'the roles of its certificate';
+    this.audit({ event: 'denied', listener, remoteAddress, principal: tls?.principal, api, by });
   }
 
   #serviceStores(listener: string, versions: string): KeyStores {

@@ -1,19 +1,104 @@
 import { fromBinary } from '@bufbuild/protobuf';
 import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { DESCRIPTOR_SET } from '@milena/proto/descriptor-set';
-import { mayCall, roleUri, SERVICE_CALLERS, SERVICE_ROLES } from '@milena/security';
+import { mayCall, roleUri, serverRole, SERVICE_CALLERS, SERVICE_ROLES, type ServiceRole } from '@milena/security';
 
 const callersOf = (method: string) => SERVICE_ROLES.filter((role) => mayCall([roleUri(role)], `/milena.${method}`));
 
+const paths = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64'))
+  .file.filter((file) => /^milena\.(?!admin)/.test(file.package))
+  .flatMap((file) =>
+    file.service.flatMap(({ name, method }) => method.map((each) => `/${file.package}.${name}/${each.name}`)),
+  )
+  .sort();
+
+/** An identity that requests claim, the only roles that may claim it, and the RPCs with that claim by service. */
+type Claim = readonly [identity: string, roles: readonly ServiceRole[], rpcs: Readonly<Record<string, string>>];
+
+/** Add a new RPC here after checking what its server believes about the sender. docs/security.md has the same table. */
+const CLAIMS: readonly Claim[] = [
+  [
+    'a voter or controller',
+    ['controller'],
+    {
+      RaftService: 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter',
+      ControllerLifecycleService: 'RegisterController',
+    },
+  ],
+  // These are denied with a voter's replica key unless the caller is a controller: see voter-access.spec.ts.
+  ['an observer', ['controller', 'broker', 'gateway', 'zookeeper'], { RaftService: 'Fetch FetchSnapshot' }],
+  [
+    'a broker, follower or partition leader',
+    ['broker'],
+    {
+      BrokerLifecycleService: 'RegisterBroker BrokerHeartbeat',
+      ControllerService: 'AlterPartition AssignDirectories AllocateProducerIds',
+      ReplicaService: 'Fetch OffsetForLeaderEpoch',
+      TransactionService: 'AddPartitions',
+      ShareStateService: 'ReadState WriteState',
+      DeadLetterService: 'WriteLetters',
+    },
+  ],
+  [
+    'a coordinator',
+    ['broker'],
+    { TransactionService: 'WriteMarkers', ShareStateService: 'InitializeState DeleteState' },
+  ],
+  [
+    'the controller of ZooKeeper mode',
+    ['broker'],
+    { ReplicaControlService: 'LeaderAndIsr UpdateMetadata StopReplica' },
+  ],
+  [
+    'a user that the caller has authorized',
+    ['controller', 'broker', 'gateway'],
+    {
+      ControllerService: `CreateTopics DeleteTopics CreatePartitions AlterPartitionReassignments ElectLeaders UpdateFeatures
+        UnregisterBroker UnregisterController AlterAcls AlterConfigs IncrementalAlterConfigs AlterClientQuotas AlterUserScramCredentials`,
+      BrokerAdminService: `ListGroups DescribeGroup DeleteGroup ListGroupOffsets CommitGroupOffsets DeleteGroupOffsets
+        FindOffsets ListReplicaLogs DescribeReplicaLogs ListTopicConfigs GetReplicationConfig`,
+    },
+  ],
+  [
+    'an administrator of the quorum',
+    ['controller', 'broker', 'gateway', 'operator'],
+    { RaftService: 'AddVoter RemoveVoter' },
+  ],
+  [
+    'a ZooKeeper session and its identities',
+    ['zookeeper'],
+    { ControllerService: 'AttachZookeeperSession RenewZookeeperSessions WriteZnodes' },
+  ],
+  ['no identity', SERVICE_ROLES, { RaftService: 'DescribeQuorum DescribeReplica ReadIndex' }],
+];
+
+const pathsOf = (rpcs: Claim[2]): string[] =>
+  Object.entries(rpcs).flatMap(([service, methods]) =>
+    methods.split(/\s+/).map((method) => paths.find((path) => path.endsWith(`.${service}/${method}`)) ?? method),
+  );
+
 describe('the RPCs between services', () => {
   it('each say who may call them', () => {
-    const { file: files } = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64'));
-    const paths = files
-      .filter((file) => /^milena\.(?!admin)/.test(file.package))
-      .flatMap((file) =>
-        file.service.flatMap(({ name, method }) => method.map((each) => `/${file.package}.${name}/${each.name}`)),
+    expect([...SERVICE_CALLERS.keys()].sort()).toEqual(paths);
+  });
+
+  it('each have one rule for the identity that they claim', () => {
+    expect(CLAIMS.flatMap(([, , rpcs]) => pathsOf(rpcs)).sort()).toEqual(paths);
+  });
+
+  it.each(CLAIMS)('that claim %s are denied to all roles but %j', (_, roles, rpcs) => {
+    const others = SERVICE_ROLES.filter((role) => !roles.includes(role)).map(roleUri);
+    expect(pathsOf(rpcs).filter((path) => mayCall(others, path))).toEqual([]);
+  });
+
+  it('each have a role that their server needs', () => {
+    for (const path of paths) {
+      expect(serverRole(path, 'kraft')).toBe(
+        /\.(Raft|Controller|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
       );
-    expect([...SERVICE_CALLERS.keys()].sort()).toEqual(paths.sort());
+      expect(serverRole(path, 'zookeeper')).toBe('broker');
+    }
+    expect(() => serverRole('/milena.new.v1.NewService/Call', 'kraft')).toThrow('server role');
   });
 
   it('leave votes to controllers, records to brokers, and nothing to anybody else', () => {

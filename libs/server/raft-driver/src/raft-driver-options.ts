@@ -1,6 +1,6 @@
 import type { LogConfig } from '@milena/log-store';
 import type { Endpoint, Uuid } from '@milena/model';
-import type { Connector, Platform, ServiceHost } from '@milena/platform';
+import type { CallContext, Connector, Platform, ServiceHost } from '@milena/platform';
 import type { PlantedBugs, RaftSettings } from '@milena/raft';
 import type { MetadataRetention } from './log/clean-log';
 
@@ -9,6 +9,13 @@ export interface StaticVoter {
   readonly id: number;
   /** Its CONTROLLER listener. */
   readonly endpoint: Endpoint;
+}
+
+/** Decides which callers may fetch as a voter. Such a fetch counts toward the high watermark, check-quorum and reads. */
+export interface VoterAccess {
+  allows(caller: CallContext): boolean;
+  /** Called when a caller that is not allowed has sent the RPC `method` with a voter's replica key. */
+  onDenied(method: string, caller: CallContext): void;
 }
 
 /** What `createRaftDriver` needs. */
@@ -29,6 +36,8 @@ export interface RaftDriverOptions {
   readonly connector: Connector;
   /** Where the quorum's RPCs are served; methods are registered when the driver is made. A voter needs it. */
   readonly serviceHost?: ServiceHost;
+  /** Which callers of `serviceHost` may fetch as a voter; all of them by default, as on a listener without TLS. */
+  readonly voterAccess?: VoterAccess | undefined;
   /** This node's CONTROLLER listener. A voter needs it. */
   readonly endpoint?: Endpoint;
   /** `controller.quorum.voters`: the voters of a quorum formatted without a voter set (kraft.version 0). */

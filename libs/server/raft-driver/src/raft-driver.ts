@@ -280,6 +280,7 @@ class Driver implements RaftDriver {
 
   #serve(serviceHost: NonNullable<RaftDriverOptions['serviceHost']>): RaftService {
     return createRaftService(serviceHost, {
+      voterAccess: this.#options.voterAccess,
       // Between two pumps nobody would answer.
       accepts: () => this.#phase === 'running' && this.#repair?.isEnding !== true,
       onRequest: (requestId, request) => this.#pump?.request(requestId, request),

@@ -16,7 +16,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
     context.effects.answer(requestId, bare(context, refused ?? 'NOT_LEADER_OR_FOLLOWER'));
     return;
   }
-  const progress = role.fetcher(request.replica, context.history.latest, context.nowMs);
+  const progress = role.fetcher(request, context.history.latest, context.nowMs);
   if (progress !== undefined) {
     recordContact(progress, context.nowMs, context.settings.fetchTimeoutMs / 2);
     confirmReads(progress, request);
@@ -46,6 +46,8 @@ export function leaderOnlyRefusal(
   request: Extract<RaftRequest, { readonly type: 'fetch' | 'fetchSnapshot' }>,
 ): ErrorName | undefined {
   if (request.clusterId !== context.clusterId) return 'INCONSISTENT_CLUSTER_ID';
+  if (request.isObserverOnly === true && context.history.latest.includes(request.replica))
+    return 'CLUSTER_AUTHORIZATION_FAILED';
   const { epoch, role } = context.quorum;
   if (request.epoch < epoch) return 'FENCED_LEADER_EPOCH';
   if (request.epoch > epoch) return 'UNKNOWN_LEADER_EPOCH';

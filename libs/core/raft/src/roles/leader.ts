@@ -1,5 +1,5 @@
 import { NO_OFFSET, type Offset, type Uuid } from '@milena/model';
-import type { DescribeReplicaRequest, FetchRequest, KraftVersions, VoterChangeRequest } from '../messages';
+import type { DescribeReplicaRequest, Fetcher, FetchRequest, KraftVersions, VoterChangeRequest } from '../messages';
 import { matchesReplica, replicaKeyText, type ReplicaKey } from '../voters/replica-key';
 import type { VoterSet } from '../voters/voter-set';
 
@@ -20,6 +20,8 @@ export interface Progress {
   readRound: number;
   /** Milena version that the replica sent with its last fetch. */
   softwareVersion: string | undefined;
+  /** Whether a sender that may not act as a voter reported this progress. It then never counts for a new voter. */
+  isObserverOnly: boolean;
 }
 
 /** What a static voter said of itself: more than the configuration knows (KIP-853). */
@@ -104,15 +106,16 @@ export class Leader {
   }
 
   /** What is known of a replica that fetches, voter or not; undefined when there are too many observers. */
-  fetcher(key: ReplicaKey, voters: VoterSet, nowMs: number): Progress | undefined {
+  fetcher({ replica: key, isObserverOnly = false }: Fetcher, voters: VoterSet, nowMs: number): Progress | undefined {
     const voter = voters.voter(key.id);
     if (voter !== undefined && matchesReplica(voter.key, key)) return this.voter(voter.key);
     const name = replicaKeyText(key);
     const known = this.observerProgress.get(name);
-    if (known !== undefined) return known;
+    if (known?.isObserverOnly === isObserverOnly) return known;
+    this.observerProgress.delete(name);
     this.forgetObservers(nowMs);
     if (this.observerProgress.size >= REPLICAS_MAX) return undefined;
-    const progress = newProgress(key, nowMs);
+    const progress = { ...newProgress(key, nowMs), isObserverOnly };
     this.observerProgress.set(name, progress);
     return progress;
   }
@@ -121,9 +124,10 @@ export class Leader {
     return [...this.observerProgress.values()];
   }
 
-  /** What is known of an observer that fetched lately. */
+  /** The progress of an observer that fetched lately and may become a voter. */
   observer(key: ReplicaKey): Progress | undefined {
-    return this.observerProgress.get(replicaKeyText(key));
+    const progress = this.observerProgress.get(replicaKeyText(key));
+    return progress?.isObserverOnly === true ? undefined : progress;
   }
 
   /** What is known of replicas goes with them when they become voters, or cease to be. */
@@ -140,11 +144,9 @@ export class Leader {
       if (progress.lastContactMs !== undefined) this.observerProgress.set(replicaKeyText(progress.key), progress);
     }
     for (const { key } of voters.voters) {
-      const name = replicaKeyText(key);
-      const progress = this.observerProgress.get(name);
-      if (progress === undefined) continue;
-      this.observerProgress.delete(name);
-      this.voterProgress.set(key.id, progress);
+      const progress = this.observer(key);
+      this.observerProgress.delete(replicaKeyText(key));
+      if (progress !== undefined) this.voterProgress.set(key.id, progress);
     }
   }
 
@@ -166,6 +168,7 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
     beginEpochAtMs: nowMs,
     readRound: 0,
     softwareVersion: undefined,
+    isObserverOnly: false,
   };
 }
 

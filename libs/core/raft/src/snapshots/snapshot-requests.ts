@@ -19,7 +19,7 @@ export function answerFetchSnapshot(context: RaftContext, request: FetchSnapshot
     return refuse(context, request, refusal ?? 'NOT_LEADER_OR_FOLLOWER');
   }
   if (request.maxBytes <= 0 || snapshotId.epoch > request.epoch) return refuse(context, request, 'INVALID_REQUEST');
-  const progress = role.fetcher(request.replica, context.history.latest, nowMs);
+  const progress = role.fetcher(request, context.history.latest, nowMs);
   if (progress !== undefined) recordContact(progress, nowMs, settings.fetchTimeoutMs / 2);
   // The bootstrap checkpoint is each node's own, and what it says is in the log (KIP-853).
   const size = snapshotId.offset === 0 ? undefined : log.snapshotSize(snapshotId);

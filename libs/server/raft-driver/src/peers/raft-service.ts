@@ -13,11 +13,13 @@ import {
   voteRpc,
 } from '@milena/cluster-protocol';
 import { failure, type Result, success } from '@milena/model';
-import type { ChannelFailure, ChannelStream, ServiceHost, StreamHandlers } from '@milena/platform';
+import type { CallContext, ChannelFailure, ChannelStream, ServiceHost, StreamHandlers } from '@milena/platform';
 import type { OutgoingAnswer, RaftRequest, RaftResponse } from '@milena/raft';
+import type { VoterAccess } from '../raft-driver-options';
 
 /** Where requests go. */
 export interface RaftServiceHandlers {
+  readonly voterAccess: VoterAccess | undefined;
   /** False while the node cannot serve: not started, or stopping. */
   accepts(): boolean;
   onRequest(requestId: number, request: RaftRequest): void;
@@ -49,19 +51,26 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
   const newestStreamOf = new Map<number, ChannelStream>();
   let nextRequestId = 1;
 
-  function accept(request: RaftRequest, answer: Answer): number {
+  function accept(method: string, caller: CallContext, request: RaftRequest, answer: Answer): void {
+    const { voterAccess } = handlers;
     const requestId = nextRequestId++;
-    waiting.set(requestId, answer);
-    handlers.onRequest(requestId, request);
-    return requestId;
+    waiting.set(requestId, (response) => {
+      if (response?.error === 'CLUSTER_AUTHORIZATION_FAILED') voterAccess?.onDenied(method, caller);
+      answer(response);
+    });
+    const isFetch = request.type === 'fetch' || request.type === 'fetchSnapshot';
+    handlers.onRequest(
+      requestId,
+      isFetch && voterAccess?.allows(caller) === false ? { ...request, isObserverOnly: true } : request,
+    );
   }
 
   const serveUnary: ServeUnary = (rpc, isResponse) => {
-    host.unary(rpc.method, (bytes) => {
+    host.unary(rpc.method, (bytes, caller) => {
       const request = rpc.decodeRequest(bytes);
       if (!handlers.accepts()) return Promise.resolve(notServing());
       return new Promise<Result<Uint8Array>>((resolve) => {
-        accept(request, (response) => {
+        accept(rpc.method, caller, request, (response) => {
           const fits = response !== undefined && isResponse(response);
           resolve(fits ? success(rpc.encodeResponse(response)) : notServing());
         });
@@ -71,7 +80,7 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
 
   serveUnaryRpcs(serveUnary);
 
-  host.stream(raftFetchRpc.method, (stream): StreamHandlers => {
+  host.stream(raftFetchRpc.method, (stream, caller): StreamHandlers => {
     let replicaId: number | undefined;
     let awaited: number | undefined;
     streams.add(stream);
@@ -85,7 +94,7 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
         replicaId = request.replica.id;
         newestStreamOf.set(replicaId, stream);
         awaited = nextRequestId;
-        accept(request, (response) => {
+        accept(raftFetchRpc.method, caller, request, (response) => {
           awaited = undefined;
           if (response?.type === 'fetch') stream.send(raftFetchRpc.encodeResponse(response));
         });

@@ -31,7 +31,7 @@ import { type FirstVoter, formatStorage, metadataFolder } from '../storage/forma
 import { readMetaProperties } from '../storage/meta-properties';
 import type { CommittedBatch, LeaderInfo, MetadataLogListener, MetadataSnapshot } from '../metadata-log';
 import { createRaftDriver, type RaftDriver } from '../raft-driver';
-import type { StaticVoter } from '../raft-driver-options';
+import type { StaticVoter, VoterAccess } from '../raft-driver-options';
 
 const LOG_FOLDER = '/data';
 /** Cluster id of every cluster made here. */
@@ -104,6 +104,7 @@ export interface DriverClusterOptions {
   /** Whether the voters are those of the configuration, and formatted without a voter set (kraft.version 0). */
   readonly areStatic?: boolean;
   readonly persistsCommittedOffset?: boolean;
+  readonly voterAccess?: VoterAccess;
   readonly seed?: number;
   readonly plantedBugs?: PlantedBugs;
   readonly logger?: Logger;
@@ -179,6 +180,7 @@ export class DriverCluster {
       locksLogFolder: true,
       persistsCommittedOffset: this.options.persistsCommittedOffset ?? false,
       connector: network.connector,
+      voterAccess: this.options.voterAccess,
       ...(role === 'voter' ? { serviceHost: server, endpoint: endpointOf(nodeId) } : {}),
       bootstrapServers: bootstrapIds.map(endpointOf),
       staticVoters: this.options.areStatic === true && bootstrapIds.length === 0 ? this.#staticVoters() : [],
