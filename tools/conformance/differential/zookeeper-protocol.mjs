@@ -29,7 +29,7 @@ export async function run(note) {
       controllers: 1,
       brokers: 1,
       shims: 1,
-      set: ['zookeeper.znode.container.check.interval.ms=1000'],
+      set: ['zookeeper.znode.container.check.interval.ms=1000', 'zookeeper.enforce.quota=true'],
     }),
   ]);
   try {

@@ -112,7 +112,7 @@ export type {
   WriteZnodesRequest,
   WriteZnodesResponse,
 } from './writes/write-requests';
-export { isAllowed } from './writes/access';
+export { isAllowed, SUPER_USER } from './writes/access';
 export {
   decideWrites,
   DEFAULT_CHANGE_BYTES_MAX,

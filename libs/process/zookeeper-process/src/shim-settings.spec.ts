@@ -41,6 +41,11 @@ describe('the settings of a shim', () => {
     expect(loaded.ok && shimSettings(loaded.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
   });
 
+  it('take the super users from super.users', () => {
+    const loaded = load(2_000, 'super.users=User:admin');
+    expect(loaded.ok && shimSettings(loaded.config).superUsers).toBe('User:admin');
+  });
+
   it.each([-1, 0])('take a connection limit of %i for no limit, as ZooKeeper does', (value) => {
     const loaded = load(2_000, `zookeeper.max.cnxns=${value}`, `zookeeper.max.client.cnxns=${value}`);
     if (!loaded.ok) throw new Error(loaded.problems.join('; '));

@@ -23,6 +23,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
     },
     hiddenListener: server.string('inter.broker.listener.name').toUpperCase(),
     kafkaChroot: server.string('zookeeper.kafka.chroot'),
+    superUsers: server.string('super.users'),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,
       secureClientPort: endpoints.zookeeper?.secureClient?.port ?? -1,

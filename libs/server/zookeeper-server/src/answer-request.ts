@@ -14,7 +14,7 @@ import {
 } from '@milena/zookeeper';
 import { answerRead } from './answer-read';
 import type { AttachedClient } from './attached-client';
-import { shownIdentities, withIdentity } from './client-identities';
+import { authenticatedIdentities, shownIdentities, withIdentity } from './client-identities';
 import { isStranger, type SaslExchange } from './sasl-login';
 import type { ServerParts } from './server-parts';
 import { tellReader } from './tell-reader';
@@ -144,7 +144,10 @@ async function logIn(
     const error = parts.logins?.isRequired === true ? 'SessionClosedRequireSaslAuth' : 'AuthFailed';
     return { ...refused(error), zxid: 0, closing: 'its login has failed' };
   }
-  const proven = step.proven === undefined ? [] : [{ scheme: 'sasl', user: step.proven.user }];
+  const proven =
+    step.proven === undefined
+      ? []
+      : authenticatedIdentities({ scheme: 'sasl', user: step.proven.user }, parts.settings.superUsers);
   return {
     reply: { kind: 'token', token: Buffer.from(step.reply) },
     zxid: 0,

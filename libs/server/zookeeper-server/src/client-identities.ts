@@ -1,4 +1,5 @@
-import type { ClientIdentity, RequestOf } from '@milena/zookeeper';
+import { superUsersIn } from '@milena/security';
+import { SUPER_USER, type ClientIdentity, type RequestOf } from '@milena/zookeeper';
 import type { Sha1 } from './zookeeper-settings';
 
 /** Identities one connection may collect. */
@@ -6,10 +7,25 @@ const IDENTITIES_MAX = 16;
 /** Bytes of a name that is kept. */
 const USER_BYTES_MAX = 256;
 
+/**
+ * The identities of a user whom a certificate or SASL authenticated: its own, and SUPER_USER if `superUsers`, the value of
+ * `super.users`, lists it. A `digest` user is never a super user, because any client can choose that name.
+ */
+export function authenticatedIdentities(
+  identity: { readonly scheme: 'x509' | 'sasl'; readonly user: string },
+  superUsers: string,
+): readonly ClientIdentity[] {
+  return superUsersIn(superUsers).includes(`User:${identity.user}`) ? [identity, SUPER_USER] : [identity];
+}
+
 /** The identities that a client has by its address and its certificate. */
-export function firstIdentities(remoteAddress: string, principal: string | undefined): readonly ClientIdentity[] {
+export function firstIdentities(
+  { remoteAddress, principal }: { readonly remoteAddress: string; readonly principal?: string | undefined },
+  superUsers: string,
+): readonly ClientIdentity[] {
   const address = { scheme: 'ip', user: remoteAddress.replace(/^\[|\]?:\d+$/g, '') };
-  return principal === undefined ? [address] : [address, { scheme: 'x509', user: principal.slice('User:'.length) }];
+  if (principal === undefined) return [address];
+  return [address, ...authenticatedIdentities({ scheme: 'x509', user: principal.slice('User:'.length) }, superUsers)];
 }
 
 /**

@@ -55,7 +55,7 @@ async function answer(request: ConnectRequest, partner: HandshakePartner): Promi
   if (begun === 'expired') partner.send(encodeConnectResponse({ ...EXPIRED, ...flag }));
   if (typeof begun === 'string') return partner.refuse(begun);
   const { password, ...session } = begun;
-  const identities = firstIdentities(partner.remoteAddress, partner.principal);
+  const identities = firstIdentities(partner, parts.settings.superUsers);
   partner.attach({ ...session, timeoutMs, isReadOnly: service === 'read-only', identities });
   partner.send(encodeConnectResponse({ timeoutMs, sessionId: session.id, password, ...flag }));
   parts.platform.logger.debug('client connected', {

@@ -14,6 +14,8 @@ export interface ZookeeperSettings {
   readonly hiddenListener: string;
   /** Where Kafka's metadata is mounted: a path, or `none`. */
   readonly kafkaChroot: string;
+  /** The value of `super.users`: principals that pass every ACL check, separated by semicolons. */
+  readonly superUsers: string;
   /** What `conf` answers, by ZooKeeper's names. */
   readonly configuration: Readonly<Record<string, string | number>>;
   /** What `envi` answers, by ZooKeeper's names. */

@@ -74,7 +74,12 @@ export class StoryClients {
   }
 
   #write({ session, identities }: StoryClient, words: readonly string[]): readonly string[] {
-    const settings = { nowMs: this.#nowMs, sizeInBytesMax: SIZE_IN_BYTES_MAX, lastZxid: this.log.nextOffset() };
+    const settings = {
+      nowMs: this.#nowMs,
+      sizeInBytesMax: SIZE_IN_BYTES_MAX,
+      enforcesQuota: true,
+      lastZxid: this.log.nextOffset(),
+    };
     const request = { clients: [{ session, identities, packets: [writePacket(words)] }] };
     const { records, respond } = decideWrites(this.log.znodes(), request, settings);
     const { clients } = respond(this.log.nextOffset());

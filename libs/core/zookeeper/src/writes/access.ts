@@ -7,13 +7,19 @@ export const PERMISSIONS = { read: 1, write: 2, create: 4, delete: 8, admin: 16 
 /** Entries of one list: more is no list that anybody keeps. */
 const ENTRIES_MAX = 1_000;
 
+/**
+ * The identity of a super user, which passes every ACL check, as ZooKeeper's scheme `super` does. Only a shim adds it to a
+ * connection; no ACL can contain it.
+ */
+export const SUPER_USER: ClientIdentity = { scheme: 'super', user: '' };
+
 /** Whether a list lets one of these identities do something. An empty list is open, as ZooKeeper has it. */
 export function isAllowed(
   acl: readonly AclEntry[],
   permission: keyof typeof PERMISSIONS,
   identities: readonly ClientIdentity[],
 ): boolean {
-  if (acl.length === 0) return true;
+  if (acl.length === 0 || identities.some(({ scheme }) => scheme === SUPER_USER.scheme)) return true;
   const bit = PERMISSIONS[permission];
   return acl.some((entry) => (entry.permissions & bit) !== 0 && names(entry, identities));
 }
@@ -46,7 +52,7 @@ export function keptAcl(
 
 function authenticated({ permissions }: AclEntry, identities: readonly ClientIdentity[]): readonly AclEntry[] {
   return identities
-    .filter(({ scheme }) => scheme !== 'ip')
+    .filter(({ scheme }) => scheme !== 'ip' && scheme !== SUPER_USER.scheme)
     .map(({ scheme, user }) => ({ permissions, scheme, id: user }));
 }
 

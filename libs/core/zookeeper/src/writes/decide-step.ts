@@ -28,6 +28,8 @@ export interface StepContext {
   readonly identities: readonly ClientIdentity[];
   /** Where the client's shim shows Kafka's metadata. */
   readonly mount: KafkaMount;
+  /** Whether a change beyond a hard quota fails. */
+  readonly enforcesQuota: boolean;
 }
 
 /** A step that may not be done. */
@@ -107,7 +109,8 @@ function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext)
   if (lifetime.sessionId !== undefined && !hasRoomForEphemeral(draft, lifetime.sessionId))
     return refused('QuotaExceeded');
   const data = request.data && keptBytes(request.data);
-  if (exceedsQuota(draft.znodes, path, { count: 1, bytes: data?.length ?? 0 })) return refused('QuotaExceeded');
+  if (context.enforcesQuota && exceedsQuota(draft.znodes, path, { count: 1, bytes: data?.length ?? 0 }))
+    return refused('QuotaExceeded');
   if (!draft.make({ kind: 'create', path, data, acl, lifetime })) return refused('QuotaExceeded');
   if (request.operation === 'create') return { step: 'create', path };
   // Containers and znodes with a time to live too: clients know no other results of a multi.
@@ -162,7 +165,8 @@ function setData(draft: ZnodeDraft, request: RequestOf<'setData'>, context: Step
   if ('step' in found) return found;
   const data = request.data && keptBytes(request.data);
   const bytes = (data?.length ?? 0) - (found.data?.length ?? 0);
-  if (exceedsQuota(draft.znodes, request.path, { count: 0, bytes })) return refused('QuotaExceeded');
+  if (context.enforcesQuota && exceedsQuota(draft.znodes, request.path, { count: 0, bytes }))
+    return refused('QuotaExceeded');
   if (!isVersion(request.version, found.version)) return refused('BadVersion');
   if (!draft.make({ kind: 'data', path: request.path, data })) return refused('QuotaExceeded');
   return { step: 'setData', stat: statOf(draft, request.path) };

@@ -22,6 +22,8 @@ export interface WriteSettings {
   readonly sizeInBytesMax: number;
   /** Most bytes that the decision may append to the log; DEFAULT_CHANGE_BYTES_MAX if absent. */
   readonly changeBytesMax?: number;
+  /** Whether a change beyond a hard quota fails (ZooKeeper's `enforceQuota`); false if absent. */
+  readonly enforcesQuota?: boolean;
   /** zxid of the newest change before the decision. */
   readonly lastZxid: number;
 }
@@ -42,14 +44,14 @@ export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: Cli
 export function decideWrites(
   before: ZnodesImage,
   { clients, kafkaChroot }: WriteZnodesRequest,
-  { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, lastZxid }: WriteSettings,
+  { nowMs, sizeInBytesMax, changeBytesMax = DEFAULT_CHANGE_BYTES_MAX, enforcesQuota = false, lastZxid }: WriteSettings,
 ): WriteDecision {
   const draft = new WritesDraft(before, nowMs, { sizeInBytesMax, changeBytesMax });
   const mount = new KafkaMount(kafkaChroot).effectiveFor(before);
   const decided: DecidedClient[] = [];
   for (const client of clients) {
     if (decided.length > 0 && draft.changeBytes + bytesOf(client) > SHARED_BYTES_MAX) break;
-    decided.push(draft.decide(client, mount));
+    decided.push(draft.decide(client, { mount, enforcesQuota }));
   }
   const { records } = draft;
   return {
@@ -96,7 +98,10 @@ class WritesDraft {
   }
 
   /** Decides what one client asks for; nothing comes behind the end of its session. */
-  decide({ session, identities, packets }: ClientWrites, mount: KafkaMount): DecidedClient {
+  decide(
+    { session, identities, packets }: ClientWrites,
+    rules: Pick<StepContext, 'mount' | 'enforcesQuota'>,
+  ): DecidedClient {
     const state = sessionState(this.znodes, session);
     if (state !== 'live') return { sessionState: state, replies: [] };
     const { sessionId } = session;
@@ -104,7 +109,7 @@ class WritesDraft {
     for (const packet of packets) {
       const { xid, request } = readWrite(packet);
       const isEnd = request?.operation === 'closeSession';
-      const reply = isEnd ? this.#end(sessionId) : this.#transact(request, { sessionId, identities, mount });
+      const reply = isEnd ? this.#end(sessionId) : this.#transact(request, { sessionId, identities, ...rules });
       replies.push({ xid, zxid: provisionalZxid(this.records.length), reply });
       if (isEnd) break;
     }

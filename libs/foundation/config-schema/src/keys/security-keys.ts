@@ -16,7 +16,7 @@ export const SECURITY_KEYS = {
     ...AT_START,
     type: 'string',
     default: '',
-    doc: 'Principals who may do everything, separated by semicolons.',
+    doc: 'Principals who may do everything, separated by semicolons. In the ZooKeeper shim, they pass every znode ACL after authenticating with a certificate or SASL.',
   },
   'allow.unauthenticated.network.access': {
     ...OURS,

@@ -111,6 +111,14 @@ export const ZOOKEEPER_KEYS = {
     doc: 'Where the listener ZOOKEEPER has SASL: whether clients have to log in, or only may (sessionRequireClientSASLAuth).',
     differs: "ZooKeeper's system property, which is false there.",
   },
+  'zookeeper.enforce.quota': {
+    type: 'boolean',
+    default: 'false',
+    scope: 'controller',
+    update: 'read-only',
+    doc: 'Whether a change that exceeds a hard quota under /zookeeper/quota fails with QuotaExceeded (enforceQuota). Set the same value on every controller, and restrict the ACL of /zookeeper/quota first.',
+    differs,
+  },
   'zookeeper.tree.bytes.max': {
     type: 'int',
     default: '67108864',

@@ -17,6 +17,7 @@ const SETTINGS: ZookeeperSettings = {
   watchLimits: { watcherBytesMax: 1_000_000, totalBytesMax: 10_000_000 },
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
+  superUsers: '',
   configuration: {},
   environment: {},
 };

@@ -23,6 +23,7 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
             nowMs: after?.znodes.lastTimeMs ?? options.platform.clock.wallMs(),
             sizeInBytesMax: zookeeper.sizeInBytesMax,
             changeBytesMax: zookeeper.changeBytesMax,
+            enforcesQuota: zookeeper.enforcesQuota,
             lastZxid: zookeeper.lastZxid(image),
           });
           return { records, respond: (appended) => respond(appended?.baseOffset) };

@@ -1,5 +1,6 @@
 import { createTopicsRpc } from '@milena/cluster-protocol';
 import { noZnodes } from '@milena/metadata';
+import { bodyOf, requestPacket } from '@milena/zookeeper/testing';
 import { clientPaths, create, FLAGS, ledBy101, TestClient } from '../testing/test-client';
 import { topicRequest } from '../testing/test-cluster';
 
@@ -42,6 +43,16 @@ describe('changes of znodes', () => {
     const warnings = cluster.logger.lines.filter(({ message }) => message.includes('zookeeper.tree.bytes.max'));
     expect(warnings).toHaveLength(2); // one of each controller
   });
+});
+
+it.each([
+  [{}, 0],
+  [{ 'zookeeper.enforce.quota': 'true' }, QUOTA_EXCEEDED],
+])('with %j, a create beyond a hard quota returns %i', async (config, error) => {
+  const client = await TestClient.of(await ledBy101(config));
+  const limits = bodyOf.create('/zookeeper/quota/app/zookeeper_limits', 0, { data: 'countHardLimit=1' });
+  const setup = [create('/app'), create('/zookeeper/quota/app'), requestPacket(1, 'create', limits)];
+  expect(await client.write(101, ...setup, create('/app/a'))).toEqual([0, 0, 0, error]);
 });
 
 describe('a change that is asked for again because its answer was lost', () => {

@@ -19,6 +19,8 @@ export class ZookeeperDuties {
   readonly sizeInBytesMax: number;
   /** Most bytes that one WriteZnodes request may append to the log. */
   readonly changeBytesMax: number;
+  /** `zookeeper.enforce.quota` */
+  readonly enforcesQuota: boolean;
   readonly #containers: ContainerManager;
   readonly #fullWarning: RareWarning;
   #epochStart = ZERO_OFFSET;
@@ -29,6 +31,7 @@ export class ZookeeperDuties {
     this.admission = new WriteAdmission(controller);
     this.sizeInBytesMax = server.number('zookeeper.tree.bytes.max');
     this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
+    this.enforcesQuota = server.boolean('zookeeper.enforce.quota');
     this.#containers = new ContainerManager(controller, server.number('zookeeper.znode.container.check.interval.ms'));
     this.#fullWarning = new RareWarning(controller, 'znodes take nearly all the room of zookeeper.tree.bytes.max');
   }

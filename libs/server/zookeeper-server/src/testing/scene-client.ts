@@ -24,6 +24,8 @@ export interface SceneReply {
 export interface SceneClientOptions {
   readonly accept: (channel: ClientChannel) => ClientConnection;
   readonly remoteAddress: string;
+  /** The principal of the client's certificate, such as `User:ann`. */
+  readonly principal?: string | undefined;
   readonly time: VirtualTime;
 }
 
@@ -36,9 +38,10 @@ export class SceneClient {
   isClosed = false;
 
   constructor(private readonly options: SceneClientOptions) {
-    const { accept, remoteAddress } = options;
+    const { accept, remoteAddress, principal } = options;
     this.#connection = accept({
       remoteAddress,
+      principal,
       send: (packet) => void this.#packets.push(Buffer.from(packet)),
       close: () => (this.isClosed = true),
     });

@@ -24,6 +24,7 @@ export const SCENE_SETTINGS: ZookeeperSettings = {
   watchLimits: { watcherBytesMax: 10_000, totalBytesMax: 20_000 },
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
+  superUsers: '',
   configuration: { clientPort: 2181, tickTime: 500 },
   environment: { 'host.name': 'scene' },
 };
@@ -98,11 +99,11 @@ export class ShimScene {
   }
 
   /** A client that has not shaken hands. */
-  client(): SceneClient {
+  client(principal?: string): SceneClient {
     this.#clients += 1;
     const remoteAddress = `10.0.0.1:${this.#clients}`;
     const accept = (channel: ClientChannel): ClientConnection => this.server.accept(channel, this.logins);
-    return new SceneClient({ accept, remoteAddress, time: this.time });
+    return new SceneClient({ accept, remoteAddress, principal, time: this.time });
   }
 
   /** A client with a session. */
