@@ -29,7 +29,11 @@ export async function run(note) {
       controllers: 1,
       brokers: 1,
       shims: 1,
-      set: ['zookeeper.znode.container.check.interval.ms=1000', 'zookeeper.enforce.quota=true'],
+      set: [
+        'zookeeper.znode.container.check.interval.ms=1000',
+        'zookeeper.enforce.quota=true',
+        'zookeeper.4lw.commands.whitelist=*',
+      ],
     }),
   ]);
   try {

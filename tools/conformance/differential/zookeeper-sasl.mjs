@@ -44,6 +44,7 @@ const startMilena = (isRequired, more = {}) =>
       'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,ZOOKEEPER:SASL_PLAINTEXT',
       'listener.name.zookeeper.digest-md5.sasl.jaas.config': serverModule,
       'zookeeper.session.require.client.sasl.auth': `${isRequired}`,
+      'zookeeper.4lw.commands.whitelist': 'dump',
       ...more,
     },
   });

@@ -92,7 +92,11 @@ async function makeOffsetsTopic(cluster) {
 }
 
 export async function run(note) {
-  const cluster = await startCluster({ gateways: 1, shims: 2, set: ['auto.create.topics.enable=false'] });
+  const cluster = await startCluster({
+    gateways: 1,
+    shims: 2,
+    set: ['auto.create.topics.enable=false', 'zookeeper.4lw.commands.whitelist=*'],
+  });
   const open = [];
   try {
     const at = ['--bootstrap-server', cluster.bootstrap];

@@ -229,7 +229,10 @@ async function shimsAgree(kazoos, note) {
 }
 
 export async function run(note) {
-  const cluster = await startCluster({ shims: 2, set: [`broker.session.timeout.ms=${sessionTimeoutMs}`] });
+  const cluster = await startCluster({
+    shims: 2,
+    set: [`broker.session.timeout.ms=${sessionTimeoutMs}`, 'zookeeper.4lw.commands.whitelist=*'],
+  });
   const open = [];
   const opened = (session) => (open.push(session), session);
   try {

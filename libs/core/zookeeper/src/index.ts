@@ -39,9 +39,9 @@ export type { ZookeeperCall, ZookeeperResult, ZookeeperStep } from './client/zoo
 export { CREATOR_ACL, OPEN_ACL, READ_ONLY_ACL } from './protocol/acl';
 export {
   fourLetterWord,
-  isAnsweredWord,
   NOT_SERVING,
   notWhitelisted,
+  whitelistedWords,
   type AnsweredWord,
 } from './protocol/four-letter-word';
 export {

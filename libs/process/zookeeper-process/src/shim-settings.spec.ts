@@ -41,6 +41,16 @@ describe('the settings of a shim', () => {
     expect(loaded.ok && shimSettings(loaded.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
   });
 
+  it.each([
+    [[], 'isro ruok srvr'],
+    [['zookeeper.4lw.commands.whitelist='], 'isro srvr'],
+    [['zookeeper.4lw.commands.whitelist=stat, dump'], 'dump isro srvr stat'],
+    [['zookeeper.4lw.commands.whitelist=*'], 'conf cons dump envi isro mntr ruok srvr stat wchc wchp wchs'],
+  ])('with %j enable the four-letter words %s', (keys, words) => {
+    const loaded = load(2_000, ...keys);
+    expect(loaded.ok && shimSettings(loaded.config).enabledWords.join(' ')).toBe(words);
+  });
+
   it('take the super users from super.users', () => {
     const loaded = load(2_000, 'super.users=User:admin');
     expect(loaded.ok && shimSettings(loaded.config).superUsers).toBe('User:admin');

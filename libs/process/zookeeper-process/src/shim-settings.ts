@@ -1,6 +1,7 @@
 import { arch, hostname, release, type as systemName } from 'node:os';
 import type { NodeConfig } from '@milena/config';
 import { clientConnectionsMax } from '@milena/service-process';
+import { whitelistedWords } from '@milena/zookeeper';
 import type { ListenerLimits } from '@milena/zookeeper-listener';
 import type { ZookeeperSettings } from '@milena/zookeeper-server';
 
@@ -24,6 +25,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
     hiddenListener: server.string('inter.broker.listener.name').toUpperCase(),
     kafkaChroot: server.string('zookeeper.kafka.chroot'),
     superUsers: server.string('super.users'),
+    enabledWords: whitelistedWords(server.list('zookeeper.4lw.commands.whitelist')),
     configuration: {
       clientPort: endpoints.zookeeper?.client.port ?? 0,
       secureClientPort: endpoints.zookeeper?.secureClient?.port ?? -1,

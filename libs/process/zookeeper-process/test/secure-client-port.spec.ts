@@ -24,6 +24,7 @@ describe('a shim with ZOOKEEPER and ZOOKEEPER_SECURE', () => {
       'listener.name.zookeeper.digest-md5.sasl.jaas.config': 'Module required user_ann="pencil";',
       'listener.name.zookeeper_secure.ssl.keystore.type': 'PEM',
       'listener.name.zookeeper_secure.ssl.keystore.location': PEM,
+      'zookeeper.4lw.commands.whitelist': 'stat, conf',
     });
     const plain = () => SocketClient.dial(HOST, port);
     const secure = async () => {
@@ -42,6 +43,7 @@ describe('a shim with ZOOKEEPER and ZOOKEEPER_SECURE', () => {
     expect(errors).toMatchObject([{ error: LOGIN_REQUIRED }, { error: 0 }]);
     expect(await (await plain()).word('conf')).toContain('not in the whitelist');
     expect(await (await secure()).word('conf')).toContain(`clientPort=${port}\nsecureClientPort=${securePort}\n`);
+    expect(await (await secure()).word('dump')).toBe('dump is not executed because it is not in the whitelist.\n');
     expect(cluster.fatal).toEqual([]);
   });
 });

@@ -3,7 +3,6 @@ import {
   clientSessionId,
   consText,
   dumpText,
-  isAnsweredWord,
   mntrText,
   NOT_SERVING,
   notWhitelisted,
@@ -37,7 +36,8 @@ export interface FourLetterFacts {
 
 /** The answer to a four-letter word, whole. */
 export function fourLetterAnswer(word: string, facts: FourLetterFacts): string {
-  return isAnsweredWord(word) ? answer(word, facts) : notWhitelisted(word);
+  const enabled = facts.settings.enabledWords.find((each) => each === word);
+  return enabled === undefined ? notWhitelisted(word) : answer(enabled, facts);
 }
 
 function answer(word: AnsweredWord, { settings, serving }: FourLetterFacts): string {

@@ -1,4 +1,4 @@
-import type { SessionTimeouts, WatchLimits } from '@milena/zookeeper';
+import type { AnsweredWord, SessionTimeouts, WatchLimits } from '@milena/zookeeper';
 
 /** What a shim is told; times are milliseconds. */
 export interface ZookeeperSettings {
@@ -16,6 +16,8 @@ export interface ZookeeperSettings {
   readonly kafkaChroot: string;
   /** The value of `super.users`: principals that pass every ACL check, separated by semicolons. */
   readonly superUsers: string;
+  /** The four-letter words that the shim executes. */
+  readonly enabledWords: readonly AnsweredWord[];
   /** What `conf` answers, by ZooKeeper's names. */
   readonly configuration: Readonly<Record<string, string | number>>;
   /** What `envi` answers, by ZooKeeper's names. */

@@ -26,9 +26,12 @@ export function fourLetterWord(firstBytes: Buffer): string | undefined {
   return WORDS.includes(word) ? word : undefined;
 }
 
-/** Whether a word is answered; the others get NOT_WHITELISTED. */
-export function isAnsweredWord(word: string): word is AnsweredWord {
-  return (ANSWERED as readonly string[]).includes(word);
+/**
+ * The supported words that the items of `4lw.commands.whitelist` enable; `*` enables all. As in ZooKeeper, `srvr` is always enabled
+ * for zkServer.sh, and `isro` for read-only clients that look for a read-write server.
+ */
+export function whitelistedWords(whitelist: readonly string[]): readonly AnsweredWord[] {
+  return ANSWERED.filter((word) => whitelist.includes('*') || ['srvr', 'isro', ...whitelist].includes(word));
 }
 
 /** What ZooKeeper says to a word it was not told to answer. */

@@ -111,6 +111,16 @@ export const ZOOKEEPER_KEYS = {
     doc: 'Where the listener ZOOKEEPER has SASL: whether clients have to log in, or only may (sessionRequireClientSASLAuth).',
     differs: "ZooKeeper's system property, which is false there.",
   },
+  'zookeeper.4lw.commands.whitelist': {
+    type: 'list',
+    default: 'ruok',
+    values: '* conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs'.split(' '),
+    scope: 'zookeeper',
+    update: 'read-only',
+    doc: 'Four-letter words that the shim executes in addition to srvr and isro (4lw.commands.whitelist); * enables all that Milena supports. They bypass ACLs: dump, wchc and wchp show znode paths, and cons and stat show client addresses.',
+    differs:
+      "ZooKeeper's key of zoo.cfg, under a prefix. ZooKeeper's default does not include ruok, and ZooKeeper ignores unknown words.",
+  },
   'zookeeper.enforce.quota': {
     type: 'boolean',
     default: 'false',

@@ -18,6 +18,7 @@ const SETTINGS: ZookeeperSettings = {
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
   superUsers: '',
+  enabledWords: [],
   configuration: {},
   environment: {},
 };

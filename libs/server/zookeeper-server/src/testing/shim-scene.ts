@@ -7,7 +7,7 @@ import {
   type VirtualTime,
 } from '@milena/platform/testing';
 import type { MetadataLogListener } from '@milena/raft-driver';
-import type { ServerRole } from '@milena/zookeeper';
+import { whitelistedWords, type ServerRole } from '@milena/zookeeper';
 import type { ClientChannel, ClientConnection } from '../client-channel';
 import type { SaslLogins } from '../sasl-login';
 import { createZookeeperServer, type ZookeeperServer } from '../zookeeper-server';
@@ -25,6 +25,7 @@ export const SCENE_SETTINGS: ZookeeperSettings = {
   hiddenListener: 'INTERNAL',
   kafkaChroot: '/',
   superUsers: '',
+  enabledWords: whitelistedWords(['*']),
   configuration: { clientPort: 2181, tickTime: 500 },
   environment: { 'host.name': 'scene' },
 };
