@@ -37,7 +37,13 @@ export function addSecurity(program: Command): void {
     .command('verify')
     .description('check that no line was changed or taken out, and show the hash of the last')
     .argument('<file...>', 'oldest first')
-    .action(async (files) => (await import('../commands/security/audit-verify.js')).verifyAuditCommand(files));
+    .option(
+      '--since <hash>',
+      'require every line after this hash, printed by an earlier run; older lines may be missing',
+    )
+    .action(async (files, options) =>
+      (await import('../commands/security/audit-verify.js')).verifyAuditCommand(files, options),
+    );
 }
 
 function addUser(user: Command): void {

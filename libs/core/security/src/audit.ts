@@ -7,6 +7,12 @@ export interface AuditEvent {
 /** Takes note of it; never throws and never waits. */
 export type Audit = (event: AuditEvent) => void;
 
+/**
+ * Charges the audit record of an administrative change to its principal's budget, before the change is applied. If it returns
+ * false, the budget is used up and the caller must reject the request, so that no change is applied without a record.
+ */
+export type AdmitChange = (change: AuditEvent) => boolean;
+
 /** Fields of requests that may hold a secret, or say nothing. */
 const UNTOLD = /^(value|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
 

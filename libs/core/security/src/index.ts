@@ -1,6 +1,6 @@
 export { Access, type Denial, type Guarded, type Operation } from './access';
 export { AclIndex } from './acl-index';
-export { withoutSecrets, type Audit, type AuditEvent } from './audit';
+export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from './audit';
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { principalMapper } from './principal-mapper';

@@ -97,7 +97,12 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     ...logs,
     stateFolder: config.metadataFolder,
     requestHandler: (context) =>
-      createApiHandler(context, { deriveScramKeys, audit: security.audit, logins: (name) => security.logins(name) }),
+      createApiHandler(context, {
+        deriveScramKeys,
+        audit: security.audit,
+        admitChange: security.auditLog.admitChange,
+        logins: (name) => security.logins(name),
+      }),
     onConfigured: (server) => {
       for (const listener of listeners)
         listener.limitConnections(connectionLimits(server, clientConnectionsMax(config)));

@@ -44,7 +44,7 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       // Admin clients send changes to the active controller, whose image has a change before it responds.
       waitForMetadata: (offset) => Promise.resolve(controller.committedImage().provenance.offset >= offset),
     },
-    { deriveScramKeys, audit: security.audit },
+    { deriveScramKeys, audit: security.audit, admitChange: security.auditLog.admitChange },
   );
   const listener = createKafkaListener({
     ...{ name, ...bind, logger: platform.logger, meter: platform.meter },

@@ -97,6 +97,7 @@ class RunningGateway implements GatewayProcess {
       controllerChannel: this.#channel,
       bootstrap,
       audit: security.audit,
+      admitChange: security.auditLog.admitChange,
       clusterId: () => this.#node.clusterId(),
     });
     this.#health = createHealthService();

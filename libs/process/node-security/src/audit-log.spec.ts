@@ -7,11 +7,21 @@ import { AuditLog, verifyAuditLog } from './audit-log';
 describe('AuditLog', () => {
   let file: string;
   beforeEach(() => (file = join(mkdtempSync(join(tmpdir(), 'milena-audit-')), 'audit')));
-  afterEach(() => rmSync(join(file, '..'), { recursive: true }));
+  let opened: AuditLog | undefined;
+  afterEach(() => {
+    opened?.close();
+    jest.useRealTimers();
+    rmSync(join(file, '..'), { recursive: true });
+  });
   const text = () => readFileSync(file, 'utf8');
 
+  function open(nowMs: () => number): AuditLog {
+    opened?.close();
+    return (opened = new AuditLog({ file, principalBytesPerHour: 4 * 2 ** 20, logger: silentLogger, nowMs }));
+  }
+
   function noted(...users: string[]): AuditLog {
-    const log = new AuditLog(file, silentLogger, () => 0);
+    const log = open(() => 0);
     for (const user of users) log.note({ event: 'change', user });
     return log;
   }
@@ -20,7 +30,7 @@ describe('AuditLog', () => {
     noted('a\n{"forged":1}', 'b');
     appendFileSync(file, '{"time":');
     noted('c');
-    expect(verifyAuditLog([file])).toMatchObject({ lines: 3, isFromStart: true });
+    expect(verifyAuditLog([file])).toMatchObject({ lines: 3, missingUpTo: undefined });
   });
 
   it.each([
@@ -32,19 +42,39 @@ describe('AuditLog', () => {
     expect(verifyAuditLog([file])).toEqual({ brokenAt: `${file}:${line}` });
   });
 
-  it('counts a flood of refusals instead of writing it, and loses no change in it', () => {
+  it('writes the count of suppressed events without waiting for another event', () => {
+    jest.useFakeTimers();
     const log = noted();
     for (let count = 0; count < 10_000; count += 1) log.note({ event: 'login failed', user: 'x'.repeat(10_000) });
-    log.note({ event: 'change' });
-    expect(text()).toContain('"event":"change","droppedBefore":9900');
-    expect(text().length).toBeLessThan(100_000);
+    jest.advanceTimersByTime(60_000);
+    expect(verifyAuditLog([file])).toMatchObject({
+      lines: 10_001 - log.overBudgetCount,
+      unrecorded: log.overBudgetCount,
+    });
+    expect(text().length).toBeLessThan(300_000);
   });
 
-  it('gives strangers a mebibyte an hour, however long they go on', () => {
+  it('gives unauthenticated clients a mebibyte an hour from all addresses, and still records denials', () => {
     let nowMs = 0;
-    const log = new AuditLog(file, silentLogger, () => nowMs);
-    for (; nowMs < 3_600_000; nowMs += 200) log.note({ event: 'login failed', user: '€'.repeat(600) });
+    const log = open(() => nowMs);
+    for (; nowMs < 3_600_000; nowMs += 200)
+      log.note({ event: 'login failed', remoteAddress: `host-${nowMs}:1`, user: '€'.repeat(600) });
+    log.note({ event: 'denied', principal: 'User:ann' });
     expect(Buffer.byteLength(text()) / 2 ** 20).toBeCloseTo(2, 1);
+    expect(text()).toContain('User:ann');
+  });
+
+  it('admits the changes of each principal within its own budget, also while they are in flight', () => {
+    let nowMs = 0;
+    const log = open(() => nowMs);
+    const change = (principal: string) => ({ event: 'change', principal, request: 'x'.repeat(10_000) }) as const;
+    const admittedMiB = () =>
+      Array.from({ length: 600 }).filter(() => log.admitChange(change('User:mallory'))).length / 125;
+    expect(admittedMiB()).toBeCloseTo(4, 1);
+    expect(log.admitChange(change('User:ann'))).toBe(true);
+    expect(text()).toMatch(/"denied","principal":"User:mallory","by":"audit.log.principal.bytes.per.hour"/);
+    nowMs += 900_000;
+    expect(admittedMiB()).toBeCloseTo(1, 1);
   });
 
   it('goes on when it can be written again, and says what is missing', () => {

@@ -1,16 +1,20 @@
 import { createHash } from 'node:crypto';
-import { appendFileSync, existsSync, readFileSync, renameSync, statSync, truncateSync } from 'node:fs';
-import type { Logger } from '@milena/platform';
+import { appendFileSync, existsSync, readFileSync, realpathSync, renameSync, statSync, truncateSync } from 'node:fs';
+import type { DiskLock, Logger } from '@milena/platform';
 import { nodeDisk } from '@milena/platform-node';
-import type { AuditEvent } from '@milena/security';
+import type { AdmitChange, Audit, AuditEvent } from '@milena/security';
+import { ByteBudgets } from './byte-budgets';
 
 /** The file then takes the place of the one before it, `<file>.1`. */
 const FILE_BYTES_MAX = 64 * 2 ** 20;
-/** Of what anybody can cause, so many a second go to the file and to the log; the rest is counted. */
-const REFUSALS_MAX = { file: 100, log: 5 } as const;
-/** And so many bytes of it an hour: strangers need days to push a change out of the files. */
-const REFUSAL_BYTES = { most: 2 ** 20, perMs: 2 ** 20 / 3_600_000 } as const;
+/** Most denials and failed authentications that go to the process log each second. */
+const WARNINGS_PER_SECOND_MAX = 5;
+/** Budgets for denials and for failed authentications, as fractions of a principal's budget for changes. */
+const REJECTION_SHARE = { perSource: 1 / 16, total: 1 / 4 } as const;
 const FACT_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
+const SOURCE_CHARACTERS_MAX = 256;
+/** A `suppressed` record follows this long after the first event that it counts, and names at most this many sources. */
+const SUMMARY = { delayMs: 60_000, sourcesMax: 16 } as const;
 /** About what a line has besides its event. */
 const FRAME_BYTES = 140;
 /** More than two lines. */
@@ -19,6 +23,7 @@ const NO_LINE = '0'.repeat(64);
 
 const hashOf = (line: string): string => createHash('sha256').update(line).digest('hex');
 const linesOf = (text: string): readonly string[] => text.split('\n').slice(0, -1);
+const bytesOf = (record: object): number => Buffer.byteLength(JSON.stringify(record)) + FRAME_BYTES;
 
 function bounded(event: AuditEvent): AuditEvent {
   const most = FACT_CHARACTERS_MAX[event.event === 'change' ? 'change' : 'other'];
@@ -27,59 +32,147 @@ function bounded(event: AuditEvent): AuditEvent {
   return Object.fromEntries(Object.entries(event).map(([name, value]) => [name, cut(value)])) as AuditEvent;
 }
 
-/** A line of JSON for each event, with the SHA-256 of the line before it. It is written at once and not synced. */
+/** Whose budget an event uses: its principal's, or its host's if the client is not authenticated. Never a name that a client only claims. */
+function sourceOf({ principal, remoteAddress }: AuditEvent): string {
+  if (typeof principal === 'string') return principal.slice(0, SOURCE_CHARACTERS_MAX);
+  return typeof remoteAddress === 'string' ? remoteAddress.replace(/:\d+$/, '') : 'unknown';
+}
+
+/** Options of an AuditLog. */
+export interface AuditLogOptions {
+  /** `audit.log.file`. Without a file there are no budgets, and denials and failed authentications go only to `logger`. */
+  readonly file: string | undefined;
+  /** `audit.log.principal.bytes.per.hour` */
+  readonly principalBytesPerHour: number;
+  readonly logger: Logger;
+  /** A monotonic clock. */
+  readonly nowMs?: () => number;
+}
+
+/**
+ * A line of JSON for each event, with the SHA-256 of the line before it. It is written at once and not synced. Budgets limit how
+ * fast a client can cause rotation: a change beyond its budget is rejected, and other events beyond theirs are only counted.
+ */
 export class AuditLog {
+  readonly #logger: Logger;
+  readonly #nowMs: () => number;
+  readonly #budgets: Readonly<Record<'changes' | 'rejectionsBySource' | 'rejectionsByEvent', ByteBudgets>>;
+  readonly #lock: DiskLock | undefined;
+  #file: string | undefined;
   #previous = NO_LINE;
   #dropped = 0;
-  #second = { at: 0, refusals: 0 };
-  #refusalBytes = { left: REFUSAL_BYTES.most, atMs: 0 };
+  #overBudgetCount = 0;
+  #suppressed: { count: number; readonly sources: Map<string, number>; readonly timer: NodeJS.Timeout } | undefined;
+  #second = { at: 0, warnings: 0 };
   #isInDoubt = true;
 
-  /** Without a file, refusals still go to the log. Throws when the file cannot be written. */
-  constructor(
-    private readonly file: string | undefined,
-    private readonly logger: Logger,
-    private readonly nowMs = (): number => performance.now(),
-  ) {
-    if (file !== undefined) appendFileSync(file, '', { mode: 0o600 });
+  /** Throws when the file cannot be written, or when another node uses it. */
+  constructor({ file, principalBytesPerHour, logger, nowMs = () => performance.now() }: AuditLogOptions) {
+    this.#file = file;
+    this.#logger = logger;
+    this.#nowMs = nowMs;
+    this.#budgets = {
+      changes: new ByteBudgets(principalBytesPerHour, nowMs),
+      rejectionsBySource: new ByteBudgets(principalBytesPerHour * REJECTION_SHARE.perSource, nowMs),
+      rejectionsByEvent: new ByteBudgets(principalBytesPerHour * REJECTION_SHARE.total, nowMs),
+    };
+    this.#lock = file === undefined ? undefined : createAndLock(file);
   }
 
-  readonly note = (event: AuditEvent): void => {
-    const count = event.event === 'change' ? 0 : this.#countRefusal();
-    if (count > REFUSALS_MAX.file) return void (this.#dropped += 1);
-    if (count > 0 && count <= REFUSALS_MAX.log) this.logger.warn('a caller was refused', bounded(event));
-    if (count > 0 && !this.#hasBytesFor(bounded(event))) return void (this.#dropped += 1);
+  /** Events that were suppressed, and changes that were rejected, because a budget was used up. */
+  get overBudgetCount(): number {
+    return this.#overBudgetCount;
+  }
+
+  /** Charges before the change is applied, so that concurrent requests cannot overdraw the budget together. */
+  readonly admitChange: AdmitChange = (change) => {
+    if (this.#file === undefined) return true;
+    const source = sourceOf(change);
+    if (this.#budgets.changes.hasBalance(source)) {
+      this.#budgets.changes.charge(source, bytesOf(bounded(change)));
+      return true;
+    }
+    const { principal, remoteAddress, api } = change;
+    const by = 'audit.log.principal.bytes.per.hour';
+    if (this.#noteRejection({ event: 'denied', principal, remoteAddress, api, by })) this.#overBudgetCount += 1;
+    return false;
+  };
+
+  /** Always records a change, which `admitChange` has charged. */
+  readonly note: Audit = (event) => {
+    if (event.event === 'change') this.#write(bounded(event));
+    else this.#noteRejection(event);
+  };
+
+  /** Writes the pending count of suppressed events and unlocks the file. Later events are not written. */
+  close(): void {
+    this.#writeSummary();
+    this.#file = undefined;
+    this.#lock?.release();
+  }
+
+  /** Returns whether the event was within its budgets. */
+  #noteRejection(event: AuditEvent): boolean {
+    if (this.#mayWarn()) this.#logger.warn('a caller was refused', bounded(event));
+    if (this.#file === undefined) return true;
+    const { rejectionsBySource, rejectionsByEvent } = this.#budgets;
+    const source = sourceOf(event);
+    if (!rejectionsBySource.hasBalance(source) || !rejectionsByEvent.hasBalance(event.event)) {
+      this.#suppress(source);
+      return false;
+    }
+    const record = bounded(event);
+    const bytes = bytesOf(record);
+    rejectionsBySource.charge(source, bytes);
+    rejectionsByEvent.charge(event.event, bytes);
+    this.#write(record);
+    return true;
+  }
+
+  #mayWarn(): boolean {
+    const at = Math.floor(this.#nowMs() / 1_000);
+    if (at !== this.#second.at) this.#second = { at, warnings: 0 };
+    return (this.#second.warnings += 1) <= WARNINGS_PER_SECOND_MAX;
+  }
+
+  #suppress(source: string): void {
+    this.#overBudgetCount += 1;
+    this.#suppressed ??= {
+      count: 0,
+      sources: new Map(),
+      timer: setTimeout(() => this.#writeSummary(), SUMMARY.delayMs).unref(),
+    };
+    this.#suppressed.count += 1;
+    const { sources } = this.#suppressed;
+    if (sources.has(source) || sources.size < SUMMARY.sourcesMax) sources.set(source, (sources.get(source) ?? 0) + 1);
+  }
+
+  #writeSummary(): void {
+    if (this.#suppressed === undefined) return;
+    const { count, sources, timer } = this.#suppressed;
+    clearTimeout(timer);
+    this.#suppressed = undefined;
+    this.#write({ event: 'suppressed', count, sources: Object.fromEntries(sources) });
+  }
+
+  #write(record: object): void {
     try {
-      if (this.file !== undefined) this.#append(this.file, bounded(event));
+      if (this.#file !== undefined) this.#append(this.#file, record);
     } catch (error) {
-      if (this.#dropped === 0) this.logger.error('the audit log cannot be written', { file: this.file, error });
+      if (this.#dropped === 0) this.#logger.error('the audit log cannot be written', { file: this.#file, error });
       this.#isInDoubt = true;
       this.#dropped += 1;
     }
-  };
-
-  #countRefusal(): number {
-    const at = Math.floor(this.nowMs() / 1_000);
-    if (at !== this.#second.at) this.#second = { at, refusals: 0 };
-    return (this.#second.refusals += 1);
   }
 
-  #hasBytesFor(refusal: AuditEvent): boolean {
-    const atMs = this.nowMs();
-    const earned = (atMs - this.#refusalBytes.atMs) * REFUSAL_BYTES.perMs;
-    const left =
-      Math.min(REFUSAL_BYTES.most, this.#refusalBytes.left + earned) -
-      Buffer.byteLength(JSON.stringify(refusal)) -
-      FRAME_BYTES;
-    if (left >= 0) this.#refusalBytes = { left, atMs };
-    return left >= 0;
-  }
-
-  #append(file: string, event: AuditEvent): void {
+  #append(file: string, record: object): void {
     if (this.#isInDoubt) this.#findEnd(file);
-    if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > FILE_BYTES_MAX) renameSync(file, `${file}.1`);
+    if ((statSync(file, { throwIfNoEntry: false })?.size ?? 0) > FILE_BYTES_MAX) {
+      renameSync(file, `${file}.1`);
+      this.#logger.info('rotated the audit log', { file, lastHash: this.#previous });
+    }
     const dropped = this.#dropped > 0 && { droppedBefore: this.#dropped };
-    const line = JSON.stringify({ time: new Date(), ...event, ...dropped, previous: this.#previous });
+    const line = JSON.stringify({ time: new Date(), ...record, ...dropped, previous: this.#previous });
     appendFileSync(file, `${line}\n`, { mode: 0o600 });
     this.#previous = hashOf(line);
     this.#dropped = 0;
@@ -100,6 +193,18 @@ export class AuditLog {
   }
 }
 
+/** Two writers would break each other's hash chain. The lock is on a separate file, because rotation renames the log. */
+function createAndLock(file: string): DiskLock | undefined {
+  appendFileSync(file, '', { mode: 0o600 });
+  // A pipe or a device, such as /dev/stdout, has no directory for a lock file.
+  if (!statSync(file).isFile()) return undefined;
+  const path = `${realpathSync(file)}.lock`;
+  const lock = nodeDisk.lock(path);
+  if (lock !== undefined) return lock;
+  const holder = nodeDisk.lockHolder(path) ?? 'another process';
+  throw new Error(`audit.log.file: ${file} is in use by ${holder}; give each node its own file`);
+}
+
 function readTail(path: string): Buffer {
   const file = nodeDisk.open(path, { readOnly: true });
   try {
@@ -111,20 +216,36 @@ function readTail(path: string): Buffer {
   }
 }
 
-/** Follows the chain through files, oldest first: how many lines there are and the hash of the last, or where it is broken. */
-export function verifyAuditLog(
-  files: readonly string[],
-): { lines: number; head: string; isFromStart: boolean } | { brokenAt: string } {
-  const found = { lines: 0, head: NO_LINE, isFromStart: true };
+/** An intact hash chain. */
+export interface AuditChain {
+  readonly lines: number;
+  /** Hash of the last line. */
+  readonly head: string;
+  /** Hash of the line before the first one; undefined if the chain begins with the first record ever written. */
+  readonly missingUpTo: string | undefined;
+  /** Whether the chain contains the line with the hash `since`, or begins right after it. */
+  readonly continuesSince: boolean;
+  /** Events that were counted instead of recorded, because a budget was used up or a write failed. */
+  readonly unrecorded: number;
+}
+
+/** Follows the hash chain through files, oldest first. Returns the chain, or the file and line at which it is broken. */
+export function verifyAuditLog(files: readonly string[], since?: string): AuditChain | { brokenAt: string } {
+  const found = { lines: 0, head: NO_LINE, continuesSince: false, unrecorded: 0 };
+  let first = NO_LINE;
   for (const file of files) {
     for (const [index, line] of linesOf(readFileSync(file, 'utf8')).entries()) {
-      const previous = /"previous":"(\w{64})"}$/.exec(line)?.[1];
+      const [, dropped = 0, previous] = /(?:"droppedBefore":(\d+),)?"previous":"(\w{64})"}$/.exec(line) ?? [];
       if (previous === undefined || (found.lines > 0 && previous !== found.head))
         return { brokenAt: `${file}:${index + 1}` };
-      found.isFromStart &&= previous === found.head;
+      const [, suppressed = 0] = /^{"time":"[^"]*","event":"suppressed","count":(\d+)/.exec(line) ?? [];
+      if (found.lines === 0) first = previous;
+      found.unrecorded += Number(dropped) + Number(suppressed);
+      found.continuesSince ||= previous === since;
       found.head = hashOf(line);
       found.lines += 1;
     }
   }
-  return found;
+  const missingUpTo = first === NO_LINE ? undefined : first;
+  return { ...found, missingUpTo, continuesSince: found.continuesSince || found.head === since };
 }

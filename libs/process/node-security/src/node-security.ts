@@ -14,6 +14,7 @@ const SERVICE_TLS_VERSION = 'TLSv1.3';
 
 /** How a process secures what it listens on and what it calls. Methods throw, naming the listener, when its keys cannot be used. */
 export class NodeSecurity {
+  readonly auditLog: AuditLog;
   readonly audit: Audit;
   readonly #passwords = new Passwords();
 
@@ -21,7 +22,12 @@ export class NodeSecurity {
     readonly config: NodeConfig,
     private readonly logger: Logger,
   ) {
-    this.audit = new AuditLog(config.server.string('audit.log.file') || undefined, logger).note;
+    this.auditLog = new AuditLog({
+      file: config.server.string('audit.log.file') || undefined,
+      principalBytesPerHour: config.server.number('audit.log.principal.bytes.per.hour'),
+      logger,
+    });
+    this.audit = this.auditLog.note;
   }
 
   /** Of a listener for clients; undefined without TLS. `protocols` are for ALPN. */

@@ -44,6 +44,11 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   };
   const monitor = telemetry.monitor(readiness);
   const security = new NodeSecurity(config, outputs.logger);
+  outputs.meter.total(
+    'milena_audit_budget_exceeded_total',
+    'Audit events suppressed, and administrative changes rejected, because an audit budget was used up.',
+    () => security.auditLog.overBudgetCount,
+  );
   const service = create({ config, security, outputs, onFatal, monitor });
   const { monitor: endpoint } = config.endpoints;
   const server =
@@ -61,6 +66,7 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
       isStopping = true;
       await service.stop();
       await server?.stop();
+      security.auditLog.close();
       await telemetry.stop();
     },
   };

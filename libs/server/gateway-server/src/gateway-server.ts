@@ -11,7 +11,7 @@ import {
   type QuorumLeaderChannel,
   type RaftDriver,
 } from '@milena/raft-driver';
-import { Authorizer, type Audit } from '@milena/security';
+import { Authorizer, type AdmitChange, type Audit } from '@milena/security';
 import type { AdminCaller, AdminMethod } from './admin-method';
 import { BrokerCalls } from './broker-calls';
 import { brokerService } from './cluster/broker-service';
@@ -38,6 +38,7 @@ export interface GatewayServerOptions {
   /** Controllers to ask while the metadata log knows no leader. */
   readonly bootstrap: readonly Endpoint[];
   readonly audit?: Audit;
+  readonly admitChange?: AdmitChange;
   /** Resolves when the cluster id is known. */
   readonly clusterId: () => Promise<string>;
 }
@@ -86,8 +87,13 @@ class Gateway implements GatewayServer {
     this.#brokers = new BrokerCalls({ connector, peerListenerName });
     this.#quorum = createQuorumLeaderChannel(options);
     const context = this.#context();
-    const { audit = () => undefined } = options;
-    const guarding = { authorizer: new Authorizer(server, audit), audit, metadata: () => this.#metadata() };
+    const { audit = () => undefined, admitChange = () => true } = options;
+    const guarding = {
+      authorizer: new Authorizer(server, audit),
+      audit,
+      admitChange,
+      metadata: () => this.#metadata(),
+    };
     this.methods = [clusterService, quorumService, brokerService, topicService, groupService, aclService]
       .flatMap((service) => service(context))
       .map((method) => guarded(method, guarding));

@@ -27,7 +27,15 @@ export const SECURITY_KEYS = {
   'audit.log.file': {
     ...OURS,
     type: 'string',
-    doc: 'A file of this process alone for failed logins, denials and changes, chained by hash.',
+    doc: 'File for failed authentications, denials and administrative changes, chained by hash. Each node needs its own file, and locks it.',
+  },
+  'audit.log.principal.bytes.per.hour': {
+    ...OURS,
+    type: 'int',
+    default: '4194304',
+    min: 65536,
+    unit: 'bytes',
+    doc: 'Audit budget of one principal at one node: how much its administrative changes may write to audit.log.file, at once and per hour. Further changes fail with THROTTLING_QUOTA_EXCEEDED. The budgets for denials and failed authentications are fractions of it.',
   },
   'inter.service.plaintext': {
     ...OURS,

@@ -1,5 +1,5 @@
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
-import type { Audit, SaslStep } from '@milena/security';
+import type { AdmitChange, Audit, SaslStep } from '@milena/security';
 
 /** What the salted password of a user is turned into: it proves to know the password, and cannot stand for it (RFC 5802). */
 export type DeriveScramKeys = (
@@ -25,4 +25,5 @@ export interface ApiPorts {
   /** Asked once for each listener; undefined where it has no SASL. */
   readonly logins?: (listener: string) => SaslLogins | undefined;
   readonly audit?: Audit;
+  readonly admitChange?: AdmitChange;
 }

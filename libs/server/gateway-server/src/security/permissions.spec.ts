@@ -55,3 +55,12 @@ it.each(['Reset', 'Delete'])('wants READ of the topic too for %sGroupOffsets', a
   });
   expect(failure?.code).toBe('TOPIC_AUTHORIZATION_FAILED');
 });
+
+it('rejects changes, but not reads, of a principal whose audit budget is used up', async () => {
+  const scene = new GatewayScene({}, () => false);
+  scene.log.commit(topic('orders', 1, [1]));
+  await scene.look(2);
+  const { failure } = await scene.call('TopicService/DeleteTopic', { name: 'topics/orders' });
+  expect(failure?.code).toBe('THROTTLING_QUOTA_EXCEEDED');
+  expect(await scene.call('TopicService/ListTopics')).toHaveProperty('topics');
+});

@@ -3,6 +3,7 @@ import { failure, invariant, success, type Result } from '@milena/model';
 import {
   withoutSecrets,
   type Access,
+  type AdmitChange,
   type Audit,
   type Authorizer,
   type Denial,
@@ -74,13 +75,14 @@ function withoutForbiddenConfigs(answer: Named, request: Named, access: Access):
 export interface Guarding {
   readonly authorizer: Authorizer;
   readonly audit: Audit;
+  readonly admitChange: AdmitChange;
   readonly metadata: () => Result<AppliedMetadata>;
 }
 
 /** A method that is carried out only for those who may, and audited if it changes something. No gateway starts with one that has no line. */
 export function guarded(
   { method, answer }: AdminMethod,
-  { authorizer, audit, metadata }: Guarding,
+  { authorizer, audit, admitChange, metadata }: Guarding,
 ): AdminMethod<AdminCaller> {
   const permission = PERMISSIONS.get(method.name);
   invariant(permission !== undefined, 'every method says what it needs', { method: method.name });
@@ -94,19 +96,17 @@ export function guarded(
       const { name, parent, topic: made } = request as Named;
       const denial = permission(access, name ?? parent ?? made?.name ?? '');
       if (denial !== undefined) return failure(denial, `${caller.principal} is not allowed this ${method.name}`);
+      const { principal, remoteAddress } = caller;
+      const change = /^(Get|List)/.test(method.name)
+        ? undefined
+        : ({ event: 'change', principal, remoteAddress, api: method.name, request: withoutSecrets(request) } as const);
+      if (change !== undefined && !admitChange(change))
+        return failure(
+          'THROTTLING_QUOTA_EXCEEDED',
+          `${principal} exceeded audit.log.principal.bytes.per.hour; retry later`,
+        );
       const outcome = await answer(request, { ...caller, access });
-      if (!/^(Get|List)/.test(method.name)) {
-        const { principal, remoteAddress } = caller;
-        const errors = outcome.ok ? [] : [outcome.error.code];
-        audit({
-          event: 'change',
-          principal,
-          remoteAddress,
-          api: method.name,
-          request: withoutSecrets(request),
-          errors,
-        });
-      }
+      if (change !== undefined) audit({ ...change, errors: outcome.ok ? [] : [outcome.error.code] });
       return outcome.ok
         ? success({ ...withoutForbiddenConfigs(outcome.value as Named, request as Named, access) })
         : outcome;

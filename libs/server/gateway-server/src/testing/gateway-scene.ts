@@ -13,6 +13,7 @@ import {
   createVirtualTime,
   memoryCompressor,
 } from '@milena/platform/testing';
+import type { AdmitChange } from '@milena/security';
 import { createGatewayServer, type GatewayServer } from '../gateway-server';
 import { ScriptedLog } from './scripted-log';
 
@@ -35,7 +36,7 @@ export class GatewayScene {
   isControllerUp = true;
   #hasController = false;
 
-  constructor(keys: Readonly<Record<string, string>> = {}) {
+  constructor(keys: Readonly<Record<string, string>> = {}, admitChange: AdmitChange = () => true) {
     const entries = { 'node.id': '201', 'process.roles': 'gateway', 'controller.listener.names': 'CONTROLLER' };
     const origin = { source: 'file', place: 'spec' } as const;
     const resolved = resolveServerConfig(
@@ -55,6 +56,7 @@ export class GatewayScene {
         meter: noMeter,
       },
       server: resolved.config,
+      admitChange,
       metadataLog: this.log.metadataLog,
       connector: this.network.join('gateway').connector,
       controllerChannel: { unary: (method, bytes, _timeoutMs, trace) => this.#unary(method, bytes, trace), close() {} },

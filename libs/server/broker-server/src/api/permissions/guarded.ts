@@ -1,4 +1,4 @@
-import type { Api } from '@milena/kafka-protocol';
+import { refusalOf, type Api } from '@milena/kafka-protocol';
 import { errorName, invariant } from '@milena/model';
 import { withoutSecrets } from '@milena/security';
 import type { ApiHandler, NodeRequestContext } from '../api-handler';
@@ -26,20 +26,21 @@ export function guarded<Context extends NodeRequestContext>(
   invariant(permission !== undefined, 'every API says what it needs', { api: api.name });
   const unchecked: Handle = (request, context) => handler.handle(request, context);
   const audited: Handle = async (request, context) => {
-    const answer = await handler.handle(request, context);
-    const { principal, remoteAddress } = context.connection;
-    const errors = [...new Set(errorsIn(answer))];
-    // Of a stranger's request the guards leave empty lists, and he is not to fill the audit log with those.
+    // The guards remove denied items. A request with none left changes nothing, and its denials are already audited.
     const lists = Object.values(request).filter(Array.isArray);
-    if (lists.length === 0 || lists.some((list) => list.length > 0))
-      context.ports.audit?.({
-        event: 'change',
-        principal,
-        remoteAddress,
-        api: api.name,
-        request: withoutSecrets(request),
-        errors,
-      });
+    if (lists.length > 0 && lists.every((list) => list.length === 0)) return handler.handle(request, context);
+    const { principal, remoteAddress } = context.connection;
+    const change = {
+      event: 'change',
+      principal,
+      remoteAddress,
+      api: api.name,
+      request: withoutSecrets(request),
+    } as const;
+    if (context.ports.admitChange?.(change) === false)
+      return refusalOf(api, context.apiVersion, request, 'THROTTLING_QUOTA_EXCEEDED');
+    const answer = await handler.handle(request, context);
+    context.ports.audit?.({ ...change, errors: [...new Set(errorsIn(answer))] });
     return answer;
   };
   const carryOut: Handle = (request, context) =>

@@ -1,0 +1,27 @@
+import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { verifyAuditCommand } from './audit-verify';
+
+const hashOf = (line: string) => createHash('sha256').update(line).digest('hex');
+
+it('audit verify fails when records are missing, unless an earlier verification covered them', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'milena-audit-'));
+  const output = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  try {
+    const [older, newer] = [join(folder, 'audit.1'), join(folder, 'audit')];
+    const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) });
+    const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) });
+    writeFileSync(older, `${first}\n`);
+    writeFileSync(newer, `${second}\n`);
+    expect(() => verifyAuditCommand([newer], {})).toThrow('older records were rotated away or removed');
+    expect(() => verifyAuditCommand([older], { since: hashOf(second) })).toThrow('does not contain the hash');
+    for (const line of [first, second]) verifyAuditCommand([newer], { since: hashOf(line) });
+    verifyAuditCommand([older, newer], {});
+    expect(output).toHaveBeenLastCalledWith('7 events were counted but not recorded\n');
+  } finally {
+    output.mockRestore();
+    rmSync(folder, { recursive: true });
+  }
+});

@@ -1,0 +1,39 @@
+const HOUR_MS = 3_600_000;
+/** Most keys with a budget of their own. Further keys share one budget. */
+const KEYS_MAX = 10_000;
+const SHARED_KEY = '';
+
+/**
+ * A token bucket of bytes for each key, which holds at most `bytesPerHour` and refills at that rate. A key with any balance may
+ * overdraw it once, so that small records cannot starve a large one.
+ */
+export class ByteBudgets {
+  /** When each bucket is full again, in the order in which the buckets were last charged. A key without an entry is full. */
+  readonly #fullAtMs = new Map<string, number>();
+
+  constructor(
+    private readonly bytesPerHour: number,
+    private readonly nowMs: () => number,
+  ) {}
+
+  /** Whether the key has bytes left. */
+  hasBalance(key: string): boolean {
+    return (this.#fullAtMs.get(this.#bucketOf(key)) ?? 0) - this.nowMs() < HOUR_MS;
+  }
+
+  /** Takes bytes from the key's budget. */
+  charge(key: string, bytes: number): void {
+    const [bucket, nowMs] = [this.#bucketOf(key), this.nowMs()];
+    const fullAtMs = Math.max(nowMs, this.#fullAtMs.get(bucket) ?? 0) + (bytes * HOUR_MS) / this.bytesPerHour;
+    this.#fullAtMs.delete(bucket);
+    this.#fullAtMs.set(bucket, fullAtMs);
+  }
+
+  #bucketOf(key: string): string {
+    for (const [oldest, fullAtMs] of this.#fullAtMs) {
+      if (fullAtMs > this.nowMs()) break;
+      this.#fullAtMs.delete(oldest);
+    }
+    return this.#fullAtMs.has(key) || this.#fullAtMs.size < KEYS_MAX ? key : SHARED_KEY;
+  }
+}
