@@ -57,6 +57,7 @@ function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now 
   // A session that is resumed brings along the verdict of its first handshake.
   if (shown.validToDate.getTime() < wallMs()) return 'its certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
+  if (subject === undefined) return 'the client certificate is not valid DER';
   const principal = principalOf(subject);
   return principal === undefined ? `no rule of ssl.principal.mapping.rules fits ${subject}` : { principal, uris };
 }

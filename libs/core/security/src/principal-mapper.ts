@@ -1,34 +1,48 @@
 import { failure, success, type Result } from '@milena/model';
+import { javaReplacer } from '@milena/patterns';
 
-const RULE = /\s*(?:DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/gy;
+const RULE = /\s*(DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/gy;
+const FINAL_LINE_TERMINATOR = /[\n\r\u0085\u2028\u2029]$/;
 
 /** The principal of a certificate's subject (RFC 2253); undefined when no rule fits. */
 export type PrincipalMapper = (subject: string) => string | undefined;
 
-function ruleOf([, pattern = '(.*)', replacement = '$1', letters]: RegExpExecArray): PrincipalMapper {
-  const isCaseless = pattern.startsWith('(?i)');
-  const whole = new RegExp(`^(?:${pattern.slice(isCaseless ? 4 : 0)})$`, isCaseless ? 'i' : '');
+/** Throws SyntaxError if the pattern or the replacement cannot be used. */
+function ruleOf([, , pattern, replacement = '', letters]: RegExpExecArray): PrincipalMapper {
+  if (pattern === undefined) return (subject) => `User:${subject}`;
+  const replacer = javaReplacer({ pattern, replacement });
+  // Kafka reads an escaped `\$2` as a group reference too, and fails every authentication if the group does not exist.
+  javaReplacer({ pattern, replacement: replacement.match(/\$\d/g)?.join('') ?? '' });
   return (subject) => {
-    const groups = whole.exec(subject);
-    if (groups === null) return undefined;
-    const name = replacement.replace(
-      /\\(.)|\$(\d)/g,
-      (_, literal?: string, group?: string) => literal ?? groups[Number(group)] ?? '',
-    );
+    if (!replacer.matches(subject)) return undefined;
+    // Kafka searches the subject again to replace, and the search can find a shorter match or several.
+    const name = replacer.replaceAll(subject);
     return `User:${letters === 'L' ? name.toLowerCase() : letters === 'U' ? name.toUpperCase() : name}`;
   };
 }
 
-/** Reads `ssl.principal.mapping.rules` (KIP-371); INVALID_CONFIG says where they go wrong. */
+/**
+ * Parses `ssl.principal.mapping.rules` (KIP-371), whose patterns and replacements are Java's. INVALID_CONFIG names the first rule
+ * that is invalid or uses unsupported syntax.
+ */
 export function principalMapper(text: string): Result<PrincipalMapper> {
-  const found = [...(text || 'DEFAULT').matchAll(RULE)];
+  const found = [...text.matchAll(RULE)];
   const rest = text.slice(found.map(([whole]) => whole).join('').length);
   if (rest !== '') return failure('INVALID_CONFIG', `neither DEFAULT nor RULE:pattern/replacement/[LU]: ${rest}`);
-  try {
-    const rules = found.map(ruleOf);
-    return success((subject) => rules.reduce<string | undefined>((name, rule) => name ?? rule(subject), undefined));
-  } catch (error) {
-    if (!(error instanceof SyntaxError)) throw error;
-    return failure('INVALID_CONFIG', error.message);
+  const rules: PrincipalMapper[] = [];
+  for (const rule of found) {
+    try {
+      rules.push(ruleOf(rule));
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+      return failure('INVALID_CONFIG', `${rule[1] ?? ''}: ${error.message}`);
+    }
   }
+  const usesDollar = found.some(([, , pattern]) => pattern?.includes('$'));
+  return success((subject) =>
+    // Java's `$` also matches before a final line terminator, and RE2's does not: such a subject could get another principal.
+    usesDollar && FINAL_LINE_TERMINATOR.test(subject)
+      ? undefined
+      : rules.reduce<string | undefined>((name, rule) => name ?? rule(subject), undefined),
+  );
 }
