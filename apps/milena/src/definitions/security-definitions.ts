@@ -66,7 +66,11 @@ function addAcl(acl: Command): void {
       .argument('<operations>', 'READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, ALL ...; separated by commas')
       .argument('<type>', 'topic, group, transactional-id or cluster')
       .argument('[resource]', "its name; 'shop.*' for all that begin so, '*' for all")
-      .addOption(new Option('--host <address>', 'of the client').default(host))
+      .addOption(
+        new Option('--host <address>', `the client's IP address${verb === 'why' ? '' : ', or a CIDR range'}`).default(
+          host,
+        ),
+      )
       .action(async (user, operations, type, name, options) =>
         (await commands())[verb]({ user, operations, type, name }, options),
       );

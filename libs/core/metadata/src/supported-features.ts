@@ -19,7 +19,7 @@ export const STREAMS_VERSION_FEATURE = 'streams.version';
  * dynamic voters (KIP-853); eligible.leader.replicas.version 1 puts ELR into use (KIP-966); transaction.version 2 gives every
  * transaction an epoch of its own (KIP-890), 1 changes nothing here. group.version 1 allows groups of the
  * KIP-848 protocol, share.version 1 share groups (KIP-932), 2 their dead letters (KIP-1191), streams.version 1 those of KIP-1071. znodes.version is ours: 1 lets the log hold the znodes and sessions of ZooKeeper clients.
- * So is acl.version: 1 lets it hold ACLs.
+ * So is acl.version: 1 lets it hold ACLs, 2 ACLs whose host is a CIDR range (Kafka: metadata.version 4.4-IV1).
  */
 export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: METADATA_VERSION_FEATURE, minLevel: 27, maxLevel: 29 },
@@ -30,5 +30,5 @@ export const SUPPORTED_FEATURES: readonly SupportedFeature[] = [
   { name: SHARE_VERSION_FEATURE, minLevel: 0, maxLevel: 2 },
   { name: STREAMS_VERSION_FEATURE, minLevel: 0, maxLevel: 1 },
   { name: 'znodes.version', minLevel: 0, maxLevel: 1 },
-  { name: 'acl.version', minLevel: 0, maxLevel: 1 },
+  { name: 'acl.version', minLevel: 0, maxLevel: 2 },
 ];

@@ -77,6 +77,27 @@ describe('decideAccess', () => {
     expect(decideAccess(rulesOf([acl]), { ...acl, host: '::1' }, acl)).toEqual({ isAllowed: true, by: acl });
     expect(decideAccess(rulesOf([acl]), { ...acl, host: '::2' }, acl).isAllowed).toBe(false);
   });
+
+  // The expected results are those of CidrUtils in Kafka 4.4.
+  it.each([
+    ['10.0.0.0/8', '10.0.0.0', true],
+    ['10.0.0.0/8', '10.255.255.255', true],
+    ['10.0.0.0/8', '11.0.0.0', false],
+    ['10.1.2.3/8', '10.0.0.0', true],
+    ['10.1.2.2/31', '10.1.2.3', true],
+    ['10.1.2.3/32', '10.0.0.0', false],
+    ['0.0.0.0/0', '255.255.255.255', true],
+    ['0.0.0.0/0', '::1', false],
+    ['::/0', '10.1.2.3', false],
+    ['2001:DB8::/32', '2001:db8:8000::1', true],
+    ['2001:db8::5/33', '2001:db8:8000::1', false],
+    ['fe80::/10', 'fe80::1%eth0', true],
+  ])('applies an ALLOW and a DENY for %s to %s: %s', (range, host, applies) => {
+    const anyHost = ACLS[0]!;
+    const isAllowed = (...acls: Acl[]) => decideAccess(rulesOf(acls), { ...anyHost, host }, anyHost).isAllowed;
+    expect(isAllowed({ ...anyHost, host: range })).toBe(applies);
+    expect(isAllowed(anyHost, { ...anyHost, host: range, permissionType: 'DENY' })).toBe(!applies);
+  });
 });
 
 describe('writesSomeTopic', () => {

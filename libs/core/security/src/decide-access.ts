@@ -1,5 +1,5 @@
 import { coversName, type Acl } from '@milena/metadata';
-import { addressBytes } from '@milena/model';
+import { addressBytes, isInRange } from '@milena/model';
 import type { AclIndex } from './acl-index';
 
 /** Who a client is that has not said. */
@@ -39,9 +39,13 @@ function isSameHost(left: string, right: string): boolean {
   return bytes !== undefined && bytes.join() === addressBytes(right)?.join();
 }
 
+function coversHost(aclHost: string, address: string): boolean {
+  return aclHost === '*' || (aclHost.includes('/') ? isInRange(address, aclHost) : isSameHost(aclHost, address));
+}
+
 function applies(acl: Acl, { principal, host }: Caller, operation: Acl['operation']): boolean {
   if (acl.principal !== principal && acl.principal !== EVERYBODY) return false;
-  if (acl.host !== '*' && !isSameHost(acl.host, host)) return false;
+  if (!coversHost(acl.host, host)) return false;
   if (acl.operation === operation || acl.operation === 'ALL') return true;
   return acl.permissionType === 'ALLOW' && IMPLIED_BY[operation]?.includes(acl.operation) === true;
 }

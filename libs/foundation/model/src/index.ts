@@ -35,6 +35,7 @@ export { METADATA_PARTITION, parseTopicPartition, topicPartitionName, type Topic
 export { compareLogEnds, type OffsetAndEpoch } from './offset-and-epoch';
 export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { addressBytes } from './address-bytes';
+export { isInRange, isRange } from './address-range';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';

@@ -93,6 +93,7 @@ async function rulesOf(cluster: ClusterClient) {
 
 /** `milena acl why`: decides as brokers do, by their ACLs and the keys of the first of them. */
 export async function why(sentence: Sentence, options: Options): Promise<void> {
+  if (options.host.includes('/')) throw new CommandFailure(2, '--host must be the address of one client, not a range');
   const questions = aclsOf(sentence, options);
   const rules = await withCluster(options, rulesOf);
   const rows = questions.map((asked) => ({ operation: asked.operation, ...decideAccess(rules, asked, asked) }));

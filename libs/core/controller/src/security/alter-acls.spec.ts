@@ -33,4 +33,21 @@ describe('alterAcls', () => {
   it('writes no record that older programs cannot read', () => {
     expect(alter(new Scenario({}, { elr: false }), { creations: [reads('a')] })).toBe('UNSUPPORTED_VERSION');
   });
+
+  it('accepts a CIDR host from acl.version 2 on', () => {
+    const scenario = new Scenario({}, { elr: false });
+    const creations = [{ ...reads('a'), host: '10.0.0.0/8' }];
+    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 1 }]);
+    expect(alter(scenario, { creations })).toBe('UNSUPPORTED_VERSION');
+    expect(alter(scenario, { creations: [reads('b')] })).toEqual([]);
+    scenario.append([{ type: 'FeatureLevelRecord', name: 'acl.version', featureLevel: 2 }]);
+    expect(alter(scenario, { creations })).toEqual([]);
+  });
+
+  it('compares the host of a filter as text, not as a range', () => {
+    const scenario = new Scenario();
+    const creations = ['10.0.0.0/8', '10.0.0.0/16', '10.0.0.1'].map((host) => ({ ...reads('a'), host }));
+    alter(scenario, { creations });
+    expect(alter(scenario, { deletions: [{ ...ALL_ACLS, host: '10.0.0.0/8' }] })).toEqual([creations[0]]);
+  });
 });

@@ -37,7 +37,7 @@ function refused(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<Al
   return decide([], { deleted: failure(code, message), metadataOffset: NO_OFFSET });
 }
 
-/** Failures: UNSUPPORTED_VERSION before `acl.version` 1, POLICY_VIOLATION beyond a bound. */
+/** Failures: UNSUPPORTED_VERSION before `acl.version` 1, or 2 for a CIDR host; POLICY_VIOLATION beyond a bound. */
 export function alterAcls(
   image: MetadataImage,
   { deletions, creations }: AlterAclsRequest,
@@ -45,6 +45,8 @@ export function alterAcls(
   const { acls } = image;
   if (image.featureLevel(ACL_FEATURE) < 1)
     return refused('UNSUPPORTED_VERSION', `the feature ${ACL_FEATURE} is not at 1 yet`);
+  if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))
+    return refused('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);
   if (deletions.length * acls.size > COMPARISONS_MAX)
     return refused('POLICY_VIOLATION', 'too many filters in one request');
   const isMeant = (acl: Acl): boolean => deletions.some((filter) => matchesAcl(filter, acl));

@@ -1,5 +1,5 @@
 import { MalformedInput } from '@milena/bytes';
-import { failure, success, type Result } from '@milena/model';
+import { addressBytes, failure, isRange, success, type Result } from '@milena/model';
 import { ACL_WORDS, CLUSTER_RESOURCE, type Acl } from './acl';
 
 type Worded = keyof typeof ACL_WORDS;
@@ -7,8 +7,11 @@ type Worded = keyof typeof ACL_WORDS;
 /** An ACL as it travels: Kafka's protocol and our records have numbers for its words. */
 export type NumberedAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number>>;
 
+type GivenAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number | string>>;
+
 /** Of its three texts together. */
 const CHARACTERS_MAX = 2_000;
+const IPV4_MAPPED_PREFIX = '0,0,0,0,0,0,0,0,0,0,255,255';
 
 /** With numbers for its words. */
 export function numberedAcl({ resourceName, principal, host, ...words }: Acl): NumberedAcl {
@@ -22,7 +25,12 @@ export function numberedAcl({ resourceName, principal, host, ...words }: Acl): N
 }
 
 /** The ACL that is meant by numbers, or by words in any case; INVALID_REQUEST says what is wrong with it. */
-export function parseAcl(given: Omit<Acl, Worded> & Readonly<Record<Worded, number | string>>): Result<Acl> {
+export function parseAcl(given: GivenAcl): Result<Acl> {
+  // Only a new ACL is checked for this: the metadata log may hold older ones with an empty host.
+  return given.host === '' ? failure('INVALID_REQUEST', 'the host of an ACL may not be empty') : aclOf(given);
+}
+
+function aclOf(given: GivenAcl): Result<Acl> {
   const { resourceName, principal, host } = given;
   const acl: Record<string, string> = { resourceName, principal, host };
   for (const [field, words] of Object.entries(ACL_WORDS)) {
@@ -38,7 +46,7 @@ export function parseAcl(given: Omit<Acl, Worded> & Readonly<Record<Worded, numb
 
 /** Of a record or a peer; throws MalformedInput. */
 export function readAcl(numbered: NumberedAcl): Acl {
-  const acl = parseAcl(numbered);
+  const acl = aclOf(numbered);
   if (!acl.ok) throw new MalformedInput(acl.error.message);
   return acl.value;
 }
@@ -48,8 +56,17 @@ function problemOf({ resourceType, resourceName, principal, host }: Acl): string
   if (resourceType === 'CLUSTER' && resourceName !== CLUSTER_RESOURCE)
     return `the cluster is called ${CLUSTER_RESOURCE}`;
   if (!principal.includes(':')) return 'a principal has its type before it, as in User:alice';
-  // Kept as a text that matches nobody, a rule that denies would deceive.
-  if (host.includes('/')) return 'a host is one address or *, not a range';
   const isLong = resourceName.length + principal.length + host.length > CHARACTERS_MAX;
-  return isLong ? `an ACL has at most ${CHARACTERS_MAX} characters` : undefined;
+  if (isLong) return `an ACL has at most ${CHARACTERS_MAX} characters`;
+  return host.includes('/') && !isCidr(host)
+    ? `host '${host}' is not valid CIDR notation, such as 10.0.0.0/8 or 2001:db8::/32`
+    : undefined;
+}
+
+/** Kafka rejects a range of IPv4-mapped addresses. It would match no client, because such a client counts as IPv4. */
+function isCidr(host: string): boolean {
+  if (!isRange(host)) return false;
+  if (!host.includes(':')) return /\/\d{1,2}$/.test(host);
+  const bytes = addressBytes(host.slice(0, host.indexOf('/')));
+  return bytes?.length === 16 && bytes.slice(0, 12).join() !== IPV4_MAPPED_PREFIX;
 }

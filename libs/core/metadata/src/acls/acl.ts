@@ -19,7 +19,7 @@ export type Acl = { readonly [Field in keyof typeof ACL_WORDS]: keyof (typeof AC
   readonly resourceName: string;
   /** `User:*` stands for everybody. */
   readonly principal: string;
-  /** An address, or `*`. */
+  /** The client's IP address, a CIDR range such as `10.0.0.0/8`, or `*`. */
   readonly host: string;
 };
 

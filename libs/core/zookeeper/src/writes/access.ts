@@ -1,6 +1,6 @@
 import type { AclEntry } from '@milena/metadata';
+import { isInRange, isRange } from '@milena/model';
 import type { ClientIdentity } from '../protocol/reply';
-import { isInRange, isRange } from './address-range';
 
 /** What an entry of an access control list may allow, as bits (ZooDefs.Perms). */
 export const PERMISSIONS = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;

@@ -131,7 +131,7 @@ served:
   SaslAuthenticate:
     notes: likewise
   DescribeAcls:
-    notes: SECURITY_DISABLED without `authorizer.class.name`. Changes need `acl.version` 1; at most 100,000 ACLs
+    notes: SECURITY_DISABLED without `authorizer.class.name`. Changes need `acl.version` 1, CIDR hosts 2; at most 100,000 ACLs
   CreateAcls:
     notes: likewise
   DeleteAcls:

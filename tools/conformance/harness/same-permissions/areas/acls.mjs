@@ -12,6 +12,7 @@ const odd = [
     { Principal: 'nobody' },
     { Principal: '' },
   ],
+  ...['', '10.0.0.0/8', '2001:db8::/32', '10.0.0.0/33', '::ffff:10.0.0.0/104'].map((Host) => ({ Host })),
 ];
 const filters = [
   ...[1, 2, 3, 4].flatMap((ResourcePatternType) =>

@@ -12,7 +12,7 @@ export async function ask(broker) {
     ['ALL', 'ALL', 'READ', 'WRITE', 'DELETE', 'DESCRIBE', 'ALTER_CONFIGS', 'DESCRIBE_CONFIGS'],
     ['topic'],
     ['*', 'a*', 'ab*', '**', 'a', `${topics[1]}*`, ...topics],
-    ['*', '*', '*', '127.0.0.1', '10.0.0.1'],
+    ['*', '*', '*', '*', '127.0.0.1', '10.0.0.1', '127.0.0.0/8', '10.0.0.0/8', '::/0'],
   ];
   for (let index = 0; index < 200; index += 1) {
     const sentences = [

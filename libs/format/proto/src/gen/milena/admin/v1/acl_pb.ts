@@ -49,7 +49,7 @@ export type Acl = Message<"milena.admin.v1.Acl"> & {
   principal: string;
 
   /**
-   * The client's address; `*` by default.
+   * The client's IP address, or a CIDR range such as `10.0.0.0/8`; `*` by default.
    *
    * @generated from field: string host = 5;
    */

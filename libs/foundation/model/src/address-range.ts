@@ -1,4 +1,4 @@
-import { addressBytes } from '@milena/model';
+import { addressBytes } from './address-bytes';
 
 interface Range {
   readonly bytes: readonly number[];
@@ -18,9 +18,9 @@ export function isRange(text: string): boolean {
   return parsedRange(text) !== undefined;
 }
 
-/** Whether an address lies in a range. */
+/** Whether an address lies in a range of the same family. The zone of an IPv6 address, as in `fe80::1%eth0`, is ignored. */
 export function isInRange(address: string, range: string): boolean {
-  const bytes = addressBytes(address);
+  const bytes = addressBytes(address.replace(/%.*/, ''));
   const wanted = parsedRange(range);
   if (bytes === undefined || wanted === undefined || bytes.length !== wanted.bytes.length) return false;
   return bytes.every((byte, index) => {
