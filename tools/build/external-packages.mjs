@@ -8,4 +8,5 @@ export const externalPackages = [
   'snappy',
   'lz4-napi',
   'node-forge',
+  'jks-js',
 ];

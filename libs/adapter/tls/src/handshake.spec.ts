@@ -85,7 +85,8 @@ describe('a handshake', () => {
 
 describe('KeyStores', () => {
   const path = join(folder, 'store');
-  const open = (type: string) => storesBy({ 'ssl.keystore.location': path, 'ssl.keystore.type': type });
+  const open = (type: string) =>
+    storesBy({ 'ssl.keystore.location': path, 'ssl.keystore.type': type, 'ssl.keystore.password': 'secret' });
 
   it('takes up a file that was replaced, and keeps what it has while that is noise', () => {
     writeFileSync(path, node.key + node.certificate);
@@ -103,7 +104,8 @@ describe('KeyStores', () => {
   });
 
   it.each([
-    ['JKS', 'feedfeed', /keytool/],
+    ['JKS', 'feedfeed', /corrupt/],
+    ['JCEKS', 'cececece', /keytool/],
     ['PKCS12', '3082ffff', /cannot be used/],
     ['PEM', '00', /no certificate/],
   ])('says what is wrong with a file of %s', (type, hex, told) => {

@@ -3,6 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls';
 import { SERVER_KEYS } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
+import { isJks, jksKeystore, jksTruststore } from './jks-content';
 import { peerCertificate } from './peer-certificate';
 import { pemContent, pkcs12Content, type StoreContent } from './store-content';
 
@@ -18,6 +19,13 @@ export interface Loaded {
 const LOOK_EVERY_MS = 1_000;
 const STORES = ['ssl.keystore', 'ssl.truststore'] as const;
 
+function binaryContent(keys: SslKeys, store: (typeof STORES)[number], bytes: Buffer): StoreContent {
+  const password = keys(`${store}.password`);
+  if (!isJks(bytes)) return pkcs12Content(bytes, password);
+  if (store === 'ssl.truststore') return jksTruststore(bytes, password);
+  return jksKeystore(bytes, { store: password, key: keys('ssl.key.password') });
+}
+
 function readStore(
   keys: SslKeys,
   store: (typeof STORES)[number],
@@ -28,7 +36,7 @@ function readStore(
   try {
     const bytes = path ? readFileSync(path) : Buffer.from(inline.join('\n'));
     const isPem = !path || keys(`${store}.type`)?.toUpperCase() === 'PEM';
-    const content = isPem ? pemContent(bytes.toString()) : pkcs12Content(bytes, keys(`${store}.password`));
+    const content = isPem ? pemContent(bytes.toString()) : binaryContent(keys, store, bytes);
     if (content.certificates.length === 0) throw new Error('there is no certificate in it');
     if (store === 'ssl.keystore' && content.key === undefined) throw new Error('there is no private key in it');
     return content;

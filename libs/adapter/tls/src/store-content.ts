@@ -6,7 +6,11 @@ export interface StoreContent {
   readonly certificates: readonly string[];
 }
 
-const JKS_MAGIC = 'feedfeed';
+/** The advice in an error about a store that Java can read and Milena cannot. */
+export const CONVERT_TO_PKCS12 =
+  'convert the file with keytool -importkeystore -srckeystore FILE -destkeystore FILE.p12 -deststoretype pkcs12';
+
+const JCEKS_MAGIC = 'cececece';
 
 const pem = (label: string, base64: string): string =>
   `-----BEGIN ${label}-----\n${base64.replace(/\s/g, '').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
@@ -24,8 +28,7 @@ export function pemContent(text: string): StoreContent {
 
 /** Node reads PKCS#12 too, but none without a key, and then trusts every authority in it. Throws when it cannot be read. */
 export function pkcs12Content(bytes: Buffer, password = ''): StoreContent {
-  if (bytes.toString('hex', 0, 4) === JKS_MAGIC)
-    throw new Error('it is JKS; convert it with keytool -importkeystore -deststoretype pkcs12');
+  if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) throw new Error(`JCEKS is not supported; ${CONVERT_TO_PKCS12}`);
   if (bytes.includes('-----BEGIN ')) throw new Error('it is PEM; set its type to that');
   const { asn1, pki, pkcs12 } = loadForge();
   const { safeContents } = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('latin1')), password);

@@ -149,7 +149,12 @@ export const SECURITY_KEYS = {
     default: 'https',
     doc: 'https has the name of a peer checked against its certificate; empty does not.',
   },
-  'ssl.key.password': { ...NOT_DYNAMIC, type: 'password', sensitive: true, doc: 'Of the private key.' },
+  'ssl.key.password': {
+    ...NOT_DYNAMIC,
+    type: 'password',
+    sensitive: true,
+    doc: 'Password of the private key in a PEM or JKS keystore. For JKS it defaults to ssl.keystore.password.',
+  },
   'ssl.keystore.certificate.chain': {
     ...NOT_DYNAMIC,
     type: 'password',
@@ -165,7 +170,7 @@ export const SECURITY_KEYS = {
   'ssl.keystore.location': {
     ...NOT_DYNAMIC,
     type: 'string',
-    doc: 'A PEM or PKCS#12 file with the private key and its certificates. It is read again when it changes.',
+    doc: 'A PEM, PKCS#12 or JKS file with the private key and its certificates. It is read again when it changes.',
   },
   'ssl.keystore.password': { ...NOT_DYNAMIC, type: 'password', sensitive: true, doc: 'Of that file.' },
   'ssl.principal.mapping.rules': {
@@ -183,14 +188,14 @@ export const SECURITY_KEYS = {
   'ssl.truststore.location': {
     ...NOT_DYNAMIC,
     type: 'string',
-    doc: 'A PEM or PKCS#12 file with the authorities of clients and peers. It is read again when it changes.',
+    doc: 'A PEM, PKCS#12 or JKS file with the certificate authorities of clients and peers. It is read again when it changes.',
   },
   'ssl.truststore.password': { ...NOT_DYNAMIC, type: 'password', sensitive: true, doc: 'Of that file.' },
   'ssl.keystore.type': {
     ...NOT_DYNAMIC,
     type: 'string',
     default: 'JKS',
-    doc: 'PEM, PKCS12, or JKS for a file of a current keytool, which is PKCS#12 too.',
+    doc: 'Format of the keystore file: PEM, PKCS12 or JKS. As in Java, PKCS12 and JKS each accept a file of the other format.',
   },
   'ssl.truststore.type': { ...NOT_DYNAMIC, type: 'string', default: 'JKS', doc: 'The same of the truststore.' },
 } as const satisfies KeyTable;
