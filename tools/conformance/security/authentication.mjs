@@ -56,7 +56,7 @@ async function start(scene, collector) {
   const { admin } = (scene.node = await startSecuredNode(folder, { set, env }));
   await admin('topic create orders');
   await admin('topic create salaries --config retention.ms=86400000');
-  await admin('user set alice --password-stdin', { input: password });
+  await admin('user set alice --mechanism SCRAM-SHA-256,SCRAM-SHA-512 --password-stdin', { input: password });
   await admin('acl allow alice READ,WRITE topic orders');
   await admin('acl allow alice READ group *');
   scene.ways = await waysIn(scene);

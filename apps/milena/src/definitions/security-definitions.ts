@@ -51,6 +51,10 @@ function addUser(user: Command): void {
   clusterCommand(user, 'set', 'make a user, or give one a new password; it is printed once')
     .argument('<user>')
     .option('--password-stdin', 'read the password from standard input instead')
+    .option(
+      '--mechanism <list>',
+      "SCRAM-SHA-256, SCRAM-SHA-512 or both; the user's other credential is deleted (default: the user's current mechanisms, or SCRAM-SHA-512)",
+    )
     .action(async (name, options) => (await commands()).setUser(name, options));
   clusterCommand(user, 'list', 'list the users').action(async (options) => (await commands()).listUsers(options));
   clusterCommand(user, 'delete', 'let a user log in no more')

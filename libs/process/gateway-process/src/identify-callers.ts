@@ -7,7 +7,7 @@ import { ANONYMOUS } from '@milena/security';
 
 /** Who calls at a listener: by header where it has SASL, else or without one by certificate. */
 export function identifyCallers(
-  gateway: Pick<GatewayServer, 'image'>,
+  gateway: Pick<GatewayServer, 'image' | 'hasCaughtUp'>,
   security: NodeSecurity,
   listener: string,
 ): Identify {
@@ -20,6 +20,9 @@ export function identifyCallers(
       return failure('SASL_AUTHENTICATION_FAILED', 'the connection is gone');
     if (logins === undefined || (certified !== undefined && authorization === undefined))
       return success(certified ?? ANONYMOUS);
+    // While the gateway replays the metadata log, its image has passwords that were changed later.
+    if (authorization !== undefined && !gateway.hasCaughtUp())
+      return failure('BROKER_NOT_AVAILABLE', 'this gateway has not caught up with a quorum yet');
     const login = await logins.byHeader(authorization, { remoteAddress, image: () => gateway.image() });
     if (!('refusal' in login)) return success(`User:${login.user}`);
     return failure(login.isBusy ? 'BROKER_NOT_AVAILABLE' : 'SASL_AUTHENTICATION_FAILED', login.refusal);

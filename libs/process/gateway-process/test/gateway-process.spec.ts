@@ -416,9 +416,21 @@ describe('a gateway process without a quorum', () => {
 describe('the callers of a gateway', () => {
   it('are nobody once their address is gone, which an ACL may name', async () => {
     const security = new NodeSecurity(configOf('/none', { grpc: 1, http: 2 }), silentLogger);
-    const identify = identifyCallers({ image: () => emptyImage }, security, 'HTTP');
+    const identify = identifyCallers({ image: () => emptyImage, hasCaughtUp: () => true }, security, 'HTTP');
     expect(await identify({ peer: '[::1]:5' })).toEqual(success('User:ANONYMOUS'));
     expect(await identify({ peer: 'unknown' })).toMatchObject({ error: { code: 'SASL_AUTHENTICATION_FAILED' } });
+  });
+
+  it('are not authenticated by password while the gateway replays the metadata log', async () => {
+    const keys = [
+      'listener.security.protocol.map=CONTROLLER:PLAINTEXT,HTTP:SASL_SSL',
+      'sasl.enabled.mechanisms=PLAIN',
+      'ssl.keystore.location=/none',
+    ];
+    const security = new NodeSecurity(configOf('/none', { grpc: 1, http: 2 }, keys), silentLogger);
+    const identify = identifyCallers({ image: () => emptyImage, hasCaughtUp: () => false }, security, 'HTTP');
+    const caller = { peer: '[::1]:5', authorization: `Basic ${btoa('alice:old')}` };
+    expect(await identify(caller)).toMatchObject({ error: { code: 'BROKER_NOT_AVAILABLE' } });
   });
 
   it('are refused over HTTP before their bodies are waited for', async () => {

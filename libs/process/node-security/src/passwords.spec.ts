@@ -1,12 +1,21 @@
-import type { MetadataImage, ScramCredential } from '@milena/metadata';
+import { createDelta, emptyImage, type ScramCredential, type ScramMechanism } from '@milena/metadata';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
 import { WRONG_PASSWORD } from '@milena/security';
 import { Passwords } from './passwords';
 
-const [mechanism, salt, iterations] = ['SCRAM-SHA-256', Buffer.from('salt'), 1] as const;
-const keys = deriveScramKeys(mechanism, scramHashes(mechanism).salted('right', salt, iterations));
-const credential: ScramCredential = { user: 'alice', mechanism, salt, iterations, ...keys };
-const image = { scramCredential: () => credential } as unknown as MetadataImage;
+function credentialOf(mechanism: ScramMechanism, password: string): ScramCredential {
+  const [salt, iterations] = [Buffer.from('salt'), 1];
+  const keys = deriveScramKeys(mechanism, scramHashes(mechanism).salted(password, salt, iterations));
+  return { user: 'alice', mechanism, salt, iterations, ...keys };
+}
+
+function imageWith(credentials: readonly ScramCredential[], base = emptyImage) {
+  const delta = createDelta(base);
+  for (const credential of credentials) delta.load({ type: 'UserScramCredentialRecord', ...credential });
+  return delta.apply();
+}
+
+const image = imageWith([credentialOf('SCRAM-SHA-256', 'right')]);
 
 describe('passwords', () => {
   let passwords: Passwords;
@@ -30,5 +39,29 @@ describe('passwords', () => {
     expect(await check('right', 'newcomer')).toEqual({ user: 'alice' });
     expect(answered).toBe(10);
     await Promise.all(guesses);
+  });
+});
+
+describe('after a password change', () => {
+  const MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+  const sent = (password: string) => ({ user: 'alice', password, remoteAddress: 'a:1' });
+
+  it.each(MECHANISMS)('of only %s, the old password is rejected although it was cached', async (changed) => {
+    const passwords = new Passwords();
+    const before = imageWith(MECHANISMS.map((mechanism) => credentialOf(mechanism, 'old')));
+    expect(await passwords.check(before, sent('old'), undefined)).toEqual({ user: 'alice' });
+    const after = imageWith([credentialOf(changed, 'new')], before);
+    expect(await passwords.check(after, sent('old'), undefined)).toMatchObject({ refusal: WRONG_PASSWORD });
+    const complete = imageWith(
+      MECHANISMS.map((mechanism) => credentialOf(mechanism, 'new')),
+      after,
+    );
+    expect(await passwords.check(complete, sent('new'), undefined)).toEqual({ user: 'alice' });
+  });
+
+  it('in sasl.jaas.config, the password of a SCRAM credential is rejected', async () => {
+    const passwords = new Passwords();
+    expect(await passwords.check(image, sent('right'), 'new')).toMatchObject({ refusal: WRONG_PASSWORD });
+    expect(await passwords.check(image, sent('new'), 'new')).toEqual({ user: 'alice' });
   });
 });

@@ -9,6 +9,8 @@ import { Turns } from './turns';
 export const SCRAM_SHAPE = { iterations: 8_192, saltBytes: 24 } as const;
 /** After a wrong password the thread rests so many times as long as it has worked: guessing gets a fraction of a processor. */
 const REST = 4;
+/** SCRAM-SHA-512 is first, so that a wrong password takes as long as an unknown user. */
+const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const;
 
 const { hash, hmac, isSame } = scramHashes('SCRAM-SHA-256');
 
@@ -29,33 +31,42 @@ export class Passwords {
 
   /** That of the user, or one that nobody can prove and that looks the same each time. */
   credential(image: MetadataImage, user: string, mechanism: ScramMechanism): ScramCredential {
-    const salt = hmac(this.#secret, `${mechanism} ${user}`).subarray(0, SCRAM_SHAPE.saltBytes);
-    const madeUp = {
-      user,
-      mechanism,
-      salt,
-      iterations: SCRAM_SHAPE.iterations,
-      storedKey: this.#secret,
-      serverKey: this.#secret,
-    };
-    return image.scramCredential({ user, mechanism }) ?? madeUp;
+    const decoy = this.#decoy(user, mechanism);
+    return image.scramCredential({ user, mechanism }) ?? decoy;
   }
 
-  /** Checks against the password of the listener's configuration, if the user has one there, or his SCRAM credential. */
+  /**
+   * Checks a password of PLAIN or HTTP Basic. If the listener's configuration has a password for the user, only that one is valid.
+   * Otherwise the password must match every SCRAM credential of the user: Kafka's tools change one credential at a time, and the
+   * other credential must not keep the old password valid.
+   */
   async check(image: MetadataImage, sent: SentPassword, configured: string | undefined): Promise<Proven | Unproven> {
     const { user, password } = sent;
     const host = sent.remoteAddress.replace(/:\d+$/, '');
     // First of all: were known passwords let by, whoever cannot get a turn could guess as fast as he can ask.
     if (!this.#turns.hasRoom(host)) return { refusal: 'too many logins at once', claimed: user, isBusy: true };
     if (configured && isSame(hash(configured), hash(password))) return { user };
-    const credential =
-      image.scramCredential({ user, mechanism: 'SCRAM-SHA-256' }) ?? this.credential(image, user, 'SCRAM-SHA-512');
+    const stored = configured
+      ? []
+      : MECHANISMS.flatMap((mechanism) => image.scramCredential({ user, mechanism }) ?? []);
+    const credentials = stored.length > 0 ? stored : [this.#decoy(user, 'SCRAM-SHA-512')];
     const keyed = hmac(this.#secret, `password ${password}`);
-    const isKnown = (): boolean => isSame(this.#proven.get(credential) ?? this.#secret, keyed);
-    const isRight = isKnown() || (await this.#turns.take(host, async () => isKnown() || proves(password, credential)));
+    const isCached = (credential: ScramCredential) => isSame(this.#proven.get(credential) ?? this.#secret, keyed);
+    const matchesAll = async (): Promise<boolean> => {
+      for (const credential of credentials)
+        if (!isCached(credential) && !(await proves(password, credential))) return false;
+      return true;
+    };
+    const isRight = credentials.every(isCached) || (await this.#turns.take(host, matchesAll));
     if (!isRight) return { refusal: WRONG_PASSWORD, claimed: user };
-    this.#proven.set(credential, keyed);
+    for (const credential of credentials) this.#proven.set(credential, keyed);
     return { user };
+  }
+
+  #decoy(user: string, mechanism: ScramMechanism): ScramCredential {
+    const salt = hmac(this.#secret, `${mechanism} ${user}`).subarray(0, SCRAM_SHAPE.saltBytes);
+    const { iterations } = SCRAM_SHAPE;
+    return { user, mechanism, salt, iterations, storedKey: this.#secret, serverKey: this.#secret };
   }
 }
 

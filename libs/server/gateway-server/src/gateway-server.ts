@@ -49,6 +49,8 @@ export interface GatewayServer {
   readonly methods: readonly AdminMethod<AdminCaller>[];
   /** As far as it has been read. */
   image(): MetadataImage;
+  /** Whether `image` has caught up with the quorum once since the start. */
+  hasCaughtUp(): boolean;
   /** Starts to follow the metadata log; call once, before or after the log itself starts. */
   start(): void;
   /** Looks whether the image follows a live quorum; wants to be asked several times a second. */
@@ -101,6 +103,10 @@ class Gateway implements GatewayServer {
 
   image(): MetadataImage {
     return this.#follower.image;
+  }
+
+  hasCaughtUp(): boolean {
+    return this.#readiness.hasCaughtUp;
   }
 
   start(): void {

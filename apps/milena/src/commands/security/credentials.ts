@@ -7,6 +7,9 @@ import { CommandFailure } from '../../command-failure';
 /** In the order of Kafka's numbers for them, from 1. */
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
+/** The mechanism of the one credential that a new user gets. */
+export const DEFAULT_MECHANISM: ScramMechanism = 'SCRAM-SHA-512';
+
 const ITERATIONS = { min: 4_096, max: 16_384 } as const;
 const ADD_SCRAM =
   'SCRAM-SHA-256=[name=alice,password=...], or with salt and saltedpassword in base64; iterations are 4096 to 16384';

@@ -4,7 +4,7 @@ import { propertiesText, STANDARD_AUTHORIZER } from '@milena/config';
 import { roleUri, type ServiceRole } from '@milena/security';
 import { issueCertificate, makeAuthority } from '@milena/tls';
 import { clientSecurity } from '../../kafka/client-security';
-import { firstUserRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+import { DEFAULT_MECHANISM, firstUserRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
 const AUTHORITY_DAYS = 3_650;
 /** A user who was deleted is gone from the connections that are open by then. */
@@ -50,7 +50,7 @@ export class SecurityFolder {
     await this.issue('operator', { roles: ['operator'] });
     this.write('operator.properties', { 'security.protocol': 'SSL', ...this.#trust(), ...this.#own('operator') });
     const password = newPassword();
-    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'SCRAM-SHA-512' };
+    const login = { 'security.protocol': 'SASL_SSL', 'sasl.mechanism': DEFAULT_MECHANISM };
     const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="${password}";`;
     const librdkafka = {
       ...login,
@@ -84,9 +84,9 @@ export class SecurityFolder {
   /** What a new cluster has its administrator by. */
   adminRecords(): readonly Buffer[] {
     const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
-    return sasl
-      ? SCRAM_MECHANISMS.map((each) => firstUserRecord(sasl.username, each, salted(each, sasl.password)))
-      : [];
+    if (sasl === undefined) return [];
+    const mechanism = SCRAM_MECHANISMS.find((each) => each === sasl.mechanism) ?? DEFAULT_MECHANISM;
+    return [firstUserRecord(sasl.username, mechanism, salted(mechanism, sasl.password))];
   }
 
   /** The keys that secure every port of the node that has `<name>.pem`; `clients` is the name of its listener for those. */

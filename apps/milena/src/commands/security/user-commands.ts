@@ -1,11 +1,12 @@
 import { text } from 'node:stream/consumers';
 import { alterUserScramCredentials, describeUserScramCredentials, type RequestInputOf } from '@milena/kafka-protocol';
+import type { ScramMechanism } from '@milena/metadata';
 import { CommandFailure } from '../../command-failure';
 import { withCluster, type ClusterClient } from '../../kafka/cluster-client';
 import { throwOnError } from '../../kafka/kafka-failure';
 import { printRows } from '../../output/printer';
 import type { ClusterOptions } from '../cluster-options';
-import { newPassword, salted, SCRAM_MECHANISMS } from './credentials';
+import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
 /** A request may name a user once, so there is one for each mechanism. */
 async function alter(
@@ -22,16 +23,35 @@ async function allUsers({ any }: ClusterClient) {
   return results.toSorted((left, right) => (left.user < right.user ? -1 : 1));
 }
 
-/** `milena user set`. A password is no argument, which every user of the machine could read. */
+function parseMechanisms(list: string): readonly ScramMechanism[] {
+  const names = new Set(list.split(',').map((name) => name.trim()));
+  const mechanisms = SCRAM_MECHANISMS.filter((mechanism) => names.has(mechanism));
+  if (mechanisms.length === names.size) return mechanisms;
+  throw new CommandFailure(2, `--mechanism ${list}: must be ${SCRAM_MECHANISMS.join(' or ')}, or both with a comma`);
+}
+
+/**
+ * `milena user set`. Every credential that the user has is replaced or deleted, so that no old password stays valid. A password
+ * is no argument, which every user of the machine could read.
+ */
 export async function setUser(
   name: string,
-  options: ClusterOptions & { readonly passwordStdin?: true },
+  options: ClusterOptions & { readonly passwordStdin?: true; readonly mechanism?: string },
 ): Promise<void> {
+  const named = options.mechanism === undefined ? undefined : parseMechanisms(options.mechanism);
   const password = options.passwordStdin ? (await text(process.stdin)).replace(/\r?\n$/, '') : newPassword();
   if (password === '') throw new CommandFailure(2, 'there is no password on standard input');
+  const numberOf = (mechanism: ScramMechanism): number => SCRAM_MECHANISMS.indexOf(mechanism) + 1;
   await withCluster(options, async (cluster) => {
-    for (const [index, mechanism] of SCRAM_MECHANISMS.entries())
-      await alter(cluster, { upsertions: [{ name, mechanism: index + 1, ...salted(mechanism, password) }] });
+    const found = (await allUsers(cluster)).find(({ user }) => user === name);
+    const existing = found?.credentialInfos.flatMap(({ mechanism }) => SCRAM_MECHANISMS[mechanism - 1] ?? []);
+    const wanted = named ?? existing ?? [DEFAULT_MECHANISM];
+    for (const mechanism of wanted)
+      await alter(cluster, { upsertions: [{ name, mechanism: numberOf(mechanism), ...salted(mechanism, password) }] });
+    for (const mechanism of existing ?? [])
+      if (!wanted.includes(mechanism)) await alter(cluster, { deletions: [{ name, mechanism: numberOf(mechanism) }] });
+    if (named === undefined && wanted.length > 1)
+      process.stderr.write(`user ${name} has two credentials, and both were changed; --mechanism keeps only one\n`);
   });
   if (!options.passwordStdin) process.stdout.write(`${password}\n`);
 }
