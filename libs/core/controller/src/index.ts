@@ -115,6 +115,7 @@ export {
   type AlterUserScramCredentialsRequest,
   type AlterUserScramCredentialsResponse,
 } from './security/alter-user-scram-credentials';
+export { scramSecretRecords } from './security/scram-secret';
 export {
   unregisterController,
   type UnregisterControllerRequest,

@@ -17,21 +17,22 @@ type Clients = Pick<ImageContents, 'clientQuotas' | 'scramCredentials' | 'acls'>
 export class ClientsDelta {
   hasChanged = false;
   readonly #clientQuotas: Clients['clientQuotas'];
-  readonly #scramCredentials: Clients['scramCredentials'];
+  /** Stays the same object unless it is changed: see `MetadataImage.scramCacheKey`. */
+  #scramCredentials: Clients['scramCredentials'];
   /** Stays the same object unless it is changed: authorizers keep an index of it. */
   #acls: Clients['acls'];
 
   constructor({ clientQuotas, scramCredentials, acls }: Clients) {
     this.#acls = acls;
     this.#clientQuotas = clientQuotas.asMutable();
-    this.#scramCredentials = scramCredentials.asMutable();
+    this.#scramCredentials = scramCredentials;
   }
 
   apply(): Clients {
     return {
       acls: this.#acls,
       clientQuotas: this.#clientQuotas.asImmutable(),
-      scramCredentials: this.#scramCredentials.asImmutable(),
+      scramCredentials: this.#scramCredentials,
     };
   }
 
@@ -51,12 +52,12 @@ export class ClientsDelta {
   }
 
   setCredential({ type: _type, ...credential }: UserScramCredentialRecord): void {
-    this.#scramCredentials.set(scramCredentialKey(credential), credential);
+    this.#scramCredentials = this.#scramCredentials.set(scramCredentialKey(credential), credential);
     this.hasChanged = true;
   }
 
   removeCredential(record: RemoveUserScramCredentialRecord): void {
-    this.#scramCredentials.delete(scramCredentialKey(record));
+    this.#scramCredentials = this.#scramCredentials.delete(scramCredentialKey(record));
     this.hasChanged = true;
   }
 }

@@ -65,7 +65,7 @@ export function* clientRecords(image: MetadataImage): Iterable<MetadataRecord> {
       yield { type: 'ClientQuotaRecord', entity, key, value };
     }
   }
-  for (const credential of byText(image.scramCredentials(), scramCredentialKey)) {
+  for (const credential of byText(image.contents().scramCredentials.values(), scramCredentialKey)) {
     yield { type: 'UserScramCredentialRecord', ...credential };
   }
   for (const acl of byText(image.acls.values(), aclKey)) yield { type: 'AccessControlEntryRecord', ...acl };

@@ -15,7 +15,7 @@ export {
   type SupportedFeature,
 } from './broker-registration';
 export { QUOTA_ENTITY_TYPES, type ClientQuota, type QuotaEntity, type QuotaEntityType } from './client-quotas';
-export type { ScramCredential, ScramMechanism } from './scram-credential';
+export { SCRAM_SECRET_KEY, type ScramCredential, type ScramMechanism } from './scram-credential';
 export { configResourceKey, type ConfigResource, type ConfigResourceType } from './config-resource';
 export {
   type AbortTransactionRecord,

@@ -6,7 +6,7 @@ import type { ControllerRegistration } from './controller-registration';
 import { configResourceKey, type ConfigResource } from './config-resource';
 import type { PartitionState } from './partition-state';
 import type { Acl } from './acls/acl';
-import { scramCredentialKey, type ScramCredential } from './scram-credential';
+import { SCRAM_SECRET_KEY, scramCredentialKey, type ScramCredential } from './scram-credential';
 import type { TopicImage } from './topic-image';
 import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 import { noTopics, type HostedPartition, type PartitionRole, type TopicsImage } from './topics-image';
@@ -191,13 +191,25 @@ export class MetadataImage {
   }
 
   /** What users authenticate by. */
-  scramCredentials(): Iterable<ScramCredential> {
-    return this.#contents.scramCredentials.values();
+  *scramCredentials(): Iterable<ScramCredential> {
+    for (const credential of this.#contents.scramCredentials.values())
+      if (credential.user !== SCRAM_SECRET_KEY.user) yield credential;
   }
 
   /** What one user authenticates by with one mechanism. */
   scramCredential(wanted: Pick<ScramCredential, 'user' | 'mechanism'>): ScramCredential | undefined {
+    if (wanted.user === SCRAM_SECRET_KEY.user) return undefined;
     return this.#contents.scramCredentials.get(scramCredentialKey(wanted));
+  }
+
+  /** Random bytes from which every node derives the same SCRAM salts for unknown users; undefined before the first user. */
+  get scramSecret(): Buffer | undefined {
+    return this.#contents.scramCredentials.get(scramCredentialKey(SCRAM_SECRET_KEY))?.serverKey;
+  }
+
+  /** An opaque key for caches: the same object for as long as no SCRAM credential changes. */
+  get scramCacheKey(): object {
+    return this.#contents.scramCredentials;
   }
 
   /** By `aclKey`; the same object for as long as no ACL changes. */

@@ -15,3 +15,9 @@ export interface ScramCredential {
 export function scramCredentialKey({ user, mechanism }: Pick<ScramCredential, 'user' | 'mechanism'>): string {
   return `${mechanism}:${user}`;
 }
+
+/**
+ * The key of the credential whose `serverKey` is the cluster's SCRAM secret (`MetadataImage.scramSecret`). The controller rejects
+ * the empty user name in every request, and no SASL message can carry it. Every version that knows SCRAM can replay the record.
+ */
+export const SCRAM_SECRET_KEY = { user: '', mechanism: 'SCRAM-SHA-512' } as const;

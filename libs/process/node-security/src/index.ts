@@ -1,3 +1,3 @@
 export { verifyAuditLog } from './audit-log';
+export { SCRAM_SHAPE } from './decoy-credentials';
 export { NodeSecurity } from './node-security';
-export { SCRAM_SHAPE } from './passwords';

@@ -3,10 +3,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { MetadataImage, ScramCredential, ScramMechanism } from '@milena/metadata';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node/scram-keys';
 import { WRONG_PASSWORD, type Proven, type Unproven } from '@milena/security';
+import { DecoyCredentials } from './decoy-credentials';
 import { Turns } from './turns';
 
-/** What the credentials that Milena makes have, and so those that are made up. */
-export const SCRAM_SHAPE = { iterations: 8_192, saltBytes: 24 } as const;
 /** After a wrong password the thread rests so many times as long as it has worked: guessing gets a fraction of a processor. */
 const REST = 4;
 /** SCRAM-SHA-512 is first, so that a wrong password takes as long as an unknown user. */
@@ -24,6 +23,7 @@ export interface SentPassword {
 /** The users of the metadata log, for one process. */
 export class Passwords {
   readonly #secret = randomBytes(32);
+  readonly #decoys = new DecoyCredentials();
   /** Keyed hashes of passwords that were right; they go with the credential. */
   readonly #proven = new WeakMap<ScramCredential, Buffer>();
   /** One password is salted at a time: the other threads of the pool are for syncs. */
@@ -31,7 +31,7 @@ export class Passwords {
 
   /** That of the user, or one that nobody can prove and that looks the same each time. */
   credential(image: MetadataImage, user: string, mechanism: ScramMechanism): ScramCredential {
-    const decoy = this.#decoy(user, mechanism);
+    const decoy = this.#decoys.credential(image, user, mechanism);
     return image.scramCredential({ user, mechanism }) ?? decoy;
   }
 
@@ -49,7 +49,7 @@ export class Passwords {
     const stored = configured
       ? []
       : MECHANISMS.flatMap((mechanism) => image.scramCredential({ user, mechanism }) ?? []);
-    const credentials = stored.length > 0 ? stored : [this.#decoy(user, 'SCRAM-SHA-512')];
+    const credentials = stored.length > 0 ? stored : [this.#decoys.credential(image, user, 'SCRAM-SHA-512')];
     const keyed = hmac(this.#secret, `password ${password}`);
     const isCached = (credential: ScramCredential) => isSame(this.#proven.get(credential) ?? this.#secret, keyed);
     const matchesAll = async (): Promise<boolean> => {
@@ -61,12 +61,6 @@ export class Passwords {
     if (!isRight) return { refusal: WRONG_PASSWORD, claimed: user };
     for (const credential of credentials) this.#proven.set(credential, keyed);
     return { user };
-  }
-
-  #decoy(user: string, mechanism: ScramMechanism): ScramCredential {
-    const salt = hmac(this.#secret, `${mechanism} ${user}`).subarray(0, SCRAM_SHAPE.saltBytes);
-    const { iterations } = SCRAM_SHAPE;
-    return { user, mechanism, salt, iterations, storedKey: this.#secret, serverKey: this.#secret };
   }
 }
 

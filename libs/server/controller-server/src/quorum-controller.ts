@@ -5,6 +5,7 @@ import {
   controllerDefaults,
   decide,
   kraftVersionRecords,
+  scramSecretRecords,
 } from '@milena/controller';
 import type { ControllerDefaults, Decision } from '@milena/controller';
 import type { MetadataImage, MetadataRecord } from '@milena/metadata';
@@ -274,7 +275,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
 
   /** What the log needs before anything else: no transaction of a former controller, and levels of the features. */
   #prepareLog(epoch: number): void {
-    const { logger } = this.#options.platform;
+    const { logger, random } = this.#options.platform;
     if (abortRecords(this.latestImage).length > 0) {
       logger.warn('aborting a metadata transaction that a former controller left open', { epoch });
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
@@ -285,6 +286,9 @@ export class QuorumController implements ActingController, MetadataLogListener {
       logger.info('writing the bootstrap records of a new cluster', { epoch });
       this.submitInBackground('bootstrap', (image) => decide(bootstrapRecords(image, this.defaults, first), undefined));
     }
+    // Users of `storage format` and of older versions come without the secret.
+    const secret = scramSecretRecords(this.latestImage, (count) => random.bytes(count));
+    if (secret.length > 0) this.submitInBackground('SCRAM secret', () => decide(secret, undefined));
     // A former controller may have raised it and died before the metadata said so.
     if (kraftVersionRecords(this.latestImage, kraftVersion).length > 0) {
       this.submitInBackground('kraft version', (image) => decide(kraftVersionRecords(image, kraftVersion), undefined));
