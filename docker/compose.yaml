@@ -142,6 +142,7 @@ services:
       KAFKA_PROCESS_ROLES: gateway
       KAFKA_NODE_ID: 201
       KAFKA_ADMIN_LISTENERS: GRPC://:9644,HTTP://:8080
+      KAFKA_HTTP_ALLOWED_HOSTS: gateway
     ports: ['127.0.0.1:9644:9644', '127.0.0.1:8080:8080']
     volumes: ['gateway:/var/lib/milena']
 
@@ -150,6 +151,7 @@ services:
     environment:
       <<: *shim-environment
       KAFKA_NODE_ID: 301
+      KAFKA_HTTP_ALLOWED_HOSTS: shim-301
     ports: ['127.0.0.1:2181:2181']
     volumes: ['shim-301:/var/lib/milena']
   shim-302:
@@ -157,6 +159,7 @@ services:
     environment:
       <<: *shim-environment
       KAFKA_NODE_ID: 302
+      KAFKA_HTTP_ALLOWED_HOSTS: shim-302
     ports: ['127.0.0.1:2281:2181']
     volumes: ['shim-302:/var/lib/milena']
 

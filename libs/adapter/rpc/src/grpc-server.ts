@@ -30,7 +30,7 @@ import { createCallInstruments, type ObservedCall, type ObserveCall } from './ca
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
 import { FramedCallee, type AnswerCall } from './framed/framed-callee';
-import { guardStreams } from './guard-streams';
+import { guardStreams, type CheckHeaders } from './guard-streams';
 import type { HealthService } from './health-service';
 import { answerIdentified, type Identify } from './identified-call';
 import { CALL_ID_KEY, incomingCallId } from './incoming-call-id';
@@ -54,6 +54,8 @@ export interface GrpcServerOptions extends Sorting {
   readonly admitsConnection?: (secured: Secured) => boolean;
   /** Asked before the message of a registered unary method is read; its handler is told the principal. */
   readonly identify?: Identify;
+  /** Checks the HTTP/2 headers of every call before anything else, those of health and reflection too. */
+  readonly checkHeaders?: CheckHeaders;
   /** Served beside the registered methods. */
   readonly health?: HealthService;
   readonly logger?: Logger;
@@ -158,7 +160,7 @@ class RegisteringServer implements GrpcServer {
   async start(): Promise<Endpoint> {
     invariant(this.#listening === undefined, 'the server listens already');
     const grpc = new Server(grpcOptions(this.options));
-    guardStreams(grpc);
+    guardStreams(grpc, this.options.checkHeaders);
     const connections = new PeerConnections();
     for (const [method, handler] of this.#unary) this.#registerUnary(grpc, connections, method, handler);
     const { maxQueuedBytes = 64 * MIB } = this.options;

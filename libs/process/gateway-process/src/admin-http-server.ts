@@ -17,6 +17,8 @@ const CHECK_INTERVAL_MS = 1_000;
 
 /** What an HTTP server answers with. */
 export interface AdminHttpServerOptions extends Endpoint {
+  /** Sees every request first. Returns true if it has rejected the request and sent the response. */
+  readonly reject: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** The monitor's pages: says whether a request was for one of them. */
   readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** Everything else. */
@@ -51,7 +53,7 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
   const principalOf = options.handshake && secureHttp(server, options.handshake);
   server.on('connection', (socket) => options.onAccepted?.(socket));
   server.on('request', (request, response) => {
-    if (options.monitor(request, response)) return;
+    if (options.reject(request, response) || options.monitor(request, response)) return;
     const { socket, headers } = request;
     const { remoteAddress: host, remotePort: port } = socket;
     void options.handle(request, response, {

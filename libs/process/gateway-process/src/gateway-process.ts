@@ -2,7 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { NodeConfig } from '@milena/config';
 import { createGatewayServer, type GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
+import { AllowedHosts, NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
@@ -100,6 +100,7 @@ class RunningGateway implements GatewayProcess {
       admitChange: security.auditLog.admitChange,
       clusterId: () => this.#node.clusterId(),
     });
+    const hosts = { grpc: new AllowedHosts(config, 'GRPC'), http: new AllowedHosts(config, 'HTTP') };
     this.#health = createHealthService();
     const perAddress = config.server.number('max.connections.per.ip');
     this.#grpc = createGrpcServer({
@@ -108,6 +109,7 @@ class RunningGateway implements GatewayProcess {
       handshake: security.handshake('GRPC', ['h2']),
       onAccepted: limitPerAddress(perAddress),
       identify: identifyCallers(this.#gateway, security, 'GRPC'),
+      checkHeaders: (headers) => hosts.grpc.rejection(headers),
       maxReceiveBytes: MESSAGE_BYTES_MAX,
       startsTraces: true,
       health: this.#health,
@@ -116,6 +118,7 @@ class RunningGateway implements GatewayProcess {
     const handle = createAdminConnect(this.#gateway.methods, identifyCallers(this.#gateway, security, 'HTTP'), outputs);
     this.#http = createAdminHttpServer({
       ...admin.http,
+      reject: (request, response) => hosts.http.reject(request, response),
       monitor,
       handle,
       handshake: security.handshake('HTTP'),

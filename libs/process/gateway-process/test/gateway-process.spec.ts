@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
+import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -52,7 +53,7 @@ const RECORDS: readonly MetadataRecord[] = [
   { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: 'orders', name: 'retention.ms', value: '5' },
 ];
 const LIST_TOPICS = methodPath(TopicService.method.listTopics);
-const JSON_HEADERS = 'host: h\r\ncontent-type: application/json\r\ncontent-length: 2';
+const JSON_HEADERS = 'host: localhost\r\ncontent-type: application/json\r\ncontent-length: 2';
 const connector = createGrpcConnector();
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
@@ -167,7 +168,7 @@ describe('a gateway process', () => {
     const onFatal = (error: unknown) => {
       throw error;
     };
-    const config = configOf(folder, ports);
+    const config = configOf(folder, ports, ['http.allowed.hosts=Gateway.example']);
     const monitor: NonNullable<Parameters<typeof createGatewayProcess>[0]['monitor']> = ({ url }, response) => {
       if (url === '/readyz') pagesShown += 1;
       if (url === '/readyz') response.writeHead(gateway.isReady() ? 200 : 503).end();
@@ -282,15 +283,44 @@ describe('a gateway process', () => {
     expect(nowhere.text).toContain('POST /milena.admin.v1.TopicService/CreateTopic\n');
   });
 
+  it('rejects a foreign Host, :authority or Origin on every path, and names the config key', async () => {
+    await until(() => gateway.isReady());
+    const json = { 'content-type': 'application/json' };
+    const denied = { status: 403, text: expect.stringContaining('http.allowed.hosts') };
+    expect(await http(web, LIST_TOPICS, '{}', { ...json, host: 'attacker.example:8080' })).toMatchObject(denied);
+    expect(await http(web, LIST_TOPICS, '{}', { ...json, origin: 'http://203.0.113.7' })).toMatchObject(denied);
+    expect(await http(web, '/readyz', undefined, { host: 'attacker.example' })).toMatchObject(denied);
+    expect((await http(web, LIST_TOPICS, '{}', { ...json, host: 'gateway.example:8080' })).status).toBe(200);
+
+    const session = connectHttp2(`http://127.0.0.1:${grpc.port}`);
+    const headersOf = async (path: string, authority: string): Promise<unknown> => {
+      const headers = { ':method': 'POST', ':path': path, ':authority': authority, 'content-type': 'application/grpc' };
+      return (await once(session.request(headers).end(Buffer.alloc(5)).resume(), 'response'))[0];
+    };
+    try {
+      for (const path of [LIST_TOPICS, methodPath(Health.method.check)]) {
+        expect(await headersOf(path, 'attacker.example:9644')).toMatchObject({
+          'grpc-status': '7',
+          'grpc-message': denied.text,
+        });
+        expect(await headersOf(path, 'gateway.example:9644')).not.toHaveProperty('grpc-status');
+      }
+    } finally {
+      session.destroy();
+    }
+  });
+
   it('outlives requests that no browser would make', async () => {
     await until(() => gateway.isReady());
     const path = '/milena.admin.v1.TopicService/ListTopics';
     const head = 'content-type: application/json\r\ncontent-length: 2\r\n';
     expect(await rawHttp(web, `POST ${path} HTTP/1.0\r\n${head}\r\n{}`)).toMatch(/^HTTP\/1.1 400 /);
-    expect(await rawHttp(web, `POST ${path} HTTP/1.1\r\nhost: [\r\n${head}\r\n{}`)).toMatch(/^HTTP\/1.1 400 /);
+    expect(await rawHttp(web, `POST ${path} HTTP/1.1\r\nhost: localhost:99999\r\n${head}\r\n{}`)).toMatch(
+      /^HTTP\/1.1 400 /,
+    );
     expect(await rawHttp(web, `POST ${path} HTTP/1.1\r\n\r\n`)).toMatch(/^HTTP\/1.1 400 /);
     expect(await rawHttp(web, '\x16\x03\x01\x00\xff garbage\r\n\r\n')).toMatch(/^HTTP\/1.1 400 /);
-    expect(await rawHttp(web, `GET / HTTP/1.1\r\nhost: h\r\nx: ${'y'.repeat(20_000)}\r\n\r\n`)).toMatch(
+    expect(await rawHttp(web, `GET / HTTP/1.1\r\nhost: localhost\r\nx: ${'y'.repeat(20_000)}\r\n\r\n`)).toMatch(
       /^HTTP\/1.1 431 /,
     );
     const strange = { 'content-type': 'application/json', traceparent: '00-\u00ff' };
@@ -312,7 +342,7 @@ describe('a gateway process', () => {
 
   it('ends a connection that pipelines more than it may, without reading the rest', async () => {
     await until(() => gateway.isReady());
-    const one = 'GET /readyz HTTP/1.1\r\nhost: h\r\n\r\n';
+    const one = 'GET /readyz HTTP/1.1\r\nhost: localhost\r\n\r\n';
     pagesShown = 0;
     await rawHttp(web, one.repeat(200));
     expect(pagesShown).toBe(16);
@@ -437,9 +467,9 @@ describe('the callers of a gateway', () => {
     const methods = [{ method: TopicService.method.listTopics, answer: () => Promise.resolve(success({})) }];
     const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
     const handle = createAdminConnect(methods, nobody, outputs);
-    const served = { handle, monitor: () => false, handshake: undefined, logger: silentLogger };
+    const served = { handle, reject: () => false, monitor: () => false, handshake: undefined, logger: silentLogger };
     const server = createAdminHttpServer({ host: '127.0.0.1', port: 0, ...served });
-    const head = 'host: h\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
+    const head = 'host: localhost\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
     const answer = await rawHttp(
       await server.start(),
       `POST ${methodPath(methods[0]!.method)} HTTP/1.1\r\n${head}\r\n{`,

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, type Endpoint } from '@milena/model';
-import { NodeSecurity } from '@milena/node-security';
+import { AllowedHosts, NodeSecurity } from '@milena/node-security';
 import type { Logger } from '@milena/platform';
 import {
   createMonitorServer,
@@ -50,9 +50,11 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
     () => security.auditLog.overBudgetCount,
   );
   const service = create({ config, security, outputs, onFatal, monitor });
+  const hosts = new AllowedHosts(config, 'MONITOR');
+  const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || monitor(request, response);
   const { monitor: endpoint } = config.endpoints;
   const server =
-    endpoint === undefined ? undefined : createMonitorServer(endpoint, monitor, security.handshake('MONITOR'));
+    endpoint === undefined ? undefined : createMonitorServer(endpoint, checked, security.handshake('MONITOR'));
   const isDefault = !config.server.isGiven('monitor.listeners');
   let isStopping = false;
   return {

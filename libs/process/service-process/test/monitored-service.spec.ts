@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { reservePort } from '@milena/platform-node';
@@ -70,6 +72,20 @@ describe('createMonitoredService', () => {
     ready = true;
     expect(await page('/readyz')).toBe('ready\n');
     expect(await page('/metrics')).toContain('\nmilena_test_total 1\n');
+  });
+
+  it('rejects a request for metrics with a foreign Host', async () => {
+    const port = await reservePort();
+    await create(configOf(port, 'zookeeper')).start();
+    const request = get({
+      host: '127.0.0.1',
+      port,
+      path: '/metrics',
+      headers: { host: 'attacker.example' },
+      agent: false,
+    });
+    const [response] = (await once(request, 'response')) as [IncomingMessage];
+    expect(response.resume().statusCode).toBe(403);
   });
 
   it('does not start on a monitor port that was asked for and is taken', async () => {

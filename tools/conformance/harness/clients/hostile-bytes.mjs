@@ -114,7 +114,7 @@ const METHODS = [
 
 function call(random, stream) {
   return frame(HEADERS, 4, stream, Buffer.concat([
-    fields([[':method', 'POST'], [':scheme', 'http'], [':path', random.pick(METHODS)], [':authority', 'x']]),
+    fields([[':method', 'POST'], [':scheme', 'http'], [':path', random.pick(METHODS)], [':authority', 'localhost']]),
     fields([['content-type', 'application/grpc'], ['te', 'trailers']]),
   ])); // prettier-ignore
 }
@@ -152,24 +152,24 @@ const GRPC = [
   (random) => [begin, call(random, 1), ...Array.from({ length: 200 }, () => frame(DATA, 0, 1, random.bytes(1)))],
   (random) => [begin, call(random, 1), frame(WINDOW, 0, random.below(2), int32(0x7fffffff)), frame(WINDOW, 0, 0, int32(0x7fffffff))],
   (random) => [begin, damaged(random, Buffer.concat([call(random, 1), frame(DATA, 1, 1, message(random))]))],
-  () => [text('POST /milena HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\n\r\n12345')],
+  () => [text('POST /milena HTTP/1.1\r\nHost: localhost\r\nContent-Length: 5\r\n\r\n12345')],
 ]; // prettier-ignore
 
 const HTTP = [
   (random) => [random.bytes(1 + random.below(2000))],
-  () => [text('GET /metrics HTTP/1.1\r\nHost: x\r\n')],
-  () => [text('GET /metrics HTTP/1.1\r\nHost: x\r\nX: '), Buffer.alloc(60_000, 'y')],
-  (random) => [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: ${random.pick(LIES)}\r\n\r\n{"pa`)],
-  () => [text('POST /milena.admin.v1.TopicService/CreateTopic HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{}')],
-  (random) => [text(`${random.pick(['GET', 'PUT', 'BREW', 'get', ''])} ${random.pick(['/', '*', '/../../etc/passwd', '/%00%ff', 'http://a/b'])} HTTP/${random.pick(['1.1', '1.0', '9.9'])}\r\nHost: x\r\n\r\n`)],
+  () => [text('GET /metrics HTTP/1.1\r\nHost: localhost\r\n')],
+  () => [text('GET /metrics HTTP/1.1\r\nHost: localhost\r\nX: '), Buffer.alloc(60_000, 'y')],
+  (random) => [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${random.pick(LIES)}\r\n\r\n{"pa`)],
+  () => [text('POST /milena.admin.v1.TopicService/CreateTopic HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked\r\n\r\nffffffff\r\n{}')],
+  (random) => [text(`${random.pick(['GET', 'PUT', 'BREW', 'get', ''])} ${random.pick(['/', '*', '/../../etc/passwd', '/%00%ff', 'http://a/b'])} HTTP/${random.pick(['1.1', '1.0', '9.9'])}\r\nHost: localhost\r\n\r\n`)],
   () => Array.from({ length: 30 }, (_, at) => text('GET /healthz HTTP/1.1\r\n'[at % 23])),
   () => {
     const body = '{"a":'.repeat(5000);
-    return [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`)];
+    return [text(`POST /milena.admin.v1.TopicService/ListTopics HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n\r\n${body}`)];
   },
-  () => [text('GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n'.repeat(200))],
+  () => [text('GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n'.repeat(200))],
   () => [begin],
-  (random) => [damaged(random, text('GET /metrics HTTP/1.1\r\nHost: x\r\nAccept: */*\r\nConnection: keep-alive\r\n\r\n'))],
+  (random) => [damaged(random, text('GET /metrics HTTP/1.1\r\nHost: localhost\r\nAccept: */*\r\nConnection: keep-alive\r\n\r\n'))],
 ]; // prettier-ignore
 
 const zkConnect = Buffer.concat([int32(44), int32(0), int32(0), int32(0), int32(10_000), Buffer.alloc(8), int32(16), Buffer.alloc(16)]); // prettier-ignore

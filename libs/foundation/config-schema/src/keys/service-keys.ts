@@ -10,6 +10,15 @@ export const SERVICE_KEYS = {
     doc: 'Where the admin gateway listens: GRPC for the admin API, HTTP for the same as JSON and for /metrics, /healthz and /readyz.',
     differs: 'Not a Kafka key.',
   },
+  'http.allowed.hosts': {
+    type: 'list',
+    default: '',
+    form: { pattern: /^(\*|([\w.-]+(,[\w.-]+)*)?)$/, text: 'host names without ports, separated by commas, or *' },
+    scope: 'all',
+    update: 'read-only',
+    doc: "Host names by which clients may call a gateway or monitor listener that does not authenticate them; * allows all. IP addresses, localhost and the hosts of the node's listeners are always allowed. Protects against DNS rebinding.",
+    differs: 'Not a Kafka key.',
+  },
   'zookeeper.listeners': {
     type: 'list',
     default: 'ZOOKEEPER://localhost:2181,GRPC://localhost:9095',
