@@ -4,6 +4,8 @@ export { withoutSecrets, type AdmitChange, type Audit, type AuditEvent } from '.
 export { Authorizer } from './authorizer';
 export { ANONYMOUS, decideAccess, superUsersIn } from './decide-access';
 export { principalMapper } from './principal-mapper';
+export { Budgets, quotaBudgets } from './quotas/budgets';
+export { clientLimit, type ClientQuotaKey } from './quotas/client-limit';
 export { digestServer } from './sasl/digest-md5';
 export { jaasOptions, parseBearer, parsePlain } from './sasl/first-messages';
 export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';

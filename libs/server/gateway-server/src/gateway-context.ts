@@ -6,6 +6,7 @@ import type { LeaderInfo, QuorumLeaderChannel } from '@milena/raft-driver';
 import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
 import type { ReadFields } from './read-metadata';
+import type { MutationQuota } from './topics/mutation-quota';
 
 /** What a change asks for besides itself; `timeoutMs` is filled in. */
 export interface ChangeRequest {
@@ -37,6 +38,8 @@ export interface GatewayContext {
     request: Omit<Request, keyof ChangeRequest>,
     call: AdminCall,
   ): Promise<Result<Response>>;
+  /** Must admit every change that creates or deletes partitions. */
+  readonly mutationQuota: MutationQuota;
   /** Asks a broker, within bounds. */
   askBroker<Request, Response>(
     brokerId: number,

@@ -25,6 +25,7 @@ import { quorumService } from './cluster/quorum-service';
 import { readMetadata } from './read-metadata';
 import { aclService } from './security/acl-service';
 import { guarded } from './security/permissions';
+import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
 
 /** Everything a gateway is made from. */
@@ -138,6 +139,7 @@ class Gateway implements GatewayServer {
       leader: (): LeaderInfo => metadataLog.leader(),
       hasLiveLeader: () => metadataLog.health() && metadataLog.leader().leaderId !== undefined,
       change: (rpc, request, call) => callController({ clock, channel, waitFor }, rpc, request, call),
+      mutationQuota: createMutationQuota(server, clock, () => this.#follower.image),
       askBroker: (brokerId, rpc, request, call) =>
         this.#brokers.ask({ image: this.#follower.image, brokerId }, rpc, request, call),
       quorum: this.#quorum,

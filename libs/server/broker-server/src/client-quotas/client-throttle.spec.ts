@@ -11,9 +11,8 @@ import {
 import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
 import type { QuotaEntity } from '@milena/metadata';
 import { encodeBatch } from '@milena/record-batch';
+import { Budgets, clientLimit } from '@milena/security';
 import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../api/testing/fake-broker';
-import { Budgets } from './budgets';
-import { clientLimit } from './client-limit';
 import { ClientThrottle } from './client-throttle';
 import { createConnectionQuota } from './connection-quota';
 

@@ -1,9 +1,8 @@
 import { fetch, produce, shareFetch, type ResponseInputOf } from '@milena/kafka-protocol';
 import { failure, success, type Result } from '@milena/model';
+import { clientLimit, quotaBudgets, type Budgets, type ClientQuotaKey } from '@milena/security';
 import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
-import { quotaBudgets, type Budgets } from './budgets';
-import { clientLimit, type ClientQuotaKey } from './client-limit';
 
 /** What a connection may waste of other threads' time without any quota being set, milliseconds a second. */
 const WASTED_MS_PER_SECOND = 10;

@@ -1,5 +1,5 @@
+import { quotaBudgets } from '@milena/security';
 import type { BrokerContext } from '../broker-context';
-import { quotaBudgets } from './budgets';
 
 const KEY = 'connection_creation_rate';
 

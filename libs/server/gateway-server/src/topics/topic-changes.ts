@@ -48,6 +48,9 @@ export async function createTopic(
     assignments: assignments.map(({ brokerIds }, partition) => ({ partition, brokerIds })),
     configs: Object.entries(wanted.configs).map(([key, value]) => ({ name: key, value })),
   };
+  const partitions = assignments.length || wanted.partitionCount || context.server.number('num.partitions');
+  const admitted = context.mutationQuota(call.principal, partitions);
+  if (!admitted.ok) return admitted;
   const answer = await context.change(createTopicsRpc, { topics: [topic], validateOnly }, call);
   const outcome = onlyOutcome(answer, name.value, ({ topics }) => topics[0]?.result);
   if (!outcome.ok) return withViolation(outcome.error, wanted);
@@ -98,6 +101,13 @@ export async function deleteTopic(
     const found = findTopic(metadata.value.image, name, 'name');
     return found.ok ? success({}) : found;
   }
+  const applied = context.metadata();
+  if (!applied.ok) return applied;
+  const admitted = context.mutationQuota(
+    call.principal,
+    applied.value.image.topicByName(parsed.value)?.partitionCount ?? 0,
+  );
+  if (!admitted.ok) return admitted;
   const answer = await context.change(deleteTopicsRpc, { topics: [{ name: parsed.value }] }, call);
   const outcome = onlyOutcome(answer, parsed.value, ({ topics }) => topics[0]?.result);
   return outcome.ok ? success(outcome.value.offset) : outcome;
@@ -114,6 +124,9 @@ export async function addPartitions(
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   if (count < 1) return invalidField('partition_count', 'must be at least 1', 'INVALID_PARTITIONS');
+  const added = count - (metadata.value.image.topicByName(parsed.value)?.partitionCount ?? count);
+  const admitted = context.mutationQuota(call.principal, Math.max(0, added));
+  if (!admitted.ok) return admitted;
   const brokerIds = assignments.map((assignment) => assignment.brokerIds);
   const wanted = { name: parsed.value, count, assignments: brokerIds.length === 0 ? undefined : brokerIds };
   const answer = await context.change(createPartitionsRpc, { topics: [wanted], validateOnly }, call);

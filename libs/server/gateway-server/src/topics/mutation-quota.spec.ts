@@ -1,0 +1,23 @@
+import { GatewayScene, topic } from '../testing/gateway-scene';
+
+const PARTITIONS = 20;
+
+/** Each changes `PARTITIONS` partitions, which is more than the 11 that a rate of 1 allows in the quota window. */
+const MUTATIONS = {
+  CreateTopic: { topic: { name: 'topics/new', partitionCount: PARTITIONS } },
+  AddPartitions: { name: 'topics/orders', partitionCount: 2 * PARTITIONS },
+  DeleteTopic: { name: 'topics/orders' },
+};
+
+it.each(Object.entries(MUTATIONS))('%s counts against controller_mutation_rate', async (method, request) => {
+  const scene = await GatewayScene.with([
+    ...topic('orders', 1, Array<number>(PARTITIONS).fill(1)),
+    { type: 'ClientQuotaRecord', entity: { user: 'ANONYMOUS' }, key: 'controller_mutation_rate', value: 1 },
+  ]);
+  const errorOf = async () => (await scene.call(`TopicService/${method}`, request)).failure?.code;
+  // The fixture has no active controller, so NOT_CONTROLLER means that the gateway has forwarded the request.
+  expect(await errorOf()).toBe('NOT_CONTROLLER');
+  expect(await errorOf()).toBe('THROTTLING_QUOTA_EXCEEDED');
+  await scene.time.advance(10_000);
+  expect(await errorOf()).toBe('NOT_CONTROLLER');
+});

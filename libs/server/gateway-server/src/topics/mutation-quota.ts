@@ -1,0 +1,30 @@
+import type { ServerConfig } from '@milena/config-schema';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { Clock } from '@milena/platform';
+import { clientLimit, quotaBudgets } from '@milena/security';
+
+/** Counts the partitions that a principal creates or deletes. THROTTLING_QUOTA_EXCEEDED if its quota was exceeded before. */
+export type MutationQuota = (principal: string, partitions: number) => Result<void>;
+
+/**
+ * Enforces `controller_mutation_rate` (KIP-599) for one gateway, as a broker does for current clients. A caller of the admin API
+ * has the empty client id.
+ */
+export function createMutationQuota(server: ServerConfig, clock: Clock, image: () => MetadataImage): MutationQuota {
+  const budgets = quotaBudgets(server);
+  return (principal, partitions) => {
+    const user = principal.slice(principal.indexOf(':') + 1);
+    const limit = clientLimit(image(), { user, clientId: '' }, 'controller_mutation_rate');
+    if (limit === undefined) return success(undefined);
+    const nowMs = clock.monotonicMs();
+    const throttleMs = budgets.spend(limit, 0, nowMs);
+    if (throttleMs > 0)
+      return failure(
+        'THROTTLING_QUOTA_EXCEEDED',
+        `${principal} has exceeded controller_mutation_rate; retry in ${throttleMs} ms`,
+      );
+    budgets.spend(limit, partitions, nowMs);
+    return success(undefined);
+  };
+}
