@@ -11,8 +11,8 @@ export interface KnownTopic {
 export interface TopicsView {
   /** Grows with the metadata; two views of one version are alike. */
   readonly version: number;
-  /** The version in which a topic was created last, as far as that is known; never later than `version`. */
-  readonly newestTopicSince: number;
+  /** The last version in which a topic was created or an ACL changed, as far as that is known; never later than `version`. */
+  readonly lastChangeVersion: number;
   byName(name: string): KnownTopic | undefined;
   byId(id: Uuid): KnownTopic | undefined;
   names(): Iterable<string>;

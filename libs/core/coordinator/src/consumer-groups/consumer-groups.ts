@@ -88,7 +88,7 @@ export class ConsumerGroups {
     if (!followed.ok) return this.#refuse(followed, respond);
     if (classic !== undefined) this.classicGroups.dissolve(classic);
     this.#expect(edit, memberId);
-    this.#lookups.beginIfNeeded(edit);
+    this.#lookups.beginIfNeeded(edit, request);
     this.answerWhenKept(edit, respond, {
       operation: 'consumer heartbeat',
       response: followed.value,

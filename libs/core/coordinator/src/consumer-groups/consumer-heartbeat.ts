@@ -8,6 +8,9 @@ export const LEAVES = -1;
 /** Member epoch of a static member that goes away for a while. */
 export const STEPS_OUT = -2;
 
+/** Whether a member has the DESCRIBE permission on the topic of that name. */
+export type MayDescribe = (topic: string) => boolean;
+
 /** A consumer joins, is alive, or leaves (ConsumerGroupHeartbeat). What is undefined is as before. */
 export interface ConsumerHeartbeatRequest {
   readonly groupId: string;
@@ -20,6 +23,8 @@ export interface ConsumerHeartbeatRequest {
   readonly rebalanceTimeoutMs?: number;
   readonly topicNames?: readonly string[];
   readonly topicPattern?: string;
+  /** Whether the ACLs allow the sender to describe a topic; undefined without an authorizer. */
+  readonly mayDescribe?: MayDescribe;
   readonly serverAssignor?: string;
   /** All that the member has. */
   readonly owned?: Partitions;

@@ -33,7 +33,7 @@ export function followGroup(
     memberId,
     memberEpoch: position.epoch,
     heartbeatIntervalMs: edit.around.times.heartbeatIntervalMs,
-    ...(isTold ? { assigned: partitionsOf(position.assigned) } : {}),
+    ...(isTold ? { assigned: visiblePartitions(edit, request, position.assigned) } : {}),
   });
 }
 
@@ -70,6 +70,19 @@ function describedMember(before: ConsumerMember | undefined, request: ConsumerHe
   };
 }
 
-function partitionsOf(held: HeldPartitions): Partitions {
-  return new Map([...held].map(([topicId, partitions]) => [topicId, new Set(partitions.keys())]));
+/**
+ * Omits the topics of a regular expression that the member may not describe. A member is assigned those until a change of ACLs
+ * has been noticed, or when the expression was resolved for another principal. The Java consumer would fail on them.
+ */
+function visiblePartitions(
+  { group, around }: GroupEdit,
+  { memberId, mayDescribe }: ConsumerHeartbeatRequest,
+  held: HeldPartitions,
+): Partitions {
+  const named = new Set(group.members.get(memberId)?.topicNames);
+  const visible = [...held].filter(([topicId]) => {
+    const name = around.topics.byId(topicId)?.name;
+    return name === undefined || named.has(name) || mayDescribe?.(name) !== false;
+  });
+  return new Map(visible.map(([topicId, partitions]) => [topicId, new Set(partitions.keys())]));
 }

@@ -47,7 +47,7 @@ export function topicsView(counts: ReadonlyMap<string, number>, version: number)
   }
   return {
     version,
-    newestTopicSince: version,
+    lastChangeVersion: version,
     byName: (name) => known.get(name),
     byId: (id) => known.get(id),
     names: () => counts.keys(),

@@ -26,7 +26,7 @@ const SETTING_NAMES: Readonly<Record<string, keyof GroupSettings>> = {
  * `fetch GROUP [TOPIC-P...]`; `describe GROUP`; `list [states=] [types=]`; `delete GROUP`; `delete-offsets GROUP TOPIC-P...`;
  * `topics NAME-COUNT...` says which topics there are; members of the KIP-848 protocol, whose ids are their names, and who remember their
  * epoch and partitions: `consume GROUP NAME [topics=] [pattern=] [instance=] [assignor=] [rebalance=]` joins; `beat GROUP NAME [epoch=] [topics=] [owned]`,
- * with `owned` it says what it has; `quit GROUP NAME [instance=] [away]`; `consumers GROUP` describes; `interval MS` between two assignments;
+ * with `owned` it says what it has, `denied=` are topics that it may not describe; `quit GROUP NAME [instance=] [away]`; `consumers GROUP` describes; `interval MS` between two assignments;
  * `share GROUP NAME [topics=] [epoch=]` joins a share group or is alive in it, `unshare GROUP NAME` leaves; `states GROUP TOPIC-P...`: the
  * share coordinator keeps states of these;
  * threads of Kafka Streams, likewise: `application GROUP SUBTOPOLOGY... [epoch=]` says what they run, in the words of
@@ -193,6 +193,7 @@ function heartbeat(scenario: Scenario, command: Command, name: string): Partial<
     ...command.text('instance', 'instanceId'),
     ...command.text('assignor', 'serverAssignor'),
     ...command.text('pattern', 'topicPattern'),
+    mayDescribe: (topic: string) => !command.list('denied').includes(topic),
     ...(topics.length === 0 ? {} : { topicNames: topics }),
   };
   if (command.name === 'quit') return { ...said, memberEpoch: command.has('away') ? -2 : -1 };

@@ -6,7 +6,7 @@ import { GroupConfigs } from './group-configs';
 /** What groups look at besides themselves, as this broker's metadata has it now. */
 export class ConsumerSurroundings {
   /** What was created before the first question may have been a moment ago. */
-  #newestTopicSince: number | undefined;
+  #lastChangeVersion: number | undefined;
   #topics: { readonly image: MetadataImage; readonly view: TopicsView } | undefined;
   readonly #configs: GroupConfigs;
 
@@ -17,10 +17,10 @@ export class ConsumerSurroundings {
     this.#configs = new GroupConfigs(config, image);
   }
 
-  /** Takes note of new topics: patterns may mean them. */
+  /** Records new topics and changed ACLs, which change what regular expressions resolve to. */
   apply({ changedTopics, base }: Pick<MetadataDelta, 'changedTopics' | 'base'>): void {
     const hasNew = [...changedTopics.keys()].some((topicId) => base.topicById(topicId) === undefined);
-    if (hasNew) this.#newestTopicSince = this.image().provenance.offset;
+    if (hasNew || base.acls !== this.image().acls) this.#lastChangeVersion = this.image().provenance.offset;
   }
 
   topics(): TopicsView {
@@ -63,10 +63,10 @@ export class ConsumerSurroundings {
 
   #viewOf(image: MetadataImage): TopicsView {
     const version = image.provenance.offset;
-    this.#newestTopicSince ??= version;
+    this.#lastChangeVersion ??= version;
     return {
       version,
-      newestTopicSince: this.#newestTopicSince,
+      lastChangeVersion: this.#lastChangeVersion,
       byName: (name) => image.topicByName(name),
       byId: (id) => image.topicById(id),
       *names() {

@@ -1,12 +1,21 @@
 import { Deadline } from '../../deadlines';
 import type { GroupContext } from '../../group-context';
+import type { TopicsView } from '../../topics-view';
+import type { ConsumerHeartbeatRequest, MayDescribe } from '../consumer-heartbeat';
 import type { GroupEdit } from '../group-edit';
 import { PatternLookup } from './pattern-lookup';
 import { needsLookup, resolvePatterns, subscribedPatterns } from './resolve-patterns';
 
+/** A lookup that has not begun. */
+interface Waiting {
+  /** No newer than the ACLs in `patterns`, so that a later change of ACLs causes another lookup. */
+  readonly topics: TopicsView;
+  readonly patterns: Map<string, MayDescribe | undefined>;
+}
+
 /** Lookups of patterns under way: one group after the other, a step at a time, so that requests get their turn between two. */
 export class PatternLookups {
-  readonly #waiting = new Set<string>();
+  readonly #waiting = new Map<string, Waiting>();
   readonly #step = new Deadline(() => this.#goOn());
   #lookup: PatternLookup | undefined;
 
@@ -15,11 +24,20 @@ export class PatternLookups {
     private readonly edit: (groupId: string) => GroupEdit | undefined,
   ) {}
 
-  /** Begins, or lines up, if a group has patterns of which it is not known what they mean now. */
-  beginIfNeeded(edit: GroupEdit): void {
-    const { groupId } = edit;
-    if (this.#waiting.has(groupId) || this.#lookup?.groupId === groupId || !needsLookup(edit)) return;
-    this.#waiting.add(groupId);
+  /**
+   * Queues a lookup of the member's pattern if its result is missing or out of date. As in Kafka, the ACLs of the member that
+   * sent the heartbeat filter the result; unlike in Kafka, they do not filter the other patterns of the group.
+   */
+  beginIfNeeded(edit: GroupEdit, { memberId, mayDescribe }: ConsumerHeartbeatRequest): void {
+    const { groupId, group, around } = edit;
+    const pattern = group.members.get(memberId)?.topicPattern ?? '';
+    if (pattern === '' || this.#lookup?.groupId === groupId || !needsLookup(edit, pattern)) return;
+    const waiting: Waiting = this.#waiting.get(groupId) ?? { topics: around.topics, patterns: new Map() };
+    // Members that keep changing their patterns must not grow the queue.
+    const subscribed = subscribedPatterns(group);
+    for (const each of waiting.patterns.keys()) if (!subscribed.has(each)) waiting.patterns.delete(each);
+    waiting.patterns.set(pattern, mayDescribe);
+    this.#waiting.set(groupId, waiting);
     this.#continueSoon();
   }
 
@@ -39,10 +57,9 @@ export class PatternLookups {
   }
 
   #next(): PatternLookup | undefined {
-    for (const groupId of this.#waiting) {
+    for (const [groupId, { patterns, topics }] of this.#waiting) {
       this.#waiting.delete(groupId);
-      const edit = this.edit(groupId);
-      if (edit !== undefined) return new PatternLookup(groupId, subscribedPatterns(edit.group), edit.around.topics);
+      if (this.edit(groupId) !== undefined) return new PatternLookup(groupId, patterns, topics);
     }
     return undefined;
   }

@@ -22,7 +22,7 @@ function afterMs(
     hashes: new TopicsHashes(),
     nowMs: FOUND_MS + ageMs,
   });
-  return needsLookup(edit);
+  return needsLookup(edit, 'a.*');
 }
 
 test('a pattern is looked up again after the interval, and sooner when there are new topics', () => {

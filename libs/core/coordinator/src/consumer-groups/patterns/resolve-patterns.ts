@@ -2,7 +2,7 @@ import type { ConsumerGroup } from '../consumer-group';
 import type { GroupEdit } from '../group-edit';
 import type { PatternLookup } from './pattern-lookup';
 
-/** Between two lookups because there are new topics. */
+/** Between two lookups because of new topics or changed ACLs. */
 const LOOKUP_MIN_MS = 10_000;
 
 /** Patterns that members subscribe to. */
@@ -12,17 +12,13 @@ export function subscribedPatterns({ members }: Pick<ConsumerGroup, 'members'>):
   return patterns;
 }
 
-/** Whether the patterns of a group have to be looked up: one never was, or there are new topics, or the last time is long ago. */
-export function needsLookup({ group, around }: GroupEdit): boolean {
+/** Whether a pattern has to be looked up: it never was, or topics or ACLs have changed, or the refresh interval has passed. */
+export function needsLookup({ group, around }: GroupEdit, pattern: string): boolean {
   const { topics, nowMs, settings } = around;
-  for (const pattern of subscribedPatterns(group)) {
-    const resolved = group.patterns.get(pattern);
-    if (resolved === undefined) return true;
-    const ageMs = Math.abs(nowMs - resolved.timestamp);
-    if (ageMs >= settings.patternRefreshMs) return true;
-    if (topics.newestTopicSince > resolved.version && ageMs >= LOOKUP_MIN_MS) return true;
-  }
-  return false;
+  const resolved = group.patterns.get(pattern);
+  if (resolved === undefined) return true;
+  const ageMs = Math.abs(nowMs - resolved.timestamp);
+  return ageMs >= settings.patternRefreshMs || (topics.lastChangeVersion > resolved.version && ageMs >= LOOKUP_MIN_MS);
 }
 
 /** Takes in what a lookup found; a new epoch begins when a pattern means something else now. */

@@ -12,8 +12,8 @@ const JOINED: ConsumerHeartbeatResponse = {
 };
 const JOIN = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 9, subscribedTopicNames: ['t'] };
 
-function broker(response: ConsumerHeartbeatResponse, groupVersion = 1) {
-  const fake = new FakeBroker();
+function broker(response: ConsumerHeartbeatResponse, groupVersion = 1, config = {}) {
+  const fake = new FakeBroker(config);
   fake.commit([{ type: 'FeatureLevelRecord', name: 'group.version', featureLevel: groupVersion }]);
   const asked: ConsumerHeartbeatRequest[] = [];
   fake.groups = {
@@ -46,6 +46,17 @@ describe('ConsumerGroupHeartbeat', () => {
       },
       { groupId: 'g', memberId: 'm', memberEpoch: 2, ...client },
     ]);
+  });
+
+  it('passes the topic ACLs of the member to the coordinator', async () => {
+    const { fake, asked } = broker(JOINED, 1, { 'authorizer.class.name': 'any' });
+    const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
+    fake.commit([
+      { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'READ', permissionType: 'ALLOW' },
+      { ...acl, resourceType: 'TOPIC', resourceName: 't', operation: 'DESCRIBE', permissionType: 'ALLOW' },
+    ]);
+    await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, subscribedTopicRegex: '.*' });
+    expect(['t', 'salaries'].map((name) => asked[0]?.mayDescribe?.(name))).toEqual([true, false]);
   });
 
   it('says why somebody is no member', async () => {

@@ -16,7 +16,7 @@ const LEAVES = -1;
 /** ConsumerGroupHeartbeat: a member of the KIP-848 protocol joins, is alive or leaves, and learns what it may read. */
 export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat> = {
   api: consumerGroupHeartbeat,
-  async handle(request, { broker, apiVersion, clientId, connection, disconnectedMembers }) {
+  async handle(request, { broker, access, apiVersion, clientId, connection, disconnectedMembers }) {
     if (!isProtocolOn('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
     if (request.memberId === '' && request.memberEpoch === JOINS && apiVersion >= OWN_IDS_SINCE) {
       return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id is empty' };
@@ -31,6 +31,7 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
       await broker.groups.consumerHeartbeat({
         ...given(request),
         ...member,
+        ...(access.isChecked && { mayDescribe: (topic: string) => access.may('DESCRIBE', 'TOPIC', topic) }),
         memberId: request.memberId,
         memberEpoch: request.memberEpoch,
       });
