@@ -3,29 +3,34 @@ import { MalformedInput } from '@milena/bytes';
 import type { BrokerGroupMember } from '@milena/cluster-protocol';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { GroupMemberSchema } from '@milena/proto';
+import type { Access } from '@milena/security';
 
 /** Protocol types of groups whose members read topics: only their bytes can be read. */
 const READERS: readonly string[] = ['consumer', 'streams'];
 
-/** A member as the API shows it. What is not a reader's, or cannot be read, is left out. */
+/** A member as the API shows it. What is not a reader's, or cannot be read, is left out, as are topics that the caller may not describe. */
 export function groupMemberMessage(
   member: BrokerGroupMember,
   protocolType: string,
+  access: Access,
 ): MessageInitShape<typeof GroupMemberSchema> {
   const { memberId, groupInstanceId, clientId, clientHost, metadata, assignment } = member;
   const isReader = READERS.includes(protocolType);
   const subscription = isReader ? decodedOrUndefined(consumerSubscription, metadata) : undefined;
   const assigned = isReader ? decodedOrUndefined(consumerAssignment, assignment) : undefined;
+  const isVisible = (topic: string): boolean => access.may('DESCRIBE', 'TOPIC', topic);
   return {
     memberId,
     ...(groupInstanceId === undefined ? {} : { groupInstanceId }),
     clientId,
     clientHost,
-    subscribedTopics: [...(subscription?.topics ?? [])].sort(),
-    assignments: (assigned?.assignedPartitions ?? []).map(({ topic, partitions }) => ({
-      topic,
-      partitions: [...partitions].sort((left, right) => left - right),
-    })),
+    subscribedTopics: (subscription?.topics ?? []).filter(isVisible).sort(),
+    assignments: (assigned?.assignedPartitions ?? [])
+      .filter(({ topic }) => isVisible(topic))
+      .map(({ topic, partitions }) => ({
+        topic,
+        partitions: [...partitions].sort((left, right) => left - right),
+      })),
   };
 }
 

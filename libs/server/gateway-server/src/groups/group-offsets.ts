@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { listGroupOffsetsRpc, type BrokerGroupOffset, type ReplicaLogState } from '@milena/cluster-protocol';
-import { NO_NODE, success } from '@milena/model';
+import { failure, NO_NODE, success, type Result, type TopicPartition } from '@milena/model';
 import type { GroupOffsetSchema, GroupService } from '@milena/proto';
 import type { AdminAnswer, AdminCall } from '../admin-method';
 import { askCoordinator } from './ask-coordinator';
@@ -9,6 +9,12 @@ import { pageOf, requestedPage, type PageFields } from '../paging';
 import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-key';
 import { groupName, parseGroupName } from '../resource-name';
 import { leaderLogs } from '../topics/topic-partitions';
+
+/** The most offsets that a broker returns in one response. */
+const OFFSETS_PER_REQUEST = 1_001;
+/** Requests to the coordinator for one page. */
+const REQUESTS_MAX = 100;
+const LAST_PARTITION = 2 ** 31 - 1;
 
 /** Lists what a group committed, and how far it is behind what the leaders of the partitions have. */
 export async function listGroupOffsets(
@@ -23,12 +29,12 @@ export async function listGroupOffsets(
   if (!page.ok) return page;
   const after = page.value.after === undefined ? {} : { after: parsePartitionKey(page.value.after) };
   const request = { groupId, ...after, limit: page.value.size + 1 };
-  const answer = await askCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
-  if (!answer.ok) return answer;
+  const visible = await visibleOffsets(context, request, call);
+  if (!visible.ok) return visible;
   const metadata = context.metadata();
   if (!metadata.ok) return metadata;
   const { image } = metadata.value;
-  const { items, nextPageToken } = pageOf(answer.value.response.offsets, page.value, ({ topicPartition }) =>
+  const { items, nextPageToken } = pageOf(visible.value, page.value, ({ topicPartition }) =>
     partitionKey(topicPartition),
   );
   const led = items.map(({ topicPartition }) => {
@@ -36,10 +42,38 @@ export async function listGroupOffsets(
     return { topicPartition, leaderId: state?.leader ?? NO_NODE };
   });
   const { logs, unreachable } = await leaderLogs(context, led, call);
-  const offsets = items
-    .filter(({ topicPartition }) => call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic))
-    .map((item) => offsetMessage(item, logs.get(partitionKey(item.topicPartition))));
+  const offsets = items.map((item) => offsetMessage(item, logs.get(partitionKey(item.topicPartition))));
   return success({ offsets, nextPageToken, unreachable });
+}
+
+/**
+ * At least `limit` offsets of topics that the caller may describe, or all of them. They are filtered before they are paged,
+ * because a page token contains the name of a topic.
+ */
+async function visibleOffsets(
+  context: GatewayContext,
+  first: { readonly groupId: string; readonly after?: TopicPartition; readonly limit: number },
+  call: AdminCall,
+): Promise<Result<readonly BrokerGroupOffset[]>> {
+  const { groupId } = first;
+  const isVisible = ({ topicPartition }: BrokerGroupOffset) =>
+    call.access.may('DESCRIBE', 'TOPIC', topicPartition.topic);
+  const visible: BrokerGroupOffset[] = [];
+  let request = first;
+  for (let count = 0; count < REQUESTS_MAX; count += 1) {
+    const answer = await askCoordinator(context, groupId, listGroupOffsetsRpc, request, call);
+    if (!answer.ok) return answer;
+    const { offsets } = answer.value.response;
+    visible.push(...offsets.filter(isVisible));
+    const last = offsets.at(-1);
+    if (last === undefined || offsets.length < request.limit || visible.length >= first.limit) return success(visible);
+    const after = isVisible(last) ? last.topicPartition : { ...last.topicPartition, partition: LAST_PARTITION };
+    request = { groupId, after, limit: OFFSETS_PER_REQUEST };
+  }
+  return failure(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `${groupName(groupId)} has too many offsets of topics that ${call.principal} may not describe`,
+  );
 }
 
 function offsetMessage(

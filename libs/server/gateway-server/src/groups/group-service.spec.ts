@@ -305,3 +305,45 @@ describe('the offsets of a group', () => {
     expect(changes).toEqual([{ groupId: atOne, topic: 'orders', partitions: [1] }]);
   });
 });
+
+describe('topics that the caller may not describe', () => {
+  async function start() {
+    const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
+    const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
+    const allow = (resourceType: 'GROUP' | 'TOPIC', resourceName: string) =>
+      ({ ...acl, resourceType, resourceName, operation: 'DESCRIBE', permissionType: 'ALLOW' }) as const;
+    scene.log.commit([...cluster, allow('GROUP', atOne), allow('TOPIC', 'audit'), allow('TOPIC', 'visits')]);
+    await scene.look(2);
+    return scene;
+  }
+
+  it('are omitted from the members of a group', async () => {
+    const scene = await start();
+    scene.server(
+      'broker1',
+      9094,
+      served(describeGroupRpc, () => success({ error: 'NONE', ...stable })),
+    );
+    const response = await scene.call('GroupService/GetGroup', { name: `groups/${atOne}` });
+    expect(response).toMatchObject({ group: { members: [{ subscribedTopics: ['audit'] }] } });
+    expect(JSON.stringify(response)).not.toContain('orders');
+  });
+
+  it('are omitted from the page tokens of ListGroupOffsets', async () => {
+    const scene = await start();
+    const offsets = ['accounts', 'audit', 'orders', 'salaries', 'visits', 'wages'].map((name) => ({
+      ...{ topicPartition: { topic: name, partition: 0 }, offset: offset(1), leaderEpoch: NO_EPOCH, metadata: '' },
+    }));
+    const handler = served(listGroupOffsetsRpc, ({ after, limit }) => {
+      const rest = offsets.filter(({ topicPartition }) => topicPartition.topic > (after?.topic ?? ''));
+      return success({ error: 'NONE', offsets: rest.slice(0, limit) });
+    });
+    scene.server('broker1', 9094, handler);
+    const list = (pageToken: unknown) =>
+      scene.call('GroupService/ListGroupOffsets', { parent: `groups/${atOne}`, pageSize: 1, pageToken });
+    const first = await list('');
+    expect(Buffer.from(String(first['nextPageToken']), 'base64url').toString()).toContain('audit');
+    expect(first).toMatchObject({ offsets: [{ topic: 'audit' }] });
+    expect(await list(first['nextPageToken'])).toEqual({ offsets: [{ topic: 'visits', committedOffset: '1' }] });
+  });
+});

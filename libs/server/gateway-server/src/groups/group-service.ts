@@ -38,7 +38,7 @@ async function getGroup(context: GatewayContext, name: string, call: AdminCall) 
     protocolType,
     protocolName,
     coordinator: brokerName(coordinatorId),
-    members: sorted(members).map((member) => groupMemberMessage(member, protocolType)),
+    members: sorted(members).map((member) => groupMemberMessage(member, protocolType, call.access)),
   };
   return success({ group });
 }

@@ -51,3 +51,17 @@ describe('ConsumerGroupDescribe', () => {
     ]);
   });
 });
+
+it('omits subscribed topics that the caller may not describe', async () => {
+  const fake = new FakeBroker({ 'authorizer.class.name': 'any' });
+  const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
+  fake.commit([
+    { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'DESCRIBE', permissionType: 'ALLOW' },
+    { ...acl, resourceType: 'TOPIC', resourceName: EVENTS.name, operation: 'DESCRIBE', permissionType: 'ALLOW' },
+  ]);
+  const members = GROUP.members.map((member) => ({ ...member, topicNames: [EVENTS.name, 'salaries'] }));
+  fake.groups = { describeConsumerGroup: () => Promise.resolve({ ...GROUP, members }) };
+  const request = { groupIds: ['g'], includeAuthorizedOperations: false };
+  const { groups } = await fake.answer(consumerGroupDescribe, 1, request);
+  expect(groups).toMatchObject([{ errorCode: 0, members: [{ subscribedTopicNames: [EVENTS.name] }] }]);
+});

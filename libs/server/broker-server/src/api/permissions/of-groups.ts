@@ -60,7 +60,7 @@ const topicsOfTopology = (topology: { readonly subtopologies?: readonly Subtopol
 
 type Assignment = { readonly topicPartitions: readonly TopicItem[] } | null | undefined;
 
-/** A group is described whole or not at all. */
+/** A group with an assigned topic that the caller may not describe is denied. Such a topic is omitted from subscriptions. */
 function groupsSeen<
   Group extends { readonly members: readonly object[]; readonly topology?: Parameters<typeof topicsOfTopology>[0] },
 >({ groups }: { readonly groups: readonly Group[] }, context: NodeRequestContext) {
@@ -68,8 +68,16 @@ function groupsSeen<
     [assignment, targetAssignment].flatMap((each) => each?.topicPartitions ?? []);
   const isHidden = ({ members, topology }: Group) =>
     seesAll([...members.flatMap(assigned), ...(topicsOfTopology(topology) ?? [])], context);
+  const visible = (member: { readonly subscribedTopicNames?: readonly string[] }) =>
+    member.subscribedTopicNames === undefined
+      ? member
+      : { ...member, subscribedTopicNames: member.subscribedTopicNames.filter((name) => isSeen(name, context)) };
   return {
-    groups: groups.map((each) => (isHidden(each) ? { ...each, ...DENIED, members: [], topology: null } : each)),
+    groups: groups.map((each) =>
+      isHidden(each)
+        ? { ...each, ...DENIED, members: [], topology: null }
+        : { ...each, members: each.members.map(visible) },
+    ),
   };
 }
 
