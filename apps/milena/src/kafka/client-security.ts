@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { readProperties } from '@milena/config';
+import { jaasLoginModule, parseValue, serverKey } from '@milena/config-schema';
 import { silentLogger } from '@milena/platform';
-import { jaasOptions } from '@milena/security';
 import { clientOptions, KeyStores } from '@milena/tls';
 import { CommandFailure } from '../command-failure';
 
@@ -24,7 +24,18 @@ export interface CommandConfig {
   readonly commandConfig?: string | undefined;
 }
 
+/** Checks a `ssl.*` or `sasl.*` key that clients share with servers. */
+function valueProblem(key: string, text: string): string | undefined {
+  const definition = /^(ssl|sasl)\./.test(key) ? serverKey(key) : undefined;
+  const parsed = definition && parseValue(definition, text);
+  return parsed?.ok === false ? parsed.message : undefined;
+}
+
 function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
+  for (const [key, text] of keys) {
+    const problem = valueProblem(key, text);
+    if (problem !== undefined) throw new Error(`${key}: ${problem}`);
+  }
   const protocol = keys.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
   if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol)) throw new Error(`there is no security.protocol ${protocol}`);
   const stores = protocol.endsWith('SSL') && new KeyStores((key) => keys.get(key), silentLogger);
@@ -32,7 +43,7 @@ function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
   if (!protocol.startsWith('SASL')) return { ...tls };
   const mechanism = MECHANISMS.find((each) => each === keys.get('sasl.mechanism'));
   if (mechanism === undefined) throw new Error(`sasl.mechanism must be one of ${MECHANISMS.join(', ')}`);
-  const { username, password } = Object.fromEntries(jaasOptions(keys.get('sasl.jaas.config')));
+  const { username, password } = Object.fromEntries(jaasLoginModule(keys.get('sasl.jaas.config'))?.options ?? []);
   if (!username || !password) throw new Error('sasl.jaas.config must have username and password');
   return { ...tls, sasl: { mechanism, username, password } };
 }

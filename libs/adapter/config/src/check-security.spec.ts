@@ -13,6 +13,7 @@ const SHIM = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://:2181,GRPC
 const SHARED_SASL =
   'listeners=SASL_PLAINTEXT://:9092 security.inter.broker.protocol=SASL_PLAINTEXT sasl.enabled.mechanisms=SCRAM-SHA-256';
 const TWO_PORTS = `process.roles=zookeeper zookeeper.listeners=ZOOKEEPER://localhost:2181,ZOOKEEPER_SECURE://:2281,GRPC://localhost:1 ${MAP}`;
+const PLAIN = `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`;
 const USERS = 'listener.name.zookeeper.digest-md5.sasl.jaas.config=Module\trequired\tuser_ann="pencil";';
 
 function problems(keys: string): string {
@@ -63,6 +64,10 @@ describe('a configuration', () => {
     [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],
     [`${PUBLISHED} ${MAP},OUT:TLS`, /a security protocol is one of/],
     [SHIM, /ZOOKEEPER has no users/],
+    [`${SHIM} sasl.jaas.config=Module\trequired\t/*\tuser_ann="pencil"\t*/;`, /ZOOKEEPER has no users/],
+    [`${SHIM} ${USERS}user_bob="pen";`, /digest-md5.sasl.jaas.config: .*exactly one login module/],
+    [`${PLAIN} sasl.jaas.config=com.example.LdapLoginModule\trequired;`, /sasl.jaas.config: .*custom login module/],
+    [`${PLAIN} sasl.jaas.config=ScramLoginModule\trequired\tuser_ann=pencil;`, /only with PlainLoginModule/],
     [TWO_PORTS, /ZOOKEEPER_SECURE needs TLS/],
     [`${TWO_PORTS},ZOOKEEPER_SECURE:SSL`, /ZOOKEEPER_SECURE.*anybody/],
     [`${TWO_PORTS},ZOOKEEPER_SECURE:SASL_SSL ${USERS}`, /ZOOKEEPER_SECURE has no users/],

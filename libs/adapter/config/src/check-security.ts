@@ -1,4 +1,4 @@
-import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
+import { jaasLoginModule, jaasUsers, type ConfigProblem, type ServerConfig } from '@milena/config-schema';
 import { endpointText, type Endpoint } from '@milena/model';
 import { protocolMap, SECURITY_PROTOCOLS, type ListenerSecurity } from './listener-security';
 import type { NodeConfig } from './node-config';
@@ -10,6 +10,7 @@ type Finding = readonly [key: Key, message: string];
 /** The one value of `authorizer.class.name`. */
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
+const LOGIN_MODULES = ['PlainLoginModule', 'ScramLoginModule', 'OAuthBearerLoginModule', 'DigestLoginModule'];
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[?::1\]?)$/;
 const MAP = 'listener.security.protocol.map';
 
@@ -85,7 +86,7 @@ function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Ite
 }
 
 function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
-  if (!/\suser_\S/.test(keys('DIGEST-MD5').text('sasl.jaas.config') ?? ''))
+  if (jaasUsers(keys('DIGEST-MD5').text('sasl.jaas.config')).size === 0)
     yield [
       MAP,
       `${name} has no users; name them as user_NAME="PASSWORD" in listener.name.${name.toLowerCase()}.digest-md5.sasl.jaas.config`,
@@ -103,12 +104,23 @@ function* ofCleartext({ name, hasTls, keys }: ListenerSecurity, bind: Endpoint):
       ];
 }
 
+function* loginModuleFindings(listener: string, mechanism: string, keys: ServerConfig): Iterable<Finding> {
+  const key = 'sasl.jaas.config';
+  const className = jaasLoginModule(keys.text(key))?.name.split('.').at(-1);
+  if (className === undefined) return;
+  if (!LOGIN_MODULES.includes(className))
+    yield [key, `of ${listener} names a custom login module for ${mechanism}; Milena cannot load Java classes`];
+  else if (mechanism === 'PLAIN' && className !== 'PlainLoginModule' && jaasUsers(keys.text(key)).size > 0)
+    yield [key, `of ${listener} can define users for PLAIN only with PlainLoginModule`];
+}
+
 /** Checks the mechanisms of a SASL listener, and the keys that OAUTHBEARER requires. */
 export function* saslFindings({ name, keys }: ListenerSecurity): Iterable<Finding> {
   const key = 'sasl.enabled.mechanisms';
   const mechanisms = keys().list(key);
   if (mechanisms.length === 0 || mechanisms.some((each) => !MECHANISMS.includes(each)))
     yield [key, `of ${name} must be some of ${MECHANISMS.join(', ')}`];
+  for (const mechanism of mechanisms) yield* loginModuleFindings(name, mechanism, keys(mechanism));
   if (!mechanisms.includes('OAUTHBEARER')) return;
   const tokens = keys('OAUTHBEARER');
   for (const needed of ['sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const)

@@ -7,7 +7,7 @@ export { principalMapper } from './principal-mapper';
 export { Budgets, quotaBudgets } from './quotas/budgets';
 export { clientLimit, type ClientQuotaKey } from './quotas/client-limit';
 export { digestServer } from './sasl/digest-md5';
-export { jaasOptions, parseBearer, parsePlain } from './sasl/first-messages';
+export { parseBearer, parsePlain } from './sasl/first-messages';
 export { NO_PROXY, WRONG_PASSWORD, type Proven, type SaslStep, type Unproven } from './sasl/sasl-step';
 export { scramClient, scramServer } from './sasl/scram';
 export { serverRole } from './server-role';

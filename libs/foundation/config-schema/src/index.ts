@@ -7,6 +7,7 @@ export { resolveTopicConfig, topicKey, topicKeyAccepts, validateTopicConfig } fr
 export { TOPIC_SYNONYMS, type TopicSynonym } from './topic-synonyms';
 export { acceptedText, parseValue, type ParsedText } from './parse-value';
 export { DISK_REFILLED, diskReserveBytes } from './disk-reserve-bytes';
+export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
 export { renderConfiguration } from './render-configuration';
 export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';

@@ -1,3 +1,5 @@
+import type { Result } from '@milena/model';
+
 /**
  * How the text of a key is read. `long` is Kafka's 64-bit integer: its text is kept, its number saturates. `class` and
  * `password` are texts that Kafka describes as such.
@@ -25,6 +27,8 @@ export interface KeyDefinition {
   readonly values?: readonly string[];
   /** What a text looks like, or the items of a list joined by commas. */
   readonly form?: { readonly pattern: RegExp; readonly text: string };
+  /** Parser of a text with a grammar of its own. Its error message continues a sentence that begins with the key. */
+  readonly syntax?: (text: string) => Result<unknown>;
   readonly unit?: 'milliseconds' | 'minutes' | 'hours' | 'bytes';
   /** Who reads the key: `both` are broker and controller, `all` every role, `zookeeper mode` a broker of that mode. */
   readonly scope:

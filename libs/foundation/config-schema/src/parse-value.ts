@@ -30,7 +30,7 @@ export function parseValue(definition: KeyDefinition, text: string): ParsedText 
     case 'string':
     case 'class':
     case 'password':
-      return hasForm(definition, trimmed) ? { ok: true, value: trimmed } : refused(definition, trimmed);
+      return parseText(definition, trimmed);
     default:
       return unreachable(definition.type);
   }
@@ -112,6 +112,12 @@ function parseList(definition: KeyDefinition, text: string): ParsedText {
         ? !items.includes('')
         : hasForm(definition, items.join(','));
   return valid ? { ok: true, value: [...new Set(items)] } : refused(definition, text);
+}
+
+function parseText(definition: KeyDefinition, text: string): ParsedText {
+  const parsed = text === '' ? undefined : definition.syntax?.(text);
+  if (parsed?.ok === false) return { ok: false, message: parsed.error.message };
+  return hasForm(definition, text) ? { ok: true, value: text } : refused(definition, text);
 }
 
 function hasForm({ form }: KeyDefinition, text: string): boolean {

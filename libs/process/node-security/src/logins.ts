@@ -1,12 +1,12 @@
 import { hash, randomBytes } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ListenerSecurity } from '@milena/config';
+import { jaasUsers } from '@milena/config-schema';
 import type { MetadataImage, ScramMechanism } from '@milena/metadata';
 import type { Logger } from '@milena/platform';
 import { scramHashes } from '@milena/platform-node/scram-keys';
 import {
   digestServer,
-  jaasOptions,
   NO_PROXY,
   parseBearer,
   parsePlain,
@@ -39,8 +39,8 @@ export class Logins {
     private readonly shared: { readonly passwords: Passwords; readonly audit: Audit; readonly logger: Logger },
   ) {
     this.mechanisms = listener.keys().list('sasl.enabled.mechanisms');
-    this.#configured = jaasOptions(listener.keys('PLAIN').text('sasl.jaas.config'));
-    this.#digested = jaasOptions(listener.keys('DIGEST-MD5').text('sasl.jaas.config'));
+    this.#configured = jaasUsers(listener.keys('PLAIN').text('sasl.jaas.config'));
+    this.#digested = jaasUsers(listener.keys('DIGEST-MD5').text('sasl.jaas.config'));
   }
 
   /** Longest lifetime of a SASL session; 0 or less for no limit. */
@@ -62,7 +62,7 @@ export class Logins {
       md5: (bytes) => hash('md5', bytes, 'buffer'),
       isSame: scramHashes('SCRAM-SHA-256').isSame,
       nonce: newNonce(),
-      passwordOf: (user) => this.#digested.get(`user_${user}`),
+      passwordOf: (user) => this.#digested.get(user),
     });
     return (message) => this.#judged(step(message), 'DIGEST-MD5', { remoteAddress });
   }
@@ -98,7 +98,7 @@ export class Logins {
   async #plain(message: string, { image, remoteAddress }: Applicant): Promise<Proven | Unproven> {
     const sent = parsePlain(message);
     if ('refusal' in sent) return sent;
-    return this.shared.passwords.check(image(), { ...sent, remoteAddress }, this.#configured.get(`user_${sent.user}`));
+    return this.shared.passwords.check(image(), { ...sent, remoteAddress }, this.#configured.get(sent.user));
   }
 
   async #bearer(message: string): Promise<Proven | Unproven> {

@@ -22,14 +22,3 @@ export function parseBearer(message: string): { readonly token: string; readonly
     ? { refusal: 'no message of OAUTHBEARER with a token' }
     : { token, actsAs };
 }
-
-/** The options of the first module of a `sasl.jaas.config`, by name. */
-export function jaasOptions(text = ''): ReadonlyMap<string, string> {
-  const options = text.matchAll(/([^\s=]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|'([^']*)'|([^\s;]+))/g);
-  return new Map(
-    Array.from(options, ([, name = '', quoted, single, bare]) => [
-      name,
-      quoted?.replace(/\\(.)/g, '$1') ?? single ?? bare ?? '',
-    ]),
-  );
-}

@@ -1,3 +1,4 @@
+import { parseJaasConfig } from '../security/jaas-config';
 import type { KeyTable } from '../key-definition';
 
 const AT_START = { scope: 'all', update: 'read-only' } as const;
@@ -79,6 +80,7 @@ export const SECURITY_KEYS = {
     ...NOT_DYNAMIC,
     type: 'password',
     sensitive: true,
+    syntax: parseJaasConfig,
     doc: 'Its user_NAME options are users of PLAIN, beside those who have a SCRAM credential, and those of DIGEST-MD5 at the listener ZOOKEEPER. No login module is loaded.',
   },
   'sasl.oauthbearer.clock.skew.seconds': {
