@@ -1,4 +1,4 @@
-import { environmentEntries } from '@milena/config';
+import { environmentEntries, resolveConfigVariables } from '@milena/config';
 import {
   DEVELOPMENT_DEFAULTS,
   problemText,
@@ -57,7 +57,7 @@ export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfi
   if (own.length > 0)
     throw new Error(`config: ${own.join(', ')} cannot be set here; see the options brokers, port and dataDir`);
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
-  const resolved = resolveServerConfig([
+  const entries = [
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && BRISK_GROUPS) }),
     ...environmentEntries(variables).filter(({ key }) => !OWN_KEYS.test(key) && !key.startsWith('sasl.')),
     ...entriesOf({
@@ -66,7 +66,9 @@ export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfi
       'node.id': nodeId,
       'controller.listener.names': 'CONTROLLER',
     }),
-  ]);
+  ];
+  const provided = resolveConfigVariables(entries, variables);
+  const resolved = provided.ok ? resolveServerConfig(provided.entries) : provided;
   if (!resolved.ok) throw new Error(resolved.problems.map(problemText).join('\n'));
   return resolved.config;
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
-import { readProperties } from '@milena/config';
-import { jaasLoginModule, parseValue, serverKey } from '@milena/config-schema';
+import { readProperties, resolveConfigVariables } from '@milena/config';
+import { jaasLoginModule, parseValue, problemText, serverKey, type ConfigEntry } from '@milena/config-schema';
 import { silentLogger } from '@milena/platform';
 import { clientOptions, KeyStores } from '@milena/tls';
 import { CommandFailure } from '../command-failure';
@@ -31,13 +31,23 @@ function valueProblem(key: string, text: string): string | undefined {
   return parsed?.ok === false ? parsed.message : undefined;
 }
 
+/** The values of a client's entries, resolved and checked; throws with all problems. */
+function clientKeys(entries: readonly ConfigEntry[]): ReadonlyMap<string, string> {
+  const resolved = resolveConfigVariables(entries, process.env);
+  if (!resolved.ok) throw new Error(resolved.problems.map(problemText).join('\n'));
+  const effective = [...new Map(resolved.entries.map((entry) => [entry.key, entry])).values()];
+  const problems = effective.flatMap(({ key, text, origin }) => {
+    const message = valueProblem(key, text);
+    return message === undefined ? [] : problemText({ origin, key, message, omitsValue: key === 'sasl.jaas.config' });
+  });
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+  return new Map(effective.map(({ key, text }) => [key, text.trim()]));
+}
+
 function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
-  for (const [key, text] of keys) {
-    const problem = valueProblem(key, text);
-    if (problem !== undefined) throw new Error(`${key}: ${problem}`);
-  }
   const protocol = keys.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
-  if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol)) throw new Error(`there is no security.protocol ${protocol}`);
+  if (!/^(SASL_)?(SSL|PLAINTEXT)$/.test(protocol))
+    throw new Error('security.protocol must be one of PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL');
   const stores = protocol.endsWith('SSL') && new KeyStores((key) => keys.get(key), silentLogger);
   const tls = stores && { tls: { options: (host?: string) => clientOptions(stores, host) } };
   if (!protocol.startsWith('SASL')) return { ...tls };
@@ -52,9 +62,7 @@ function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
 export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSecurity {
   if (!file) return {};
   try {
-    return securityOf(
-      new Map(readProperties(file, readFileSync(file, 'utf8')).map(({ key, text }) => [key, text.trim()])),
-    );
+    return securityOf(clientKeys(readProperties(file, readFileSync(file, 'utf8'))));
   } catch (error) {
     throw new CommandFailure(2, `--command-config ${file}: ${(error as Error).message}`);
   }

@@ -6,6 +6,7 @@ export type { QuorumConfig, QuorumSettings, StaticVoter } from './quorum-config'
 export type { ServiceEndpoints } from './service-endpoints';
 export { environmentEntries, keyOfVariable } from './environment-entries';
 export { propertiesText, readProperties } from './properties-file';
+export { resolveConfigVariables } from './resolve-config-variables';
 export { serviceArguments, type ParsedServiceArguments, type ServiceArguments } from './service-arguments';
 export type { ZookeeperConfig } from './zookeeper-config';
 export type { ZookeeperTls } from './zookeeper-tls';

@@ -29,7 +29,10 @@ export class ListenerOverrides {
       const text = entry.text.trim();
       const parsed = parseValue(definition, text);
       if (parsed.ok) this.of(listener, mechanism).set(key, { text, parsed: parsed.value, origin: entry.origin });
-      else this.problems.push({ origin: entry.origin, key: entry.key, message: parsed.message });
+      else {
+        const omitsValue = definition.sensitive === true;
+        this.problems.push({ origin: entry.origin, key: entry.key, message: parsed.message, omitsValue });
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import { withInterBrokerListenerName } from './inter-broker-listener';
 import { ListenerOverrides } from './listener-overrides';
 import { nodeConfig, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
+import { resolveConfigVariables } from './resolve-config-variables';
 
 /** Where a configuration is read from. Rising precedence: file, environment, overrides. */
 export interface ConfigSources {
@@ -38,7 +39,9 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
     const key = override.slice(0, split).trim();
     entries.push({ key, text: override.slice(split + 1), origin: { source: 'command line', place: '--set' } });
   }
-  const overrides = new ListenerOverrides(entries);
+  const provided = resolveConfigVariables(entries, sources.environment);
+  if (!provided.ok) return { ok: false, problems: provided.problems.map(problemText) };
+  const overrides = new ListenerOverrides(provided.entries);
   const resolved = resolveServerConfig(overrides.others);
   if (!resolved.ok) return { ok: false, problems: resolved.problems.map(problemText) };
   const problems: ConfigProblem[] = [...overrides.problems];

@@ -1,4 +1,5 @@
 import { failure, success, type Result } from '@milena/model';
+import { hasConfigVariable } from './security/config-variables';
 import { parseValue } from './parse-value';
 import { serverKey } from './server-config-layers';
 
@@ -23,8 +24,11 @@ export function validateBrokerConfig(
 
 function refusal(key: string, text: string, brokers: 'one' | 'all'): string | undefined {
   if (OF_A_LISTENER.test(key)) return `${key} is read at start only; a store is read again when its file is replaced`;
+  // Providers for dynamic values would let a client read the broker's files and environment (CVE-2024-31141).
+  if (/^config\.providers(\.|$)/.test(key)) return `${key} is read at start only`;
   const definition = serverKey(key);
   if (definition === undefined) return undefined;
+  if (hasConfigVariable(text)) return `${key} cannot use a config provider in a dynamic value`;
   if (definition.update === 'read-only') return `${key} is read at start only`;
   if (definition.update === 'per-broker' && brokers === 'all') return `${key} can be set for a single broker only`;
   if (CLUSTER_ONLY.has(key) && brokers === 'one') return `${key} can be set for all brokers only`;

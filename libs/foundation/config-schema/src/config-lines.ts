@@ -1,5 +1,6 @@
 import type { ConfigLine, ConfigSource, ConfigSynonym } from './config-line';
 import { CLIENT_METRICS_KEYS, GROUP_CONFIG_KEYS, SERVER_KEYS, TOPIC_KEYS } from './config-tables';
+import type { ConfigOrigin } from './config-value';
 import { groupSynonym } from './group-config';
 import type { KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
@@ -27,7 +28,8 @@ export function groupConfigLines(own: ReadonlyMap<string, string>, layers: Serve
   return Object.entries<KeyDefinition>(GROUP_CONFIG_KEYS).map(([name, definition]) => {
     const key = groupSynonym(name);
     const inherited = key === undefined ? standInItself(name, definition) : serverSynonyms(key, layers);
-    return resourceLine(name, definition, { own, source: 'group', inherited, value: inherited[0]?.value });
+    const shown = key === undefined ? definition : sensitiveIfProvided(definition, layers.server.origin(key));
+    return resourceLine(name, shown, { own, source: 'group', inherited, value: inherited[0]?.value });
   });
 }
 
@@ -45,7 +47,10 @@ export function brokerConfigLines(layers: ServerConfigLayers): readonly ConfigLi
   const keys = all.filter((name) => !NOT_OF_BROKERS.includes(SERVER_KEYS[name].scope));
   const others = [...new Set([...layers.broker.keys(), ...layers.cluster.keys()])].filter(isUnknown);
   return [
-    ...keys.map((name) => line(name, SERVER_KEYS[name], config.text(name), serverSynonyms(name, layers))),
+    ...keys.map((name) => {
+      const shown = sensitiveIfProvided(SERVER_KEYS[name], layers.server.origin(name));
+      return line(name, shown, config.text(name), serverSynonyms(name, layers));
+    }),
     ...others.map((name) => unknownLine(name, layers)),
   ];
 }
@@ -62,6 +67,15 @@ export function clusterConfigLines(cluster: ReadonlyMap<string, string>): readon
 /** Keys of groups that no broker key stands in for: Kafka names them as their own. */
 function standInItself(name: string, { default: value }: KeyDefinition): readonly ConfigSynonym[] {
   return [{ name, value, source: 'default' }];
+}
+
+/**
+ * Marks a key as sensitive if its value is free text from a config provider, and so may be a secret. Numbers, booleans and
+ * enum values stay visible: topics inherit them, and clients parse them.
+ */
+function sensitiveIfProvided(definition: KeyDefinition, origin: ConfigOrigin): KeyDefinition {
+  const isFreeText = definition.values === undefined && ['string', 'list', 'class'].includes(definition.type);
+  return origin.isProvided === true && isFreeText ? { ...definition, sensitive: true } : definition;
 }
 
 function resourceLine(

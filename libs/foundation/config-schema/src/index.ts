@@ -1,6 +1,7 @@
 export type { KeyDefinition, KeyOfType, KeyTable, Present, UpdateMode, ValueType } from './key-definition';
 export { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, type ConfigValue } from './config-value';
+export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
 export { TypedConfig, type ServerConfig, type TopicConfig } from './typed-config';
 export { resolveServerConfig, type ResolvedServerConfig } from './resolve-server-config';
 export { resolveTopicConfig, topicKey, topicKeyAccepts, validateTopicConfig } from './topic-config';

@@ -59,18 +59,20 @@ function valueOf(key: string, definition: KeyDefinition, entry: ConfigEntry | un
     return { origin: entry?.origin, key, message: 'is required and not set' };
   }
   const parsed = parseValue(definition, text);
-  return parsed.ok ? { text, parsed: parsed.value, origin } : { origin, key, message: parsed.message };
+  if (parsed.ok) return { text, parsed: parsed.value, origin };
+  return { origin, key, message: parsed.message, omitsValue: definition.sensitive === true };
 }
 
 function idle({ key, origin }: ConfigEntry, why: string): ConfigProblem {
-  return { origin, key, message: `has no effect: ${why}` };
+  return { origin, key, message: `has no effect: ${why}`, omitsValue: true };
 }
 
 function unsupported({ key, origin }: ConfigEntry): ConfigProblem {
-  return { origin, key, message: 'is a key of other Kafka versions; it has no effect' };
+  return { origin, key, message: 'is a key of other Kafka versions; it has no effect', omitsValue: true };
 }
 
 function unknown({ key, origin }: ConfigEntry): ConfigProblem {
   const nearest = nearestKey(key, [...definitions.keys(), ...UNSUPPORTED_KEYS]);
-  return { origin, key, message: nearest === undefined ? 'unknown key' : `unknown key, did you mean ${nearest}?` };
+  const message = nearest === undefined ? 'unknown key' : `unknown key, did you mean ${nearest}?`;
+  return { origin, key, message, omitsValue: true };
 }

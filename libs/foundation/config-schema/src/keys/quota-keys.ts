@@ -8,7 +8,6 @@ export const QUOTA_KEYS = idleKeys(
     'alter.log.dirs.replication.quota.window.num': { type: 'int', default: '11' },
     'alter.log.dirs.replication.quota.window.size.seconds': { type: 'int', default: '1' },
     'client.quota.callback.class': { type: 'class' },
-    'config.providers': { type: 'list', default: '', update: 'cluster-wide' },
     'controller.quota.window.num': { type: 'int', default: '11' },
     'controller.quota.window.size.seconds': { type: 'int', default: '1' },
     'create.topic.policy.class.name': { type: 'class' },

@@ -51,6 +51,14 @@ export const SECURITY_KEYS = {
     default: '',
     doc: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer has every request of a client checked against the ACLs; empty allows everything. For brokers and gateways alike.',
   },
+  'config.providers': {
+    scope: 'all',
+    update: 'cluster-wide',
+    type: 'list',
+    default: '',
+    doc: 'Names of the [config providers](config-providers.md) that resolve `${provider:path:key}` in other values. Each needs `config.providers.NAME.class`.',
+    differs: 'Read at start only. A variable that cannot be resolved stops the start.',
+  },
   'connection.failed.authentication.delay.ms': {
     ...AT_START,
     type: 'int',

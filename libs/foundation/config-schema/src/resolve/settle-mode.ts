@@ -27,6 +27,6 @@ export function settleMode(written: Map<string, ConfigEntry>): readonly ConfigPr
   const message = 'is a key of ZooKeeper mode, which process.roles excludes; it has no effect';
   return Object.keys(ZOOKEEPER_MODE_KEYS).flatMap((key) => {
     const entry = written.get(key);
-    return entry !== undefined && written.delete(key) ? [{ origin: entry.origin, key, message }] : [];
+    return entry !== undefined && written.delete(key) ? [{ origin: entry.origin, key, message, omitsValue: true }] : [];
   });
 }
