@@ -3,6 +3,7 @@ import {
   DEVELOPMENT_DEFAULTS,
   problemText,
   resolveServerConfig,
+  unsupportedSecurity,
   type ConfigEntry,
   type ServerConfig,
 } from '@milena/config-schema';
@@ -59,7 +60,10 @@ export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfi
   const variables = Object.fromEntries(Object.entries(env).map(([name, value]) => [name, String(value)]));
   const entries = [
     ...entriesOf({ ...smallCluster(brokers), ...(developmentDefaults && BRISK_GROUPS) }),
-    ...environmentEntries(variables).filter(({ key }) => !OWN_KEYS.test(key) && !key.startsWith('sasl.')),
+    ...environmentEntries(variables).filter(
+      ({ key, text }) =>
+        !OWN_KEYS.test(key) && !key.startsWith('sasl.') && unsupportedSecurity(key, text) === undefined,
+    ),
     ...entriesOf({
       ...config,
       'process.roles': 'broker,controller',

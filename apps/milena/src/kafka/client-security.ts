@@ -1,7 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { readProperties, resolveConfigVariables } from '@milena/config';
-import { jaasLoginModule, parseValue, problemText, serverKey, type ConfigEntry } from '@milena/config-schema';
+import {
+  jaasLoginModule,
+  parseValue,
+  problemText,
+  serverKey,
+  unsupportedSecurity,
+  type ConfigEntry,
+} from '@milena/config-schema';
 import { silentLogger } from '@milena/platform';
 import { clientOptions, KeyStores } from '@milena/tls';
 import { CommandFailure } from '../command-failure';
@@ -24,11 +31,12 @@ export interface CommandConfig {
   readonly commandConfig?: string | undefined;
 }
 
-/** Checks a `ssl.*` or `sasl.*` key that clients share with servers. */
+/** Checks a security key by the rules for servers. `securityOf` checks the two that only clients have. */
 function valueProblem(key: string, text: string): string | undefined {
+  if (key === 'security.protocol' || key === 'sasl.mechanism') return undefined;
   const definition = /^(ssl|sasl)\./.test(key) ? serverKey(key) : undefined;
   const parsed = definition && parseValue(definition, text);
-  return parsed?.ok === false ? parsed.message : undefined;
+  return parsed?.ok === false ? parsed.message : unsupportedSecurity(key, text);
 }
 
 /** The values of a client's entries, resolved and checked; throws with all problems. */

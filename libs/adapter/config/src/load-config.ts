@@ -4,6 +4,7 @@ import { securityProblems } from './check-security';
 import { environmentEntries } from './environment-entries';
 import { withInterBrokerListenerName } from './inter-broker-listener';
 import { ListenerOverrides } from './listener-overrides';
+import { protocolMap } from './listener-security';
 import { nodeConfig, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
 import { resolveConfigVariables } from './resolve-config-variables';
@@ -23,6 +24,9 @@ export interface ConfigSources {
 export type LoadedConfig =
   | { readonly ok: true; readonly config: NodeConfig; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly problems: readonly string[] };
+
+/** Milena's own listener names, which need no entry in `listener.security.protocol.map`. */
+const BUILT_IN_LISTENERS = ['CONTROLLER', 'INTERNAL', 'GRPC', 'HTTP', 'MONITOR', 'ZOOKEEPER', 'ZOOKEEPER_SECURE'];
 
 /** Reads and checks the configuration of a process. */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
@@ -47,6 +51,8 @@ export function loadConfig(sources: ConfigSources): LoadedConfig {
   const problems: ConfigProblem[] = [...overrides.problems];
   const server = withInterBrokerListenerName(resolved.config, problems);
   const config = nodeConfig(server, { ...sources, overrides }, problems);
+  const listeners = [...BUILT_IN_LISTENERS, ...config.serviceListeners, ...protocolMap(server).keys()];
+  problems.push(...overrides.unknownListenerProblems(listeners));
   if (problems.length === 0) problems.push(...securityProblems(config));
   if (problems.length > 0) return { ok: false, problems: problems.map(problemText) };
   return { ok: true, config, warnings: resolved.warnings.map(problemText) };

@@ -35,6 +35,17 @@ describe('dynamic configuration of brokers', () => {
     ]);
   });
 
+  it.each([
+    ['config.providers', 'file'],
+    ['config.providers.file.class', 'org.apache.kafka.common.config.provider.FileConfigProvider'],
+    ['sasl.mechanism.inter.broker.protocol', '${file:/etc/passwd:root}'],
+    ['ssl.engine.factory.class', 'com.example.Fips'],
+    ['ssl.client.authentication', 'required'],
+    ['listener.name.a.principal.builder.class', 'com.example.Builder'],
+  ])('rejects the security setting %s=%s, which would have no effect', (key, text) => {
+    expect(refusal({ [key]: text }, 'one')).toEqual(['INVALID_REQUEST', expect.stringContaining(key)]);
+  });
+
   it('lets one broker have no say of its own in elections', () => {
     const entries = { 'unclean.leader.election.enable': 'true' };
     expect(refusal(entries)).toBeUndefined();

@@ -2,6 +2,7 @@ import { failure, success, type Result } from '@milena/model';
 import { hasConfigVariable } from './security/config-variables';
 import { parseValue } from './parse-value';
 import { serverKey } from './server-config-layers';
+import { unsupportedSecurity } from './security/unsupported-security';
 
 /** Keys that one controller decides for all brokers, so that one broker cannot have a value of its own. */
 const CLUSTER_ONLY: ReadonlySet<string> = new Set(['unclean.leader.election.enable']);
@@ -27,11 +28,13 @@ function refusal(key: string, text: string, brokers: 'one' | 'all'): string | un
   // Providers for dynamic values would let a client read the broker's files and environment (CVE-2024-31141).
   if (/^config\.providers(\.|$)/.test(key)) return `${key} is read at start only`;
   const definition = serverKey(key);
-  if (definition === undefined) return undefined;
+  const unsupported = unsupportedSecurity(key, text);
+  if (definition === undefined) return unsupported && `${key} ${unsupported}`;
   if (hasConfigVariable(text)) return `${key} cannot use a config provider in a dynamic value`;
   if (definition.update === 'read-only') return `${key} is read at start only`;
   if (definition.update === 'per-broker' && brokers === 'all') return `${key} can be set for a single broker only`;
   if (CLUSTER_ONLY.has(key) && brokers === 'one') return `${key} can be set for all brokers only`;
+  if (unsupported !== undefined) return `${key} ${unsupported}`;
   const parsed = parseValue(definition, text);
   return parsed.ok ? undefined : `${key} ${parsed.message}`;
 }

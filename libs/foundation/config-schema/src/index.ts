@@ -25,3 +25,4 @@ export {
 } from './config-lines';
 export { DEVELOPMENT_DEFAULTS } from './development-defaults';
 export { replicationConfig } from './replication-config';
+export { unsupportedSecurity } from './security/unsupported-security';

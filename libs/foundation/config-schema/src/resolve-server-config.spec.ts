@@ -68,10 +68,10 @@ describe('resolveServerConfig', () => {
   });
 
   it('warns once about a Kafka key without effect, and keeps its value', () => {
-    const twice = { ...MINIMAL, 'num.io.threads': '8', 'listener.name.internal.ssl.keystore.location': '/x' };
+    const twice = { ...MINIMAL, 'num.io.threads': '8', 'listener.name.internal.num.network.threads': '2' };
     const { warnings, config } = configOf([...entries(twice), ...entries({ 'num.io.threads': '16' }, 'environment')]);
     expect(config.text('num.io.threads')).toBe('16');
-    expect(warnings.map(({ key }) => key)).toEqual(['listener.name.internal.ssl.keystore.location', 'num.io.threads']);
+    expect(warnings.map(({ key }) => key)).toEqual(['listener.name.internal.num.network.threads', 'num.io.threads']);
   });
 
   it('only warns about an unknown key of the environment', () => {

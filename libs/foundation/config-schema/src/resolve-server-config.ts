@@ -7,6 +7,7 @@ import { parseValue } from './parse-value';
 import { settleMode } from './resolve/settle-mode';
 import { TypedConfig, type ServerConfig } from './typed-config';
 import { isUnsupportedKey, UNSUPPORTED_KEYS } from './unsupported-keys';
+import { unsupportedSecurity } from './security/unsupported-security';
 
 /** A checked configuration with what is worth a warning, or everything wrong with it. */
 export type ResolvedServerConfig =
@@ -19,13 +20,15 @@ const definitions: ReadonlyMap<string, KeyDefinition> = new Map(Object.entries<K
 /**
  * Checks what was written, in rising precedence (a later entry of a key wins), and fills in the defaults. All problems
  * of single keys are found at once. A real Kafka key without effect warns, an unknown key of the environment warns, any other unknown key is
- * a problem that names the nearest real one.
+ * a problem that names the nearest real one. A security setting without effect is always a problem.
  */
 export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedServerConfig {
-  const problems: ConfigProblem[] = [];
+  const problems = securityProblems(entries);
+  const rejected = new Set(problems.map(({ key }) => key));
   const warnings: ConfigProblem[] = [];
   const written = new Map<string, ConfigEntry>();
   for (const entry of entries) {
+    if (rejected.has(entry.key)) continue;
     if (definitions.has(entry.key)) {
       written.delete(entry.key);
       written.set(entry.key, entry);
@@ -51,6 +54,17 @@ export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedSe
   return problems.length > 0 ? { ok: false, problems } : { ok: true, config, warnings };
 }
 
+function securityProblems(entries: readonly ConfigEntry[]): ConfigProblem[] {
+  const effective = new Map(entries.map((entry) => [entry.key, entry]));
+  return [...effective.values()].flatMap((entry) => {
+    const { key, text, origin } = entry;
+    const message = unsupportedSecurity(key, text);
+    if (message === undefined) return [];
+    const isKnown = definitions.has(key) || isUnsupportedKey(key);
+    return { origin, key, message: isKnown ? message : `${message} (${unknown(entry).message})`, omitsValue: true };
+  });
+}
+
 function valueOf(key: string, definition: KeyDefinition, entry: ConfigEntry | undefined): ConfigValue | ConfigProblem {
   const text = entry?.text.trim() ?? definition.default;
   const origin = entry?.origin ?? DEFAULT_ORIGIN;
@@ -68,7 +82,10 @@ function idle({ key, origin }: ConfigEntry, why: string): ConfigProblem {
 }
 
 function unsupported({ key, origin }: ConfigEntry): ConfigProblem {
-  return { origin, key, message: 'is a key of other Kafka versions; it has no effect', omitsValue: true };
+  const message = key.startsWith('listener.name.')
+    ? 'has no effect for a single listener'
+    : 'is a key of other Kafka versions; it has no effect';
+  return { origin, key, message, omitsValue: true };
 }
 
 function unknown({ key, origin }: ConfigEntry): ConfigProblem {

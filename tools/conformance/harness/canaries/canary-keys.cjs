@@ -9,9 +9,6 @@ const keys = [
   ...ofStores,
   ...ofListeners,
   'sasl.jaas.config',
-  'delegation.token.secret.key',
-  'sasl.oauthbearer.assertion.private.key.passphrase',
-  'sasl.oauthbearer.client.credentials.client.secret',
   'zookeeper.digest.credentials',
   'zookeeper.ssl.keystore.password',
 ];
@@ -21,7 +18,7 @@ function inForm(key, secret) {
   return key.endsWith('digest.credentials') ? `broker:${secret}` : secret;
 }
 
-/** Every key of a server that takes a secret, and a canary in the form it wants. */
+/** Every key with a secret that a server starts with, and a canary in the form it wants. */
 const canaryKeys = new Map(keys.map((key, index) => [key, inForm(key, `${MARK}-${index}`)]));
 
 module.exports = { canaryKeys, MARK };

@@ -42,10 +42,7 @@ export async function secretKeys({ folder, canary }) {
     ...of('clients.plain', {
       'sasl.jaas.config': `PlainLoginModule required password="${canary()}" user_bob="${canary()}";`,
     }),
-    ...['ssl.keystore.password', 'ssl.truststore.password', 'delegation.token.secret.key'].map((name) => [
-      name,
-      canary(),
-    ]),
+    ...['ssl.keystore.password', 'ssl.truststore.password'].map((name) => [name, canary()]),
   ]);
 }
 

@@ -5,6 +5,9 @@ const AT_START = { scope: 'all', update: 'read-only' } as const;
 const NOT_DYNAMIC = { ...AT_START, differs: 'Read at start only.' } as const;
 const OURS = { ...AT_START, differs: 'Not a Kafka key.' } as const;
 
+/** The values of an endpoint identification algorithm. */
+export const HOSTNAME_VERIFICATION = { pattern: /^(https)?$/i, text: 'https or empty' } as const;
+
 /** Encryption, logins and permission. Those of ssl, sasl and connections may follow `listener.name.<listener>.`. */
 export const SECURITY_KEYS = {
   'allow.everyone.if.no.acl.found': {
@@ -138,6 +141,7 @@ export const SECURITY_KEYS = {
     ...NOT_DYNAMIC,
     type: 'list',
     default: '',
+    form: { pattern: /^((TLS|SSL)_\w+(,|$))*$/, text: 'a list of standard names such as TLS_AES_256_GCM_SHA384' },
     doc: 'Suites that may be used; empty for those of Node.',
   },
   'ssl.client.auth': {
@@ -157,6 +161,7 @@ export const SECURITY_KEYS = {
     ...NOT_DYNAMIC,
     type: 'string',
     default: 'https',
+    form: HOSTNAME_VERIFICATION,
     doc: 'https has the name of a peer checked against its certificate; empty does not.',
   },
   'ssl.key.password': {

@@ -1,4 +1,5 @@
 import type { KeyDefinition, KeyTable } from '../key-definition';
+import { HOSTNAME_VERIFICATION } from './security-keys';
 
 const common = { scope: 'zookeeper mode', update: 'read-only' } as const satisfies Partial<KeyDefinition>;
 const onlyPem = 'PEM only.';
@@ -63,6 +64,7 @@ export const ZOOKEEPER_SECURITY_KEYS = {
     ...common,
     type: 'string',
     default: 'HTTPS',
+    form: HOSTNAME_VERIFICATION,
     doc: "HTTPS checks that ZooKeeper's certificate names the host that is connected to; empty, it does not matter.",
   },
 } as const satisfies KeyTable;
