@@ -192,16 +192,30 @@ it('the controller listener denies a Raft fetch as a voter to a certificate with
 });
 
 describe.each(['max.connections', 'max.connections.per.ip'])('%s on a shared listener', (limit) => {
-  it('closes the oldest silent connection, limits Kafka clients, and does not lock out brokers', async () => {
+  it('limits Kafka clients, and does not lock out brokers', async () => {
     cluster = new InProcessCluster({});
     await cluster.startController();
-    const broker = await cluster.startBroker(1, 'PLAINTEXT', { [limit]: '2' });
-    const oldest = once((await rawSocket(broker)).resume(), 'end');
-    await rawSocket(broker);
+    const broker = await cluster.startBroker(1, 'PLAINTEXT', { [limit]: '1' });
     await client(broker);
-    await oldest;
     await expect(client(broker)).rejects.toThrow();
     expect(await call(broker, HEALTH)).toBe('ok');
+  });
+
+  it('lets brokers and operators into a controller that is flooded from their own address', async () => {
+    cluster = new InProcessCluster({ [limit]: '3' });
+    const controller = await cluster.startController();
+    const firstBytes = ['', '\0', 'P', 'M'];
+    const closed: Promise<unknown>[] = [];
+    for (let index = 0; index < 120; index += 1) {
+      const socket = (await rawSocket(controller)).resume();
+      socket.write(firstBytes[index % firstBytes.length]!);
+      closed.push(new Promise((resolve) => socket.once('end', resolve).once('close', resolve)));
+    }
+    await cluster.startBroker(1, 'PLAINTEXT');
+    const controllers = { endpointType: 2, includeClusterAuthorizedOperations: false };
+    for (const operator of [await client(controller), await client(controller), await client(controller)])
+      expect(await operator.request(describeCluster, controllers)).toMatchObject({ errorCode: 0 });
+    await Promise.all(closed.slice(0, firstBytes.length));
   });
 });
 

@@ -16,6 +16,7 @@ export const needs = ['kcat', 'python', 'grpcurl'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [
+  'libs/adapter/connection-admission/',
   'libs/adapter/kafka-listener/',
   'libs/adapter/rpc/',
   'libs/adapter/zookeeper-listener/',

@@ -1,5 +1,6 @@
 import { createApiHandler, createBrokerServer, DEFAULT_BROKER_LIMITS, type BrokerServer } from '@milena/broker-server';
 import { diskReserveBytes } from '@milena/config-schema';
+import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory } from '@milena/log-store';
 import { endpointText } from '@milena/model';
@@ -88,9 +89,12 @@ export class BrokerNode {
 
   #createListener({ logger, meter }: Platform, { server, life }: NodeStart): KafkaListener {
     const { activity } = this.around;
+    const name = clientListenerName(server);
+    const limits = admissionLimits(server, CONNECTIONS_MAX);
     const listener = createKafkaListener({
-      ...{ name: clientListenerName(server), host: HOST, port: this.#port, logger, meter },
-      limits: connectionLimits(server, CONNECTIONS_MAX),
+      ...{ name, host: HOST, port: this.#port, logger, meter },
+      limits: connectionLimits(server),
+      admission: new ConnectionAdmission({ listener: name, limits, logger, meter }),
       handle: async (frame, connection, turn) => {
         const broker = this.server ?? (await activity.until(() => this.server ?? 'the broker is not ready'));
         if (life.isOver) return undefined;

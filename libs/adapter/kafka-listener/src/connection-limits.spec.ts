@@ -11,6 +11,6 @@ describe('connections.max.idle.ms', () => {
     const origin = { source: 'file', place: 'f:1' } as const;
     const entries = Object.entries({ ...given, 'connections.max.idle.ms': value });
     const resolved = resolveServerConfig(entries.map(([key, text]) => ({ key, text, origin })));
-    expect(resolved.ok && connectionLimits(resolved.config, 10)).toMatchObject({ idleTimeoutMs });
+    expect(resolved.ok && connectionLimits(resolved.config)).toMatchObject({ idleTimeoutMs });
   });
 });

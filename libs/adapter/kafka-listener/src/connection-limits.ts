@@ -4,10 +4,6 @@ import type { ServerConfig } from '@milena/config-schema';
 export interface ConnectionLimits {
   /** Largest request; a larger one closes its connection before any of it is kept [socket.request.max.bytes]. */
   readonly requestBytesMax: number;
-  /** Connections at one time [max.connections]. */
-  readonly connectionsMax: number;
-  /** Connections at one time from one address [max.connections.per.ip]. */
-  readonly connectionsPerAddressMax: number;
   /** A connection without traffic and without a request under way is closed after this time [connections.max.idle.ms]. */
   readonly idleTimeoutMs: number;
   /** A new connection has this long to send its first byte. */
@@ -30,14 +26,9 @@ export interface ConnectionLimits {
   readonly beforeLogin?: { readonly requestBytesMax: number; readonly timeoutMs: number };
 }
 
-/** The limits that can change while a listener runs. */
-export type ConnectionCounts = Pick<ConnectionLimits, 'connectionsMax' | 'connectionsPerAddressMax'>;
-
 /** What holds unless a listener is told otherwise. */
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   requestBytesMax: 100 * 1024 * 1024,
-  connectionsMax: 10_000,
-  connectionsPerAddressMax: 500,
   idleTimeoutMs: 600_000,
   firstByteTimeoutMs: 30_000,
   frameTimeoutMs: 30_000,
@@ -49,13 +40,11 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   responseStallTimeoutMs: 60_000,
 };
 
-/** What a listener allows its clients, from Kafka's keys; the rest is the listener's own. `most` is what the process can carry. */
-export function connectionLimits(server: ServerConfig, most: number): Partial<ConnectionLimits> & ConnectionCounts {
+/** What a listener allows its clients, from Kafka's keys; the rest is the listener's own. */
+export function connectionLimits(server: ServerConfig): Partial<ConnectionLimits> {
   const idleMs = server.number('connections.max.idle.ms');
   return {
     requestBytesMax: server.number('socket.request.max.bytes'),
-    connectionsMax: Math.min(server.number('max.connections'), most),
-    connectionsPerAddressMax: server.number('max.connections.per.ip'),
     idleTimeoutMs: idleMs < 0 ? Infinity : idleMs,
   };
 }

@@ -1,5 +1,5 @@
-export { createKafkaListener, type KafkaListener, type KafkaListenerOptions, type SharedPort } from './kafka-listener';
+export { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 export type { AnswerFrame, FrameHandler, KafkaConnection } from './kafka-connection';
-export { DEFAULT_CONNECTION_LIMITS, type ConnectionCounts, type ConnectionLimits } from './connection-limits';
+export { DEFAULT_CONNECTION_LIMITS, type ConnectionLimits } from './connection-limits';
 export { ListenFailure } from './listen-failure';
 export { connectionLimits } from './connection-limits';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS, type AdmissionLimits } from '@milena/connection-admission';
 import type { Endpoint } from '@milena/model';
 import { noMeter, silentLogger, type Logger } from '@milena/platform';
-import type { Handshake } from '@milena/tls';
 import type { AnswerFrame, FrameHandler } from './kafka-connection';
 import { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 import { ListenFailure } from './listen-failure';
@@ -55,6 +55,11 @@ function framed(body: string): Buffer {
 
 const echo: FrameHandler = (frame) => Promise.resolve(Buffer.from(frame));
 
+function admissionWith(limits: Partial<AdmissionLimits> = {}): ConnectionAdmission {
+  const outputs = { logger: silentLogger, meter: noMeter };
+  return new ConnectionAdmission({ listener: 'L', limits: { ...DEFAULT_ADMISSION_LIMITS, ...limits }, ...outputs });
+}
+
 /** Answers when told to, in whatever order. */
 function createManualHandler() {
   const calls: { readonly body: string; readonly settle: (answer: AnswerFrame | undefined) => void }[] = [];
@@ -81,6 +86,7 @@ describe('a kafka listener', () => {
       host: '127.0.0.1',
       port: 0,
       handle,
+      admission: admissionWith(),
       logger: silentLogger,
       meter: noMeter,
       ...options,
@@ -216,7 +222,7 @@ describe('a kafka listener', () => {
   });
 
   it('refuses connections above the limit of one address, and takes one again when another has gone', async () => {
-    await listen(echo, { limits: { connectionsPerAddressMax: 2 } });
+    await listen(echo, { admission: admissionWith({ connectionsPerIpMax: () => 2 }) });
     const clients = [new Client(endpoint), new Client(endpoint)];
     for (const client of clients) {
       client.send('hello');
@@ -230,57 +236,37 @@ describe('a kafka listener', () => {
     expect(await next.receive()).toBe('hello');
   });
 
-  it('refuses connections above the limit of all', async () => {
-    await listen(echo, { limits: { connectionsMax: 0 } });
-    await new Client(endpoint).closed;
-  });
-
-  it('keeps an address that connects too often waiting, then closes the connection unserved', async () => {
-    let came = 0;
-    await listen(echo, { turnAwayAfterMs: () => (++came > 1 ? 30 : 0) });
-    const first = new Client(endpoint);
-    const second = new Client(endpoint);
-    for (const client of [first, second]) client.send('hello');
-    expect(await first.receive()).toBe('hello');
-    await second.closed;
-    first.send('again');
-    expect(await first.receive()).toBe('again');
-  });
-
-  it('tells its handshake that a login is ahead, and when it has succeeded', async () => {
-    const told: unknown[] = [];
-    const handshake: Handshake = (socket, next) => {
-      told.push(next);
-      return Promise.resolve({ socket, principal: undefined, uris: [], onLogin: () => told.push('login') });
+  it('evicts a client that has sent requests without completing SASL, and never one that has completed it', async () => {
+    const handle: FrameHandler = (frame, connection, turn) => {
+      if (frame.toString() === 'password') connection.admit();
+      return echo(frame, connection, turn);
     };
-    const logIn: FrameHandler = (frame, connection, turn) => (connection.admit(), echo(frame, connection, turn));
-    await listen(logIn, { handshake, limits: { beforeLogin: { requestBytesMax: 100, timeoutMs: 10_000 } } });
-    const client = new Client(endpoint);
-    client.send('password');
-    await client.receive();
-    expect(told).toEqual([{ isLoginAhead: true }, 'login']);
-  });
-
-  it('slows an address down that does not log in, without TLS too', async () => {
-    await listen(echo, { limits: { beforeLogin: { requestBytesMax: 100, timeoutMs: 60_000 } } });
-    const beganMs = performance.now();
-    const clients = Array.from({ length: 42 }, () => new Client(endpoint));
-    for (const client of clients) client.send('guess');
-    await Promise.all(clients.map((client) => client.receive()));
-    // All but the first thirty come 100 ms apart; a slow machine only adds to that.
-    expect(performance.now() - beganMs).toBeGreaterThan(1_000);
+    const limits = { beforeLogin: { requestBytesMax: 100, timeoutMs: 60_000 } };
+    await listen(handle, { limits, admission: admissionWith({ connectionsMax: 2 }) });
+    const clients: Client[] = [];
+    for (const body of ['password', 'guess', 'password']) {
+      const client = new Client(endpoint);
+      client.send(body);
+      await client.receive();
+      clients.push(client);
+    }
+    await clients[1]!.closed;
+    await new Client(endpoint).closed;
+    clients[0]!.send('hello');
+    expect(await clients[0]!.receive()).toBe('hello');
   });
 
   it('follows a limit that changes, and keeps the connections there are', async () => {
-    await listen(echo, { limits: { connectionsMax: 1 } });
+    const admission = admissionWith({ connectionsMax: 1 });
+    await listen(echo, { admission });
     const first = new Client(endpoint);
     first.send('hello');
     await first.receive();
-    listener.limitConnections({ connectionsMax: 2, connectionsPerAddressMax: 500 });
+    admission.limits = { ...admission.limits, connectionsMax: 2 };
     const second = new Client(endpoint);
     second.send('hello');
     expect(await second.receive()).toBe('hello');
-    listener.limitConnections({ connectionsMax: 1, connectionsPerAddressMax: 500 });
+    admission.limits = { ...admission.limits, connectionsMax: 1 };
     await new Client(endpoint).closed;
     first.send('hello');
     expect(await first.receive()).toBe('hello');
@@ -360,6 +346,7 @@ describe('a kafka listener', () => {
       name: 'PLAINTEXT',
       ...endpoint,
       handle: echo,
+      admission: admissionWith(),
       logger: silentLogger,
       meter: noMeter,
     });

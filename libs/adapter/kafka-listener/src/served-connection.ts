@@ -27,7 +27,8 @@ export interface ServedConnectionOptions {
   readonly logger: Logger;
   /** Monotonic milliseconds. */
   readonly now: () => number;
-  readonly onLogin?: (() => void) | undefined;
+  /** Called after SASL or, without SASL, before each request. False means that a connection limit has closed the socket. */
+  readonly authenticate?: () => boolean;
   onTraffic(inBytes: number, outBytes: number): void;
   /** The connection stopped reading because all together hold too many bytes; `reconsider` lets it go on. */
   onStarved(connection: ServedConnection): void;
@@ -68,10 +69,11 @@ export class ServedConnection {
   constructor(options: ServedConnectionOptions) {
     this.#options = options;
     const { beforeLogin, requestBytesMax } = options.limits;
+    const { authenticate = () => true } = options;
     const admit = (): void => {
       this.#loginByMs = Infinity;
       this.#assembler.frameBytesMax = requestBytesMax;
-      options.onLogin?.();
+      if (!authenticate()) this.drain();
     };
     const connection: KafkaConnection = {
       ...options.info,
@@ -83,7 +85,10 @@ export class ServedConnection {
     this.#assembler = new FrameAssembler(options.buffers, beforeLogin?.requestBytesMax ?? requestBytesMax);
     this.#requests = new RequestPipeline({
       capacity: options.limits.queuedRequestsMax,
-      handle: ({ bytes }, turn) => options.handle(bytes, connection, turn),
+      handle: ({ bytes }, turn) =>
+        beforeLogin !== undefined || authenticate()
+          ? options.handle(bytes, connection, turn)
+          : Promise.resolve(undefined),
       onReleased: ({ buffer }) => this.#release(buffer),
       onAnswer: (answer) => this.#answered(answer),
       onRejected: (error) => this.#refuse(error),

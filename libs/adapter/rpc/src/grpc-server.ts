@@ -8,6 +8,13 @@ import {
   type ServerUnaryCall,
   type sendUnaryData,
 } from '@grpc/grpc-js';
+import {
+  ConnectionAdmission,
+  DEFAULT_ADMISSION_LIMITS,
+  listenOn,
+  type AdmittedConnection,
+  type SharedPort,
+} from '@milena/connection-admission';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import {
   noMeter,
@@ -25,7 +32,7 @@ import {
   type UnaryHandler,
 } from '@milena/platform';
 import { Health } from '@milena/proto';
-import { listenOn, type Secured } from '@milena/tls';
+import type { Secured } from '@milena/tls';
 import { createCallInstruments, type ObservedCall, type ObserveCall } from './call-instruments';
 import { failureStatus } from './failure-status';
 import { acceptFramedStream } from './framed/accept-framed-stream';
@@ -40,7 +47,7 @@ import { PeerConnections, type PeerConnection } from './peer-connections';
 import { createReflection, REFLECTION_METHODS } from './reflection/reflection-service';
 import { acceptServerStream } from './server-stream';
 import { answerUnary, respondWith } from './server-unary';
-import { sortConnection, type SharedProtocol, type SortedConnection, type Sorting } from './sort-connection';
+import { sortConnection, type SortedConnection, type Sorting } from './sort-connection';
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
 export interface GrpcServerOptions extends Sorting {
@@ -73,16 +80,14 @@ export interface GrpcServerOptions extends Sorting {
   readonly maxQueuedBytes?: number;
   /** Calls under way on one connection; 128. */
   readonly maxConcurrentCalls?: number;
-  /** Connections open at once; 10000. */
-  readonly maxConnections?: number;
-  /** Called with each connection before anything is read from it, and may close it. */
-  readonly onAccepted?: (socket: Socket) => void;
+  /** The connection limits; the defaults when left out. A shared port brings its own. */
+  readonly admission?: ConnectionAdmission;
 }
 
 /** A gRPC server that other code registers methods with. It offers reflection (v1 and v1alpha) of all it serves. */
 export interface GrpcServer extends ServiceHost {
   /** Serves a second protocol on the same port. Call it before `start`. */
-  share(protocol: SharedProtocol): void;
+  share(protocol: SharedPort): void;
   /** Starts listening; resolves to where. Rejects with the system's error, its code EADDRINUSE when the port is taken. */
   start(): Promise<Endpoint>;
   /** Stops accepting, lets calls under way end for at most `graceMs`, then breaks the connections. May be started again. */
@@ -90,7 +95,6 @@ export interface GrpcServer extends ServiceHost {
 }
 
 const MIB = 1024 * 1024;
-const CONNECTIONS_MAX = 10_000;
 /** Tools ask one question at a time; short ones have long answers, which nobody may pile up on 128 streams at once. */
 const REFLECTION_QUEUED_BYTES_MAX = 256 * 1024;
 
@@ -113,6 +117,9 @@ interface ServedStream {
   readonly maxQueuedBytes: number;
 }
 
+/** A registered unary method behind its authorization check. */
+type ServedUnary = (request: Uint8Array, caller: CallContext, connection: PeerConnection) => ReturnType<UnaryHandler>;
+
 /** As grpc-js hands it on: with its message, or as a stream of it. */
 type UnaryCall = ServerUnaryCall<Uint8Array, Uint8Array> | ServerReadableStream<Uint8Array, Uint8Array>;
 
@@ -121,16 +128,17 @@ interface Listening {
   readonly grpc: Server;
   readonly sockets: NetServer;
   readonly connections: PeerConnections;
+  readonly admission: ConnectionAdmission;
 }
 
 class RegisteringServer implements GrpcServer {
-  readonly #unary = new Map<string, UnaryHandler>();
+  readonly #unary = new Map<string, ServedUnary>();
   readonly #streams = new Map<string, StreamAcceptor>();
   readonly #callees = new Set<FramedCallee>();
   readonly #observe: ObserveCall;
   readonly #logger: Logger;
   #listening: Listening | undefined;
-  #shared: SharedProtocol | undefined;
+  #shared: SharedPort | undefined;
 
   constructor(readonly options: GrpcServerOptions) {
     const { tracer = noTracer, meter = noMeter, logger = silentLogger, startsTraces = false } = options;
@@ -140,8 +148,8 @@ class RegisteringServer implements GrpcServer {
 
   unary(method: string, handler: UnaryHandler): void {
     this.#checkNew(method);
-    this.#unary.set(method, (request, caller) =>
-      this.#admits(method, caller)
+    this.#unary.set(method, (request, caller, connection) =>
+      this.#admits(method, caller) && connection.authenticate()
         ? handler(request, caller)
         : Promise.resolve({ ok: false, error: notAdmitted(method) }),
     );
@@ -152,7 +160,7 @@ class RegisteringServer implements GrpcServer {
     this.#streams.set(method, accept);
   }
 
-  share(protocol: SharedProtocol): void {
+  share(protocol: SharedPort): void {
     invariant(this.#listening === undefined, 'a port is shared before the server starts');
     this.#shared = protocol;
   }
@@ -174,20 +182,21 @@ class RegisteringServer implements GrpcServer {
       this.#registerStream(grpc, connections, served);
     }
     const injector = grpc.createConnectionInjector(ServerCredentials.createInsecure());
-    const sockets = createServer((accepted) =>
-      this.#accept(accepted, connections, ({ socket, secured, protocol }) => {
-        const connection = connections.identify(
-          socket,
-          secured && { principal: secured.principal, uris: secured.uris },
-        );
+    const admission = this.#shared?.admission ?? this.options.admission ?? this.#defaultAdmission();
+    const kind = this.#shared === undefined ? 'client' : 'service';
+    const serve = (accepted: Socket, admitted: AdmittedConnection): void =>
+      this.#accept(accepted, admitted, connections, ({ socket, secured, protocol }) => {
+        const tls = secured && { principal: secured.principal, uris: secured.uris };
+        const connection = connections.identify(socket, tls, () => admitted.authenticate(kind));
         if (connection === undefined) return;
         if (protocol === 'framed') this.#serveFramed(socket, connection, maxQueuedBytes);
         else injector.injectConnection(socket.setTimeout(0));
-      }),
+      });
+    // The first byte decides whether there is a TLS handshake, so `sortConnection` does it.
+    const sockets = createServer((accepted) =>
+      admission.admit(accepted, undefined, (admitted) => serve(accepted, admitted)),
     );
-    // Node would also count the connections of a shared protocol, which has its own limits.
-    if (this.#shared === undefined) sockets.maxConnections = this.options.maxConnections ?? CONNECTIONS_MAX;
-    this.#listening = { grpc, sockets, connections };
+    this.#listening = { grpc, sockets, connections, admission };
     try {
       return await this.#listen(sockets);
     } catch (error) {
@@ -201,7 +210,8 @@ class RegisteringServer implements GrpcServer {
     const listening = this.#listening;
     if (listening === undefined) return;
     this.#listening = undefined;
-    const { grpc, sockets, connections } = listening;
+    const { grpc, sockets, connections, admission } = listening;
+    admission.closePending();
     const closed = new Promise<void>((resolve) => sockets.close(() => resolve()));
     if (graceMs > 0) {
       // Ends each connection after its last call; grpc-js's own answer comes too early, so the sockets are waited for.
@@ -214,24 +224,30 @@ class RegisteringServer implements GrpcServer {
     await closed;
   }
 
+  #defaultAdmission(): ConnectionAdmission {
+    const { meter = noMeter } = this.options;
+    return new ConnectionAdmission({ listener: 'GRPC', limits: DEFAULT_ADMISSION_LIMITS, logger: this.#logger, meter });
+  }
+
   /** Passes a new connection to `serveCalls` or to the shared protocol, or closes it. */
-  #accept(accepted: Socket, connections: PeerConnections, serveCalls: (sorted: SortedConnection) => void): void {
-    const { onAccepted, admitsConnection, maxConnections = CONNECTIONS_MAX } = this.options;
+  #accept(
+    accepted: Socket,
+    admitted: AdmittedConnection,
+    connections: PeerConnections,
+    serveCalls: (sorted: SortedConnection) => void,
+  ): void {
+    const { admitsConnection } = this.options;
     const shared = this.#shared;
     this.#watch(accepted, connections);
-    onAccepted?.(accepted);
-    const untrack = shared?.track(accepted);
     sortConnection(accepted, { ...this.options, isOtherPlaintext: shared?.hasTls === false }, (sorted) => {
       const { socket, secured, protocol } = sorted;
-      untrack?.();
       if (shared !== undefined && protocol === 'other') {
         if (shared.hasTls !== (secured !== undefined)) return void socket.destroy();
         connections.remove(accepted);
         // The stream is still inside its read callback, and the other protocol may move the socket's handle.
-        return process.nextTick(() => shared.accept(socket.setTimeout(0), secured));
+        return process.nextTick(() => shared.accept(socket.setTimeout(0), secured, admitted));
       }
-      const isFull = connections.identifiedCount >= maxConnections;
-      if (isFull || (secured !== undefined && admitsConnection?.(secured) === false)) return void socket.destroy();
+      if (secured !== undefined && admitsConnection?.(secured) === false) return void socket.destroy();
       serveCalls(sorted);
     });
   }
@@ -240,13 +256,20 @@ class RegisteringServer implements GrpcServer {
     return this.options.admits?.(method, caller) ?? true;
   }
 
+  /** A stream carries no credentials for `identify`, so it authenticates its connection only on a server without it. */
+  #admitsStream(method: string, connection: PeerConnection): boolean {
+    return (
+      this.#admits(method, connection.context) && (this.options.identify !== undefined || connection.authenticate())
+    );
+  }
+
   #serveFramed(socket: Socket, connection: PeerConnection, maxQueuedBytes: number): void {
     const { context } = connection;
     acceptFramedStream(socket, {
       maxQueuedBytes,
       maxReceiveBytes: this.options.maxReceiveBytes ?? 4 * MIB,
       accept: (method, stream) => {
-        if (!this.#admits(method, context)) return undefined;
+        if (!this.#admitsStream(method, connection)) return undefined;
         return this.#streams.get(method)?.(stream, context) ?? this.#acceptCalls(method, stream, connection);
       },
     });
@@ -259,7 +282,7 @@ class RegisteringServer implements GrpcServer {
     const answer: AnswerCall = (request, origin) => {
       const observed = this.#begin(method, connection, true, origin.trace);
       const context = { ...connection.context, ...origin, ...(observed.trace && { trace: observed.trace }) };
-      return answerUnary(() => handler(request, context), observed);
+      return answerUnary(() => handler(request, context, connection), observed);
     };
     const callee: FramedCallee = new FramedCallee(stream, answer, () => this.#callees.delete(callee));
     this.#callees.add(callee);
@@ -290,7 +313,7 @@ class RegisteringServer implements GrpcServer {
     connections.add(socket);
   }
 
-  #registerUnary(grpc: Server, connections: PeerConnections, method: string, handler: UnaryHandler): void {
+  #registerUnary(grpc: Server, connections: PeerConnections, method: string, handler: ServedUnary): void {
     const { identify } = this.options;
     const answer = (call: UnaryCall, respond: sendUnaryData<Uint8Array>): void => {
       const [traceparent] = call.metadata.get('traceparent');
@@ -307,9 +330,9 @@ class RegisteringServer implements GrpcServer {
         ...(callId === undefined ? {} : { callId }),
       };
       const carryOut = () => {
-        if ('request' in call) return handler(call.request, context);
+        if ('request' in call) return handler(call.request, context, connection);
         invariant(identify !== undefined, 'only for that is a unary call served as a stream');
-        return answerIdentified(identify, handler, call, context);
+        return answerIdentified(identify, (request, caller) => handler(request, caller, connection), call, context);
       };
       void answerUnary(carryOut, observed).then((outcome) => respondWith(outcome, respond));
     };
@@ -320,7 +343,7 @@ class RegisteringServer implements GrpcServer {
   #registerStream(grpc: Server, connections: PeerConnections, { method, accept, maxQueuedBytes }: ServedStream): void {
     const answer = (call: ServerDuplexStream<Uint8Array, Uint8Array>): void => {
       const connection = connections.find(call.getPeer());
-      if (this.#streams.has(method) && !this.#admits(method, connection.context))
+      if (this.#streams.has(method) && !this.#admitsStream(method, connection))
         return void call.emit('error', failureStatus(notAdmitted(method)));
       const observed = this.#begin(method, connection, false);
       acceptServerStream(call, accept, { context: connection.context, connection, observed, maxQueuedBytes });

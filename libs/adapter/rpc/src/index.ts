@@ -10,7 +10,6 @@ export {
 export { grpcStatusCode } from './grpc-status';
 export type { Identify } from './identified-call';
 export { incomingTrace } from './incoming-trace';
-export type { SharedProtocol } from './sort-connection';
 export { rethrowOutside } from './pass-through';
 export { failureDetails, type FailureDetail } from './failure-details';
 export { createHealthService, type HealthService } from './health-service';

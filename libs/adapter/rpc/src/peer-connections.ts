@@ -6,13 +6,20 @@ import type { CallContext } from '@milena/platform';
 export interface PeerConnection {
   /** What all its calls have in common. */
   readonly context: Pick<CallContext, 'peer' | 'tls'>;
+  /** Reports an authorized call. False means that a connection limit has closed the connection. */
+  authenticate(): boolean;
   /** Whether the connection is gone or the peer has closed its side. */
   isBroken(): boolean;
   /** Breaks the connection and with it every call on it. */
   destroy(): void;
 }
 
-const gone: PeerConnection = { context: { peer: 'unknown' }, isBroken: () => true, destroy() {} };
+const gone: PeerConnection = {
+  context: { peer: 'unknown' },
+  authenticate: () => true,
+  isBroken: () => true,
+  destroy() {},
+};
 
 /** The open connections of a server, found by what grpc-js calls their peer. */
 export class PeerConnections {
@@ -30,19 +37,15 @@ export class PeerConnections {
     this.#sockets.delete(socket);
   }
 
-  /** Number of open connections that carry calls. */
-  get identifiedCount(): number {
-    return this.#byPeer.size;
-  }
-
   /** It is known who is on it; undefined, and it is closed, when it cannot be told from another. */
-  identify(socket: Socket, tls: CallContext['tls']): PeerConnection | undefined {
+  identify(socket: Socket, tls: CallContext['tls'], authenticate: () => boolean): PeerConnection | undefined {
     const { remoteAddress: host, remotePort: port } = socket;
     const key = `${host}:${port}`;
     // One port of a caller can be connected to two addresses of ours: neither may pass for the other.
     if (host === undefined || port === undefined || this.#byPeer.has(key)) return void socket.destroy();
     const connection: PeerConnection = {
       context: { peer: endpointText({ host, port }), ...(tls && { tls }) },
+      authenticate,
       isBroken: () => socket.destroyed || socket.readableEnded,
       destroy: () => void socket.destroy(),
     };

@@ -1,10 +1,12 @@
 import { createServer, type Server } from 'node:http';
+import { admitHttp, ConnectionAdmission, DEFAULT_ADMISSION_LIMITS, listenOn } from '@milena/connection-admission';
 import type { Endpoint } from '@milena/model';
-import { listenOn, secureHttp, type Handshake } from '@milena/tls';
+import { noMeter, silentLogger, type Logger, type Meter } from '@milena/platform';
+import type { Handshake } from '@milena/tls';
 import type { MonitorHandler } from './monitor-handler';
 import { limitPipelining } from './pipelining-limit';
 
-/** Scrapers and probes are few; enough to let them in while strangers hold connections open. */
+/** No connection counts as authenticated here, so a new scrape or probe is always admitted. */
 const CONNECTIONS_MAX = 1_000;
 /** Requests of one connection that wait for their answers; scrapers send one at a time. */
 const UNANSWERED_MAX = 8;
@@ -22,11 +24,19 @@ export interface MonitorServer {
   stop(): Promise<void>;
 }
 
+/** Optional parts of a monitor server. */
+interface MonitorServerOptions {
+  /** The server uses plaintext when this is left out. */
+  readonly handshake?: Handshake | undefined;
+  readonly logger?: Logger;
+  readonly meter?: Meter;
+}
+
 /** Makes a server of the monitor's pages and nothing else: bodies are refused, everything is bounded. */
 export function createMonitorServer(
   { host, port }: Endpoint,
   handler: MonitorHandler,
-  handshake?: Handshake,
+  { handshake, logger = silentLogger, meter = noMeter }: MonitorServerOptions = {},
 ): MonitorServer {
   const server = createServer({
     maxHeaderSize: HEADER_BYTES_MAX,
@@ -36,9 +46,9 @@ export function createMonitorServer(
     connectionsCheckingInterval: HEADERS_WITHIN_MS,
   });
   server.maxHeadersCount = HEADERS_MAX;
-  server.maxConnections = CONNECTIONS_MAX;
   limitPipelining(server, UNANSWERED_MAX);
-  if (handshake !== undefined) secureHttp(server, handshake);
+  const limits = { ...DEFAULT_ADMISSION_LIMITS, connectionsMax: CONNECTIONS_MAX };
+  admitHttp(server, new ConnectionAdmission({ listener: 'MONITOR', limits, logger, meter }), handshake);
   server.on('request', (request, response) => {
     // Whoever sends a body loses the connection with the answer, so that none of it is read.
     if (Number(request.headers['content-length'] ?? 0) > 0 || request.headers['transfer-encoding'] !== undefined) {

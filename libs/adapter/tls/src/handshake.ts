@@ -16,15 +16,10 @@ export interface TlsPeer {
 /** A connection behind its handshake. */
 export interface Secured extends TlsPeer {
   readonly socket: Socket;
-  /** To be called when the login that was ahead has succeeded. */
-  readonly onLogin?: () => void;
 }
 
 /** Secures a connection that was just accepted. Never rejects; undefined when it failed, and the socket is closed. */
-export type Handshake = (socket: Socket, next?: { readonly isLoginAhead?: boolean }) => Promise<Secured | undefined>;
-
-/** Leaves a connection as it is: for a listener without TLS that is `paced` for the sake of its logins. */
-export const noHandshake: Handshake = (socket) => Promise.resolve({ socket, principal: undefined, uris: [] });
+export type Handshake = (socket: Socket) => Promise<Secured | undefined>;
 
 /** How a listener shakes hands. */
 export interface HandshakeOptions {

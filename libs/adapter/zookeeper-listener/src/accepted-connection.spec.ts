@@ -33,6 +33,8 @@ class Scene {
     this.peer = new ScriptedPeer({ requests: this.requests, reads, highWaterMarkBytes });
     new AcceptedConnection(this.peer.socket as unknown as Socket, {
       remoteAddress: 'client:1',
+      admitted: { ip: 'client', authenticate: () => true, moveTo() {} },
+      requiresSasl: false,
       handler: {
         wordOf: () => undefined,
         answerWord: () => '',

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import type { AdmittedConnection } from '@milena/connection-admission';
 import type { Logger } from '@milena/platform';
 import type { ListenerLimits } from './listener-limits';
 import { BadPacketLength, PacketAssembler } from './packet-assembler';
@@ -15,6 +16,8 @@ const FIRST_BYTES = 4;
 export interface AcceptedConnectionOptions {
   readonly remoteAddress: string;
   readonly principal?: string | undefined;
+  readonly admitted: AdmittedConnection;
+  readonly requiresSasl: boolean;
   readonly handler: ZookeeperHandler;
   readonly limits: ListenerLimits;
   readonly logger: Logger;
@@ -63,6 +66,10 @@ export class AcceptedConnection implements ClientSocket {
       this.#client?.closed();
       options.onClosed();
     });
+  }
+
+  authenticate(): void {
+    if (!this.options.admitted.authenticate('client')) this.destroy();
   }
 
   send(packet: Buffer): void {
@@ -145,6 +152,8 @@ export class AcceptedConnection implements ClientSocket {
   }
 
   #handle(packet: Buffer): void {
+    if (!this.options.requiresSasl) this.authenticate();
+    if (this.#endedAtMs !== undefined) return;
     const answering = this.#client?.receive(packet);
     if (answering === undefined) return;
     this.#isBusy = true;

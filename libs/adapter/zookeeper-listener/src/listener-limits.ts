@@ -2,10 +2,6 @@
 export interface ListenerLimits {
   /** Largest packet; a larger one closes its connection before any of it is kept [jute.maxbuffer]. */
   readonly packetBytesMax: number;
-  /** Connections at one time [maxCnxns]. */
-  readonly connectionsMax: number;
-  /** Connections at one time from one address [maxClientCnxns]. */
-  readonly connectionsPerAddressMax: number;
   /** A new connection has this long to send its first four bytes. */
   readonly firstBytesTimeoutMs: number;
   /** A packet that has begun must be complete after this time, or have come at 1 KiB per second. */
@@ -23,8 +19,6 @@ export interface ListenerLimits {
 /** What holds unless a listener is told otherwise. */
 export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   packetBytesMax: 0xfffff,
-  connectionsMax: 10_000,
-  connectionsPerAddressMax: 60,
   firstBytesTimeoutMs: 10_000,
   packetTimeoutMs: 30_000,
   backlogBytesMax: 4 * 1024 * 1024,

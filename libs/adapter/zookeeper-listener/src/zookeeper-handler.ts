@@ -4,6 +4,8 @@ export interface ClientSocket {
   readonly remoteAddress: string;
   /** Who its certificate says it is, as `User:name`. */
   readonly principal?: string | undefined;
+  /** Reports that the client has authenticated with SASL. A listener with `requiresSasl` may evict the client until then. */
+  authenticate(): void;
   /** Sends one packet, after all that were sent before; nothing once the socket is closed. */
   send(packet: Buffer): void;
   /** Closes the socket after what was sent. */

@@ -1,11 +1,11 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
+import { listenOn, type AdmittedConnection, type ConnectionAdmission } from '@milena/connection-admission';
 import { endpointText, type Endpoint } from '@milena/model';
 import type { Counter, Logger, Meter } from '@milena/platform';
-import { listenOn, type Handshake } from '@milena/tls';
+import type { Handshake } from '@milena/tls';
 import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
-import { OpenConnections } from './open-connections';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
 /** What a listener is made of. */
@@ -19,7 +19,9 @@ export interface ZookeeperListenerOptions {
   /** What differs from DEFAULT_LISTENER_LIMITS. */
   readonly limits?: Partial<ListenerLimits>;
   /** Given to all listeners of a server, so that the connection limits hold for them together. */
-  readonly open?: OpenConnections;
+  readonly admission: ConnectionAdmission;
+  /** Set if only SASL authenticates a connection; otherwise its first packet does. */
+  readonly requiresSasl?: boolean;
   readonly logger: Logger;
   readonly meter: Meter;
 }
@@ -42,23 +44,22 @@ class Listener implements ZookeeperListener {
   readonly #limits: ListenerLimits;
   readonly #server: Server;
   readonly #connections = new Set<AcceptedConnection>();
-  readonly #shaking = new Set<Socket>();
-  readonly #open: OpenConnections;
   readonly #received: Counter;
   readonly #sent: Counter;
-  readonly #refused: Counter;
   #sweep: NodeJS.Timeout | undefined;
 
   constructor(options: ZookeeperListenerOptions) {
     this.#options = options;
     this.#limits = { ...DEFAULT_LISTENER_LIMITS, ...options.limits };
     this.#server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true });
-    this.#server.on('connection', (socket) => this.#accept(socket));
+    this.#server.on('connection', (socket) =>
+      options.admission.admit(socket, options.handshake, (admitted, secured) =>
+        this.#serve(secured?.socket ?? socket, admitted, secured?.principal),
+      ),
+    );
     const { meter } = options;
     this.#received = meter.counter('zookeeper_server_received_bytes_total', 'Bytes read from ZooKeeper clients.');
     this.#sent = meter.counter('zookeeper_server_sent_bytes_total', 'Bytes written to ZooKeeper clients.');
-    this.#refused = meter.counter('zookeeper_server_refused_connections_total', 'Connections beyond a limit.');
-    this.#open = options.open ?? new OpenConnections(meter);
   }
 
   async start(): Promise<Endpoint> {
@@ -72,7 +73,7 @@ class Listener implements ZookeeperListener {
 
   async stop(): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    for (const socket of this.#shaking) socket.destroy();
+    this.#options.admission.closePending();
     for (const connection of [...this.#connections]) connection.close();
     const cutOff = setTimeout(() => {
       for (const connection of [...this.#connections]) connection.destroy();
@@ -82,30 +83,12 @@ class Listener implements ZookeeperListener {
     clearInterval(this.#sweep);
   }
 
-  #accept(socket: Socket): void {
-    const address = socket.remoteAddress?.replace(/^::ffff:/, '');
-    const refusal = address === undefined ? 'gone' : this.#refusal(address);
-    if (address === undefined || refusal !== undefined) {
-      this.#refused.add(1);
-      this.#options.logger.debug('refused a connection', { address, reason: refusal });
-      socket.destroy();
-      return;
-    }
-    this.#open.add(address);
-    const { handshake } = this.#options;
-    if (handshake === undefined) return this.#serve(socket, address);
-    this.#shaking.add(socket);
-    void handshake(socket).then((secured) => {
-      this.#shaking.delete(socket);
-      if (secured === undefined) this.#open.remove(address);
-      else this.#serve(secured.socket, address, secured.principal);
-    });
-  }
-
-  #serve(socket: Socket, address: string, principal?: string): void {
+  #serve(socket: Socket, admitted: AdmittedConnection, principal: string | undefined): void {
     const connection = new AcceptedConnection(socket, {
-      remoteAddress: endpointText({ host: address, port: socket.remotePort ?? 0 }),
+      remoteAddress: endpointText({ host: admitted.ip, port: socket.remotePort ?? 0 }),
       principal,
+      admitted,
+      requiresSasl: this.#options.requiresSasl ?? false,
       handler: this.#options.handler,
       limits: this.#limits,
       logger: this.#options.logger,
@@ -114,20 +97,9 @@ class Listener implements ZookeeperListener {
         if (inBytes > 0) this.#received.add(inBytes);
         if (outBytes > 0) this.#sent.add(outBytes);
       },
-      onClosed: () => this.#forget(connection, address),
+      onClosed: () => this.#connections.delete(connection),
     });
     this.#connections.add(connection);
-  }
-
-  #refusal(address: string): string | undefined {
-    if (this.#open.total >= this.#limits.connectionsMax) return 'too many connections';
-    const fromAddress = this.#open.of(address);
-    return fromAddress >= this.#limits.connectionsPerAddressMax ? 'too many connections from this address' : undefined;
-  }
-
-  #forget(connection: AcceptedConnection, address: string): void {
-    this.#connections.delete(connection);
-    this.#open.remove(address);
   }
 
   #enforceTimeouts(): void {

@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { noMeter, silentLogger } from '@milena/platform';
 import {
   createZookeeperListener,
@@ -70,8 +71,12 @@ describe('a zookeeper listener', () => {
 
   async function open(
     limits: Partial<ListenerLimits> = {},
+    { perIpMax = 60, requiresSasl = false } = {},
   ): Promise<() => Socket & { received: Buffer; isEnded: boolean }> {
-    listener = createZookeeperListener({ host: HOST, port: 0, handler, limits, logger: silentLogger, meter: noMeter });
+    const outputs = { logger: silentLogger, meter: noMeter };
+    const counts = { ...DEFAULT_ADMISSION_LIMITS, connectionsPerIpMax: () => perIpMax };
+    const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: counts, ...outputs });
+    listener = createZookeeperListener({ host: HOST, port: 0, handler, limits, admission, requiresSasl, ...outputs });
     const { port } = await listener.start();
     return () => {
       const socket = Object.assign(connect({ host: HOST, port, allowHalfOpen: true }), {
@@ -155,7 +160,7 @@ describe('a zookeeper listener', () => {
   });
 
   it('bounds connections from one address, and counts again those that went', async () => {
-    const dial = await open({ connectionsPerAddressMax: 2 });
+    const dial = await open({}, { perIpMax: 2 });
     const [first, second] = [dial(), dial()];
     for (const client of [first, second]) client.write(framed('a'));
     await until(() => handler.sockets.length === 2);
@@ -166,6 +171,21 @@ describe('a zookeeper listener', () => {
     const fourth = dial();
     fourth.write(framed('b'));
     await until(() => fourth.received.length > 0);
+  });
+
+  it('evicts a client that has not completed SASL, where SASL is required', async () => {
+    const dial = await open({}, { perIpMax: 2, requiresSasl: true });
+    const served = async () => {
+      const client = dial();
+      client.write(framed('a'));
+      await until(() => client.received.length > 0);
+      return client;
+    };
+    const [first, second] = [await served(), await served()];
+    handler.sockets[0]!.authenticate();
+    await served();
+    await until(() => second.isEnded);
+    expect(first.isEnded).toBe(false);
   });
 
   it('closes those who send nothing, and those who never finish a packet', async () => {

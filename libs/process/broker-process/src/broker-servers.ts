@@ -6,7 +6,13 @@ import {
   type BrokerServer,
 } from '@milena/broker-server';
 import type { NodeConfig } from '@milena/config';
-import { connectionLimits, createKafkaListener, type KafkaListener } from '@milena/kafka-listener';
+import { admissionLimits, ConnectionAdmission, type AdmissionLimits } from '@milena/connection-admission';
+import {
+  connectionLimits,
+  createKafkaListener,
+  type KafkaListener,
+  type KafkaListenerOptions,
+} from '@milena/kafka-listener';
 import { invariant } from '@milena/model';
 import type { NodeSecurity } from '@milena/node-security';
 import { deriveScramKeys } from '@milena/platform-node';
@@ -104,13 +110,20 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
         logins: (name) => security.logins(name),
       }),
     onConfigured: (server) => {
-      for (const listener of listeners)
-        listener.limitConnections(connectionLimits(server, clientConnectionsMax(config)));
+      for (const [name, admission] of admissions) admission.limits = listenerLimits(config, server, name);
     },
     onFatal,
     staysWithoutLogs: hasOtherRoles(config),
   });
-  const listeners = clientListeners(options, broker);
+  const ipThrottleMs = createConnectionQuota(broker.context);
+  const admissions = new Map<string, ConnectionAdmission>();
+  const listeners = config.listeners.clients.map(({ name, bind }) => {
+    const limits = listenerLimits(config, config.server, name);
+    const isShared = name === peer.name;
+    const admission = new ConnectionAdmission({ listener: name, limits, isShared, ipThrottleMs, ...platform });
+    admissions.set(name, admission);
+    return clientListener(options, broker, { name, ...bind, admission });
+  });
   const interBrokerListener = listeners[config.listeners.clients.indexOf(peer)];
   invariant(interBrokerListener !== undefined, 'the inter-broker listener serves clients', { listener: peer.name });
   grpc.share(security.kafkaClients(peer.name, interBrokerListener.startShared()));
@@ -119,26 +132,32 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
   return { broker, metadataLog, grpc, health, listeners, interBrokerListener, channels };
 }
 
-function clientListeners(
+/** As in Kafka, the creation rate does not apply to an inter-broker listener next to other listeners. */
+function listenerLimits(config: NodeConfig, server: NodeConfig['server'], name: string): AdmissionLimits {
+  const { peer, clients } = config.listeners;
+  const limits = admissionLimits(server, clientConnectionsMax(config));
+  return name === peer?.name && clients.length > 1 ? { ...limits, creationRateMax: Infinity } : limits;
+}
+
+function clientListener(
   { config, security, gate }: BrokerServersOptions,
   broker: BrokerServer,
-): readonly KafkaListener[] {
+  listener: Pick<KafkaListenerOptions, 'name' | 'host' | 'port' | 'admission'>,
+): KafkaListener {
+  const { name } = listener;
   const { logger, meter } = broker.context.platform;
-  const turnAwayAfterMs = createConnectionQuota(broker.context);
-  return config.listeners.clients.map(({ name, bind }) => {
-    const { hasSasl, keys } = config.security(name);
-    const saslBytesMax = keys().number('sasl.server.max.receive.size');
-    const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
-    const beforeLogin = { requestBytesMax, timeoutMs: LOGIN_WITHIN_MS };
-    return createKafkaListener({
-      ...{ name, ...bind, turnAwayAfterMs, logger, meter },
-      handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
-      handle: async (frame, connection, turn) => {
-        await gate.passed();
-        return broker.handleRequest(frame, connection, turn);
-      },
-      limits: { ...connectionLimits(config.server, clientConnectionsMax(config)), ...(hasSasl && { beforeLogin }) },
-    });
+  const { hasSasl, keys } = config.security(name);
+  const saslBytesMax = keys().number('sasl.server.max.receive.size');
+  const requestBytesMax = saslBytesMax < 0 ? config.server.number('socket.request.max.bytes') : saslBytesMax;
+  const beforeLogin = { requestBytesMax, timeoutMs: LOGIN_WITHIN_MS };
+  return createKafkaListener({
+    ...{ ...listener, logger, meter },
+    handshake: name === config.listeners.peer?.name ? undefined : security.handshake(name),
+    handle: async (frame, connection, turn) => {
+      await gate.passed();
+      return broker.handleRequest(frame, connection, turn);
+    },
+    limits: { ...connectionLimits(config.server), ...(hasSasl && { beforeLogin }) },
   });
 }
 

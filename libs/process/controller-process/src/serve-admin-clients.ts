@@ -1,5 +1,6 @@
 import { createControllerApiHandler } from '@milena/broker-server/controller-apis';
 import type { NodeConfig } from '@milena/config';
+import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import type { ControllerServer } from '@milena/controller-server';
 import { connectionLimits, createKafkaListener } from '@milena/kafka-listener';
 import { invariant, type Uuid } from '@milena/model';
@@ -46,6 +47,8 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
     },
     { deriveScramKeys, audit: security.audit, admitChange: security.auditLog.admitChange },
   );
+  // An election must not wait for the creation rate.
+  const limits = { ...admissionLimits(config.server, clientConnectionsMax(config)), creationRateMax: Infinity };
   const listener = createKafkaListener({
     ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
     // A controller that has not caught up with the metadata log lacks ACLs, and must not authorize anything.
@@ -53,7 +56,8 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       controller.isReady()
         ? handleRequest(frame, connection, turn)
         : Promise.reject(new Error('the controller knows no leader, or has not caught up with the metadata log')),
-    limits: connectionLimits(config.server, clientConnectionsMax(config)),
+    limits: connectionLimits(config.server),
+    admission: new ConnectionAdmission({ listener: name, limits, isShared: true, ...platform }),
   });
   server.share(security.kafkaClients(name, listener.startShared()));
   return {

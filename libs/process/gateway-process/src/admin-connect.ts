@@ -37,8 +37,13 @@ const CALLS_MAX = 128;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const CALLER = createContextKey<CallContext>({ peer: 'unknown' });
 
-/** Answers an HTTP request of the Connect protocol; others with a line that says what is wrong. */
-export type ConnectHandler = (request: IncomingMessage, response: ServerResponse, caller: CallContext) => Promise<void>;
+/** Answers an HTTP request of the Connect protocol; others with a line that says what is wrong. `onAuthenticated` may close the socket. */
+export type ConnectHandler = (
+  request: IncomingMessage,
+  response: ServerResponse,
+  caller: CallContext,
+  onAuthenticated: () => void,
+) => Promise<void>;
 
 /**
  * The admin API over the Connect protocol: a POST of JSON (or protobuf) to `/package.Service/Method`, a GET for methods
@@ -66,7 +71,7 @@ export function createAdminConnect(
   }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
   let underWay = 0;
-  return async (request, response, caller) => {
+  return async (request, response, caller, onAuthenticated) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
     if (route === undefined) return explain(response, 404, pathsText(methods));
@@ -76,6 +81,7 @@ export function createAdminConnect(
       observe({ method: path, parent: undefined, traced: true, attributes: {} }).end(statusOf(principal.error));
       return refuse(response, principal.error);
     }
+    onAuthenticated();
     if (request.socket.destroyed) return;
     if (underWay === CALLS_MAX) {
       response.setHeader('retry-after', '1');

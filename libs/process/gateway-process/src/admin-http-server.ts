@@ -1,11 +1,11 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import type { Socket } from 'node:net';
+import { admitHttp, listenOn, type ConnectionAdmission } from '@milena/connection-admission';
 import { endpointText, type Endpoint } from '@milena/model';
-import type { CallContext, Logger } from '@milena/platform';
+import type { Logger } from '@milena/platform';
 import { limitPipelining } from '@milena/telemetry';
-import { listenOn, secureHttp, type Handshake } from '@milena/tls';
+import type { Handshake } from '@milena/tls';
+import type { ConnectHandler } from './admin-connect';
 
-const CONNECTIONS_MAX = 1000;
 /** Requests of one connection that wait for their answers; clients send one at a time. */
 const UNANSWERED_MAX = 16;
 const HEADER_BYTES_MAX = 16 * 1024;
@@ -22,11 +22,10 @@ export interface AdminHttpServerOptions extends Endpoint {
   /** The monitor's pages: says whether a request was for one of them. */
   readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
   /** Everything else. */
-  readonly handle: (request: IncomingMessage, response: ServerResponse, caller: CallContext) => Promise<void>;
+  readonly handle: ConnectHandler;
   /** Plain text when left out. */
   readonly handshake: Handshake | undefined;
-  /** Called with each connection before anything is read from it, and may close it. */
-  readonly onAccepted?: (socket: Socket) => void;
+  readonly admission: ConnectionAdmission;
   readonly logger: Logger;
 }
 
@@ -48,19 +47,19 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
     connectionsCheckingInterval: CHECK_INTERVAL_MS,
   });
   server.maxHeadersCount = HEADERS_MAX;
-  server.maxConnections = CONNECTIONS_MAX;
   limitPipelining(server, UNANSWERED_MAX);
-  const principalOf = options.handshake && secureHttp(server, options.handshake);
-  server.on('connection', (socket) => options.onAccepted?.(socket));
+  const connectionOf = admitHttp(server, options.admission, options.handshake);
   server.on('request', (request, response) => {
     if (options.reject(request, response) || options.monitor(request, response)) return;
     const { socket, headers } = request;
     const { remoteAddress: host, remotePort: port } = socket;
-    void options.handle(request, response, {
+    const connection = connectionOf(socket);
+    const caller = {
       peer: host === undefined || port === undefined ? 'unknown' : endpointText({ host, port }),
-      ...(principalOf && { tls: { principal: principalOf(socket), uris: [] } }),
+      ...(options.handshake && { tls: { principal: connection?.principal, uris: [] } }),
       ...(headers.authorization !== undefined && { authorization: headers.authorization }),
-    });
+    };
+    void options.handle(request, response, caller, () => connection?.admitted.authenticate('client'));
   });
   return {
     start: () => listening(server, options),

@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { NodeConfig } from '@milena/config';
+import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { createGatewayServer, type GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import { AllowedHosts, NodeSecurity } from '@milena/node-security';
@@ -18,7 +19,6 @@ import { createAdminConnect } from './admin-connect';
 import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
 import { identifyCallers } from './identify-callers';
-import { limitPerAddress } from './limit-per-address';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
@@ -28,6 +28,8 @@ const HEALTH_INTERVAL_MS = 50;
 const DRAIN_MS = 300;
 /** Of a gRPC request: the worst of that size takes half a second to decode. */
 const MESSAGE_BYTES_MAX = 1024 * 1024;
+/** The most connections of each listener, whatever `max.connections` is. */
+const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
 /** What a gateway process is made from. */
 export interface GatewayProcessOptions {
@@ -102,12 +104,17 @@ class RunningGateway implements GatewayProcess {
     });
     const hosts = { grpc: new AllowedHosts(config, 'GRPC'), http: new AllowedHosts(config, 'HTTP') };
     this.#health = createHealthService();
-    const perAddress = config.server.number('max.connections.per.ip');
+    const admission = (listener: keyof typeof CONNECTIONS_MAX): ConnectionAdmission =>
+      new ConnectionAdmission({
+        listener,
+        limits: admissionLimits(config.server, CONNECTIONS_MAX[listener]),
+        ...outputs,
+      });
     this.#grpc = createGrpcServer({
       ...admin.grpc,
       ...outputs,
       handshake: security.handshake('GRPC', ['h2']),
-      onAccepted: limitPerAddress(perAddress),
+      admission: admission('GRPC'),
       identify: identifyCallers(this.#gateway, security, 'GRPC'),
       checkHeaders: (headers) => hosts.grpc.rejection(headers),
       maxReceiveBytes: MESSAGE_BYTES_MAX,
@@ -122,7 +129,7 @@ class RunningGateway implements GatewayProcess {
       monitor,
       handle,
       handshake: security.handshake('HTTP'),
-      onAccepted: limitPerAddress(perAddress),
+      admission: admission('HTTP'),
       logger: outputs.logger,
     });
     this.#tellHealth(false);

@@ -2,12 +2,13 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
-import { connect, type Socket } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { create, createFileRegistry, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
 import { loadConfig, type NodeConfig } from '@milena/config';
+import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { emptyImage, encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { failure, offset, success, timestampMs, ZERO_UUID, type Endpoint, type Uuid } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
@@ -398,30 +399,36 @@ describe('a gateway process without a quorum', () => {
   });
 
   it.each(['grpc', 'http'] as const)(
-    'lets one address have no more than its share of connections by %s',
+    'limits the connections of one address by %s, and evicts those without a call first',
     async (kind) => {
       const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
       const ports = { grpc: await reservePort(), http: await reservePort() };
       const config = configOf(folder, ports, ['max.connections.per.ip=2']);
       const gateway = createGatewayProcess({ config, outputs, onFatal: () => undefined });
       await gateway.start();
-      async function open(localAddress: string) {
-        const socket = connect({ host: '127.0.0.1', port: ports[kind], localAddress }).on('error', () => undefined);
-        await once(socket, 'connect');
-        return socket;
+      const at = { host: '127.0.0.1', port: ports[kind] };
+      const clients: { close(): void }[] = [];
+      /** Makes a call on a new connection, which stays open. */
+      function isServed(): Promise<boolean> {
+        if (kind === 'grpc') {
+          const channel = createGrpcConnector().connect(at, 'spec');
+          clients.push(channel);
+          const calling = channel.unary(LIST_TOPICS, new Uint8Array(), { timeoutMs: 10_000 });
+          return calling.then((outcome) => outcome.ok || outcome.error.reason === 'status');
+        }
+        const socket = connect(at).on('error', () => undefined);
+        clients.push({ close: () => void socket.destroy() });
+        socket.write(`POST ${LIST_TOPICS} HTTP/1.1\r\n${JSON_HEADERS}\r\n\r\n{}`);
+        return new Promise((resolve) => socket.once('data', () => resolve(true)).once('close', () => resolve(false)));
       }
-      /** HTTP/2 sends its settings as soon as it is spoken to. */
-      const isServed = (socket: Socket) =>
-        new Promise<boolean>((resolve) => {
-          socket.once('data', () => resolve(true)).once('close', () => resolve(false));
-          socket.write(kind === 'grpc' ? 'PRI' : `POST ${LIST_TOPICS} HTTP/1.1\r\n${JSON_HEADERS}\r\n\r\n{}`);
-        });
-      const [first, second] = [await open('127.0.0.2'), await open('127.0.0.2')];
-      expect([await isServed(first), await isServed(second)]).toEqual([true, true]);
-      expect(await isServed(await open('127.0.0.2'))).toBe(false);
-      expect(await isServed(await open('127.0.0.3'))).toBe(true);
-      first.destroy();
-      await until(async () => isServed(await open('127.0.0.2')));
+      const silent = connect(at).resume();
+      const evicted = once(silent, 'close');
+      await once(silent, 'connect');
+      expect([await isServed(), await isServed(), await isServed()]).toEqual([true, true, false]);
+      await evicted;
+      clients[0]!.close();
+      await until(isServed);
+      for (const client of clients) client.close();
       await gateway.stop();
       rmSync(folder, { recursive: true });
     },
@@ -467,7 +474,15 @@ describe('the callers of a gateway', () => {
     const methods = [{ method: TopicService.method.listTopics, answer: () => Promise.resolve(success({})) }];
     const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
     const handle = createAdminConnect(methods, nobody, outputs);
-    const served = { handle, reject: () => false, monitor: () => false, handshake: undefined, logger: silentLogger };
+    const admission = new ConnectionAdmission({ listener: 'HTTP', limits: DEFAULT_ADMISSION_LIMITS, ...outputs });
+    const served = {
+      handle,
+      admission,
+      reject: () => false,
+      monitor: () => false,
+      handshake: undefined,
+      logger: silentLogger,
+    };
     const server = createAdminHttpServer({ host: '127.0.0.1', port: 0, ...served });
     const head = 'host: localhost\r\nconnection: close\r\ncontent-type: application/json\r\ncontent-length: 9\r\n';
     const answer = await rawHttp(

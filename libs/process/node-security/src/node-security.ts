@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
+import type { SharedPort } from '@milena/connection-admission';
 import type { CallContext, Logger } from '@milena/platform';
-import type { GrpcConnectorOptions, GrpcServerOptions, SharedProtocol } from '@milena/rpc';
+import type { GrpcConnectorOptions, GrpcServerOptions } from '@milena/rpc';
 import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
-import { clientOptions, createHandshake, KeyStores, paced, type Handshake, type SslKeys } from '@milena/tls';
+import { clientOptions, createHandshake, KeyStores, type Handshake, type SslKeys } from '@milena/tls';
 import { AuditLog } from './audit-log';
 import { callingListener, checkOwnRoles } from './check-own-roles';
 import { Logins } from './logins';
@@ -37,15 +38,13 @@ export class NodeSecurity {
     return naming(listener, () => {
       const principalOf = this.#principalMapper(listener);
       const stores = new KeyStores((key) => keys().text(key), this.logger.child({ listener }));
-      return paced(
-        createHandshake({
-          stores,
-          clientAuth,
-          ...(protocols && { protocols }),
-          principalOf,
-          onRefused: this.#onRefused(listener),
-        }),
-      );
+      return createHandshake({
+        stores,
+        clientAuth,
+        ...(protocols && { protocols }),
+        principalOf,
+        onRefused: this.#onRefused(listener),
+      });
     });
   }
 
@@ -69,11 +68,10 @@ export class NodeSecurity {
     const takesPlaintext = this.config.server.string('inter.service.plaintext') !== 'refused';
     return {
       handshake: naming(listener, () => this.#sharedHandshake(listener)),
-      admitsConnection: ({ socket, principal, onLogin }) => {
+      admitsConnection: ({ socket, principal }) => {
         if (principal === undefined) return this.#reject(listener, socket, 'the caller has no trusted certificate');
         if ((socket as TLSSocket).getProtocol() !== SERVICE_TLS_VERSION)
           return this.#reject(listener, socket, `services must use ${SERVICE_TLS_VERSION}`);
-        onLogin?.();
         return true;
       },
       takesPlaintext,
@@ -94,7 +92,7 @@ export class NodeSecurity {
   }
 
   /** Applies the rules for Kafka clients to the connections that pass the handshake of `serving` and speak Kafka's protocol. */
-  kafkaClients(listener: string, port: Omit<SharedProtocol, 'hasTls'>): SharedProtocol {
+  kafkaClients(listener: string, port: Omit<SharedPort, 'hasTls'>): SharedPort {
     const { hasTls, clientAuth } = this.config.security(listener);
     const principalOf = clientAuth === 'none' ? undefined : naming(listener, () => this.#principalMapper(listener));
     const { listeners, server } = this.config;
@@ -102,16 +100,17 @@ export class NodeSecurity {
     const needsOperator = listener === listeners.controller?.name && !server.string('authorizer.class.name');
     return {
       hasTls,
-      track: (socket) => port.track(socket),
-      accept: (socket, secured) => {
+      admission: port.admission,
+      accept: (socket, secured, admitted) => {
         const subject = secured?.principal;
-        if (secured === undefined || subject === undefined) return port.accept(socket, secured);
+        if (secured === undefined || subject === undefined) return port.accept(socket, secured, admitted);
         if (needsOperator && !secured.uris.includes(roleUri('operator'))) {
           this.#reject(listener, socket, 'the controller has no authorizer, and the certificate has no operator role');
           return void socket.destroy();
         }
         const principal = principalOf?.(subject);
-        if (principalOf === undefined || principal !== undefined) return port.accept(socket, { ...secured, principal });
+        if (principalOf === undefined || principal !== undefined)
+          return port.accept(socket, { ...secured, principal }, admitted);
         this.#reject(listener, socket, `no rule of ssl.principal.mapping.rules fits ${subject}`);
         socket.destroy();
       },
@@ -135,20 +134,16 @@ export class NodeSecurity {
    * and its principal is the certificate's subject.
    */
   #sharedHandshake(listener: string): Handshake {
-    const { hasTls, hasSasl, clientAuth, keys } = this.config.security(listener);
+    const { hasTls, clientAuth, keys } = this.config.security(listener);
     const versions = [...keys().list('ssl.enabled.protocols'), SERVICE_TLS_VERSION].join();
     const ofClients = clientAuth === 'none' ? 'optional' : clientAuth;
-    const handshake = createHandshake({
+    return createHandshake({
       stores: this.#serviceStores(listener, versions),
       clientAuth: hasTls ? ofClients : 'required',
       protocols: ['h2'],
       principalOf: String,
       onRefused: this.#onRefused(listener),
     });
-    // An election must not wait for the rate limit.
-    if (listener === this.config.listeners.controller?.name) return handshake;
-    const limited = paced(handshake);
-    return (socket) => limited(socket, { isLoginAhead: hasSasl });
   }
 
   #principalMapper(listener: string): (subject: string) => string | undefined {

@@ -54,7 +54,9 @@ export function createMonitoredService({ config, telemetry, create, onFatal }: M
   const checked: MonitorHandler = (request, response) => hosts.reject(request, response) || monitor(request, response);
   const { monitor: endpoint } = config.endpoints;
   const server =
-    endpoint === undefined ? undefined : createMonitorServer(endpoint, checked, security.handshake('MONITOR'));
+    endpoint === undefined
+      ? undefined
+      : createMonitorServer(endpoint, checked, { ...outputs, handshake: security.handshake('MONITOR') });
   const isDefault = !config.server.isGiven('monitor.listeners');
   let isStopping = false;
   return {

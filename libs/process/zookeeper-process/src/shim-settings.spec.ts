@@ -1,7 +1,7 @@
 import { loadConfig } from '@milena/config';
 import { WatchRegistry } from '@milena/zookeeper';
 import { clientConnectionsMax } from '@milena/service-process';
-import { listenerLimits, shimSettings } from './shim-settings';
+import { clientLimits, shimSettings } from './shim-settings';
 
 function load(tickTimeMs: number, ...more: readonly string[]) {
   const overrides = [
@@ -60,6 +60,7 @@ describe('the settings of a shim', () => {
     const loaded = load(2_000, `zookeeper.max.cnxns=${value}`, `zookeeper.max.client.cnxns=${value}`);
     if (!loaded.ok) throw new Error(loaded.problems.join('; '));
     const most = clientConnectionsMax(loaded.config);
-    expect(listenerLimits(loaded.config)).toMatchObject({ connectionsMax: most, connectionsPerAddressMax: most });
+    const limits = clientLimits(loaded.config);
+    expect([limits.connectionsMax, limits.connectionsPerIpMax('10.0.0.1')]).toEqual([most, most]);
   });
 });

@@ -1,8 +1,8 @@
 import { arch, hostname, release, type as systemName } from 'node:os';
 import type { NodeConfig } from '@milena/config';
+import { admissionLimits, type AdmissionLimits } from '@milena/connection-admission';
 import { clientConnectionsMax } from '@milena/service-process';
 import { whitelistedWords } from '@milena/zookeeper';
-import type { ListenerLimits } from '@milena/zookeeper-listener';
 import type { ZookeeperSettings } from '@milena/zookeeper-server';
 
 /** The ZooKeeper release whose behaviour clients meet, in the form that tools take apart. */
@@ -48,15 +48,15 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
   };
 }
 
-/** What the listener allows its clients. */
-export function listenerLimits(config: NodeConfig): Partial<ListenerLimits> {
+/** The connection limits of the client ports together. */
+export function clientLimits(config: NodeConfig): AdmissionLimits {
   const { server } = config;
   const perAddress = ifPositive(server.number('zookeeper.max.client.cnxns'));
   const total = Math.min(ifPositive(server.number('zookeeper.max.cnxns')) ?? Infinity, clientConnectionsMax(config));
   return {
-    packetBytesMax: server.number('zookeeper.jute.maxbuffer'),
+    creationRateMax: admissionLimits(server, total).creationRateMax,
     connectionsMax: total,
-    connectionsPerAddressMax: perAddress ?? total,
+    connectionsPerIpMax: () => perAddress ?? total,
   };
 }
 

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import type { NodeConfig } from '@milena/config';
+import { ConnectionAdmission } from '@milena/connection-admission';
 import { invariant, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
 import type { Platform } from '@milena/platform';
@@ -19,10 +20,10 @@ import {
 } from '@milena/rpc';
 import { createObserverNode, type ServiceNode } from '@milena/service-process';
 import { fourLetterWord } from '@milena/zookeeper';
-import { createZookeeperListener, OpenConnections, type ZookeeperListener } from '@milena/zookeeper-listener';
+import { createZookeeperListener, type ClientSocket, type ZookeeperListener } from '@milena/zookeeper-listener';
 import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-server';
 import { serverRole } from './server-role';
-import { listenerLimits, shimSettings } from './shim-settings';
+import { clientLimits, shimSettings } from './shim-settings';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
@@ -105,10 +106,13 @@ class RunningShim implements ZookeeperProcess {
         }),
       onFollowing: (isFollowing) => this.#health.setServing(WHOLE_SERVER, isFollowing),
     });
-    const open = new OpenConnections(platform.meter);
+    const admission = new ConnectionAdmission({ listener: 'ZOOKEEPER', limits: clientLimits(config), ...platform });
+    platform.meter.gauge('zookeeper_server_connections', 'Open ZooKeeper connections.', () => admission.openCount);
     const ports = Object.entries({ ZOOKEEPER: endpoints.client, ZOOKEEPER_SECURE: endpoints.secureClient });
     this.#ports = ports.flatMap(([name, endpoint]) =>
-      endpoint === undefined ? [] : [{ endpoint, listener: this.#createListener(name, endpoint, { security, open }) }],
+      endpoint === undefined
+        ? []
+        : [{ endpoint, listener: this.#createListener(name, endpoint, { security, admission }) }],
     );
   }
 
@@ -152,7 +156,7 @@ class RunningShim implements ZookeeperProcess {
   #createListener(
     name: string,
     endpoint: Endpoint,
-    { security, open }: { readonly security: NodeSecurity; readonly open: OpenConnections },
+    { security, admission }: { readonly security: NodeSecurity; readonly admission: ConnectionAdmission },
   ): ZookeeperListener {
     const { config } = this.#options;
     const { logger, meter } = this.#node.platform;
@@ -161,16 +165,29 @@ class RunningShim implements ZookeeperProcess {
       isRequired: config.server.boolean('zookeeper.session.require.client.sasl.auth'),
       begin: (remoteAddress: string) => sasl.beginDigest(remoteAddress),
     };
+    const loginsOf = (socket: ClientSocket): typeof logins =>
+      logins && {
+        ...logins,
+        begin: (remoteAddress) => {
+          const exchange = logins.begin(remoteAddress);
+          return async (token) => {
+            const step = await exchange(token);
+            if (!('refusal' in step) && step.proven !== undefined) socket.authenticate();
+            return step;
+          };
+        },
+      };
     return createZookeeperListener({
       ...endpoint,
       handshake: security.handshake(name),
       handler: {
-        accept: (socket) => this.#server.accept(socket, logins),
+        accept: (socket) => this.#server.accept(socket, loginsOf(socket)),
         answerWord: (word) => this.#server.answerWord(word, logins),
         wordOf: fourLetterWord,
       },
-      limits: listenerLimits(config),
-      open,
+      limits: { packetBytesMax: config.server.number('zookeeper.jute.maxbuffer') },
+      admission,
+      requiresSasl: logins?.isRequired === true,
       logger,
       meter,
     });

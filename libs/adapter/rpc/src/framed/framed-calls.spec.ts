@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { ConnectionAdmission } from '@milena/connection-admission';
 import { failure, success, type Result } from '@milena/model';
 import { callIdInSeries, type CallContext, type CallOptions } from '@milena/platform';
 import { createGrpcConnector } from '../grpc-connector';
@@ -87,11 +88,12 @@ describe('calls that are many', () => {
   });
 
   it('stay with gRPC, after one try, where callers log in', async () => {
-    let connections = 0;
+    const admit = jest.spyOn(ConnectionAdmission.prototype, 'admit');
     const identify = () => Promise.resolve(success('User:alice'));
-    const { endpoint, contexts, ask } = await scene({ identify, onAccepted: () => (connections += 1) });
+    const { endpoint, contexts, ask } = await scene({ identify });
     for (let count = 0; count < 50; count += 1) expect(await ask('a')).toMatchObject({ ok: true });
-    expect(connections).toBe(2);
+    expect(admit).toHaveBeenCalledTimes(2);
+    admit.mockRestore();
     await closed(connect(endpoint).end(Buffer.concat([OPENING, framed(encodeCall(Buffer.from('a'), {}))])));
     expect(new Set(contexts.map(({ principal }) => principal))).toEqual(new Set(['User:alice']));
   });

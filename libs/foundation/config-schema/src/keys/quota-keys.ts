@@ -2,7 +2,7 @@ import { idleKeys } from '../idle-keys';
 
 /** Quotas, policies and reporters that Kafka loads as classes or samples over time. */
 export const QUOTA_KEYS = idleKeys(
-  'there are no quotas for replicas and for the connections of all addresses together, changes of metadata are counted over the window of all other quotas, and no classes are loaded; metrics are served over HTTP.',
+  'there are no quotas for replicas, changes of metadata are counted over the window of all other quotas, and no classes are loaded; metrics are served over HTTP.',
   {
     'alter.config.policy.class.name': { type: 'class' },
     'alter.log.dirs.replication.quota.window.num': { type: 'int', default: '11' },
@@ -13,8 +13,6 @@ export const QUOTA_KEYS = idleKeys(
     'create.topic.policy.class.name': { type: 'class' },
     'kafka.metrics.polling.interval.secs': { type: 'int', default: '10' },
     'kafka.metrics.reporters': { type: 'list', default: '' },
-    'max.connection.creation.rate': { type: 'int', default: '2147483647', min: 0 },
-    'max.connections.per.ip.overrides': { type: 'string', default: '' },
     'metric.reporters': { type: 'list', default: 'org.apache.kafka.common.metrics.JmxReporter' },
     'metrics.num.samples': { type: 'int', default: '2' },
     'metrics.recording.level': { type: 'string', default: 'INFO' },

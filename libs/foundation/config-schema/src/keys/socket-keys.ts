@@ -1,5 +1,11 @@
 import type { KeyTable } from '../key-definition';
 
+const OCTET = String.raw`(?:25[0-5]|2[0-4]\d|1?\d?\d)`;
+const GROUP = String.raw`[\da-f]{1,4}`;
+const GROUPS = `(?:${GROUP}(?::${GROUP}){0,6})?`;
+/** An IPv4 or IPv6 address and a number of connections. */
+const IP_AND_COUNT = String.raw`(?:(?:${OCTET}\.){3}${OCTET}|(?:${GROUP}:){7}${GROUP}|${GROUPS}::${GROUPS}):\d{1,10}`;
+
 /** Where a node listens, and what it accepts from a connection. */
 export const SOCKET_KEYS = {
   listeners: {
@@ -81,7 +87,7 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Most client connections at one time, per listener; all together never more than a quarter of what `ulimit -n` allows.',
+    doc: 'Most client connections at one time, per listener; all together never more than a quarter of what `ulimit -n` allows. At the limit, a new connection evicts an unauthenticated one. Gateways read this key at start.',
     differs: 'Kafka sets no bound; here everything is bounded.',
   },
   'max.connections.per.ip': {
@@ -92,6 +98,27 @@ export const SOCKET_KEYS = {
     update: 'cluster-wide',
     doc: 'Most client connections at one time from one address, per listener. Gateways go by it too, as it was when they started.',
     differs: 'Kafka sets no bound; here everything is bounded.',
+  },
+  'max.connections.per.ip.overrides': {
+    type: 'string',
+    default: '',
+    form: {
+      pattern: new RegExp(String.raw`^(?:${IP_AND_COUNT}(?:\s*,\s*${IP_AND_COUNT})*)?$`, 'i'),
+      text: 'IP:COUNT separated by commas, with IP addresses and no host names',
+    },
+    scope: 'broker',
+    update: 'cluster-wide',
+    doc: 'Replaces `max.connections.per.ip` for the given IP addresses, as in `10.0.0.7:2000,::1:50`. A count of 0 rejects every connection from the address.',
+    differs: 'Kafka also accepts host names.',
+  },
+  'max.connection.creation.rate': {
+    type: 'int',
+    default: '2147483647',
+    min: 0,
+    scope: 'broker',
+    update: 'cluster-wide',
+    doc: 'Most new connections per second on a listener; 0 counts as 1. A connection above the rate waits, or is closed if it would wait more than 10 seconds. The controller listener and an inter-broker listener next to other listeners are exempt. Gateways and the ZooKeeper shim read this key at start.',
+    differs: 'The rate applies to each listener; in Kafka it applies to all listeners of a broker together.',
   },
   'connections.max.idle.ms': {
     type: 'long',

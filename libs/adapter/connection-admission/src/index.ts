@@ -1,0 +1,5 @@
+export { admissionLimits, DEFAULT_ADMISSION_LIMITS, type AdmissionLimits } from './admission-limits';
+export { admitHttp } from './admit-http';
+export { ConnectionAdmission, type AdmittedConnection } from './connection-admission';
+export { listenOn } from './listen-on';
+export type { SharedPort } from './shared-port';
