@@ -21,3 +21,27 @@ it.each(['a(b', 'x{5,2}', '(?=ahead)', '(a)\\1', 'a{1000}{1000}{1000}', 'x'.repe
 it('is soon done with what keeps other engines busy for ever', () => {
   expect(compilePattern('(a+)+b').matches('a'.repeat(250))).toBe(false);
 });
+
+it.each([
+  ['nested repeats, which multiply', `(?:(?:(?:${'.?'.repeat(20)}){10}){10}){10}`],
+  ['a repeat that follows a group of flags', `(?:(?:${'.?'.repeat(20)}){30}(?i)){30}`],
+  ['many Unicode classes', `[${'\\pL'.repeat(500)}]`],
+  ['case folding of wide ranges', `(?i)${'[B-\\x{1E942}]'.repeat(10)}`],
+])('rejects %s as too large', (_, text) => {
+  expect(patternProblem(text)).toMatch(/too large/);
+});
+
+it.each([
+  ['a UUID', '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}'],
+  ['any topic name', '[a-zA-Z0-9._-]{1,249}'],
+  ['200 topic names', Array.from({ length: 200 }, (_, index) => `${index}-orders-of-europe-and-asia`).join('|')],
+  ['Unicode classes', '(?i)\\pL+-[а-я]+'],
+])('accepts a pattern for %s', (_, text) => {
+  expect(patternProblem(text)).toBeUndefined();
+  expect(compilePattern(text).textLengthMax).toBeGreaterThanOrEqual(249);
+});
+
+it('matches no text that is too long for the size of the pattern', () => {
+  const { matches, textLengthMax } = compilePattern('a{0,500}.*');
+  expect([textLengthMax, textLengthMax + 1].map((length) => matches('a'.repeat(length)))).toEqual([true, false]);
+});

@@ -1,42 +1,76 @@
 import { RE2JS, RE2JSException } from 're2js';
 
-/** Characters of a pattern times what it repeats by count: as much as compiles within some milliseconds. */
-const SIZE_MAX = 20_000;
+/** Largest `compileCost` of a pattern. Compiling takes a few microseconds per unit. Also the largest program size. */
+const COMPILE_COST_MAX = 8_000;
+/** Largest program size times text length of one match: tens of milliseconds. Any pattern can be matched against a topic name. */
+const MATCH_COST_MAX = COMPILE_COST_MAX * 250;
+/** `\pL` and the like have hundreds of ranges. */
+const UNICODE_CLASS_COST = 40;
+/** RE2 folds the case of a range such as `[B-\x{1E942}]` one code point at a time. */
+const FOLDED_RANGE_COST = 2_000;
 
-/** Matches whole texts. */
+/** A compiled regular expression that matches complete texts. */
 export interface TextPattern {
-  /** About how much work a character of a text can be. */
+  /** The size of the program: the most steps that one character of a text can take. */
   readonly cost: number;
+  /** Length of the longest text that is matched, at least that of a topic name. `matches` returns false for a longer one. */
+  readonly textLengthMax: number;
   matches(text: string): boolean;
 }
 
-/** Why a text is no pattern; undefined for one. */
+/** Why a text is not a valid pattern; undefined if it is one. */
 export function patternProblem(text: string): string | undefined {
-  if (expandedSize(text) > SIZE_MAX) return 'the pattern is too large';
+  const compiled = compile(text);
+  return typeof compiled === 'string' ? compiled : undefined;
+}
+
+/**
+ * Compiles a pattern as Kafka does, by the rules of RE2: no back references, no looking around, and never more work than the
+ * pattern's size for each character. An invalid pattern matches nothing.
+ */
+export function compilePattern(text: string): TextPattern {
+  const compiled = compile(text);
+  if (typeof compiled === 'string') return { cost: 1, textLengthMax: Infinity, matches: () => false };
+  const cost = compiled.programSize();
+  const textLengthMax = Math.floor(MATCH_COST_MAX / cost);
+  return { cost, textLengthMax, matches: (input) => input.length <= textLengthMax && compiled.testExact(input) };
+}
+
+function compile(text: string): RE2JS | string {
+  const tooLarge = 'the pattern is too large: shorten it, or lower its repeat counts';
+  if (text.length > COMPILE_COST_MAX || compileCost(text) > COMPILE_COST_MAX) return tooLarge;
   try {
-    RE2JS.compile(text);
-    return undefined;
+    const compiled = RE2JS.compile(text);
+    return compiled.programSize() > COMPILE_COST_MAX ? tooLarge : compiled;
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
     return `${text} is no pattern: ${error.message}`;
   }
 }
 
-/**
- * Compiles a pattern as Kafka does, by the rules of RE2: no back references, no looking around, and never more work than the
- * pattern's size for each character. What is no pattern matches nothing.
- */
-export function compilePattern(text: string): TextPattern {
-  if (patternProblem(text) !== undefined) return { cost: 1, matches: () => false };
-  const compiled = RE2JS.compile(text);
-  return { cost: compiled.programSize(), matches: (whole) => compiled.testExact(whole) };
+/** Estimates the work of compiling, which RE2 cannot interrupt and limits only at seconds of CPU time. */
+function compileCost(text: string): number {
+  const count = (syntax: RegExp): number => text.match(syntax)?.length ?? 0;
+  const foldedRanges = /\(\?[a-zA-Z-]*i/.test(text) ? count(/-(?:\\x\{|\\?[\u0100-\uffff])/g) : 0;
+  return expandedSize(text) + count(/\\[pP]/g) * UNICODE_CLASS_COST + foldedRanges * FOLDED_RANGE_COST;
 }
 
-/** What counted repetitions (`x{3,7}`) make of a pattern at most: each stands there as often as it may occur. */
+/**
+ * The size of a pattern with its counted repeats (`x{3,7}`) written out. The count of a group multiplies all that precedes
+ * it. That overestimates, but needs no parser whose view of parentheses could be made to differ from RE2's.
+ */
 function expandedSize(text: string): number {
-  let repetitions = 1;
-  for (const [, least = '', most = ''] of text.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) {
-    repetitions += Math.max(Number(least), Number(most));
+  // One character or class, and the branch that makes it optional. A class may be as long as the pattern.
+  const atomSize = 2 + text.length / 100;
+  let size = 0;
+  let position = 0;
+  for (const { 1: least = '', 2: most = '', index } of text.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) {
+    const times = Math.max(1, Number(least), Number(most));
+    size += index - position;
+    position = index;
+    // An empty `\Q\E` may stand between a group and its count.
+    const mayFollowGroup = text.endsWith(')', index) || text.endsWith('\\E', index);
+    size = mayFollowGroup ? size * times : size + atomSize * times;
   }
-  return text.length * repetitions;
+  return size + text.length - position;
 }

@@ -1,23 +1,18 @@
 import type { TopicsView } from '../../topics-view';
 import type { MayDescribe } from '../consumer-heartbeat';
-import { compilePattern, type TextPattern } from '@milena/patterns';
+import { compilePattern } from '@milena/patterns';
 
-/** Work of one step: names times the sizes of the patterns they are held against. */
-const STEP_WORK = 20_000;
+/** Work of one step: the lengths of names times the sizes of the patterns that they are matched against. */
+const STEP_WORK = 500_000;
+/** Compiling a pattern counts as matching a name of this length. */
+const COMPILE_LENGTH = 250;
 /** Work of one authorization, in the unit of `STEP_WORK`. */
-const AUTHORIZATION_WORK = 20;
-
-interface Search {
-  readonly pattern: TextPattern;
-  readonly mayDescribe: MayDescribe | undefined;
-  readonly found: string[];
-}
+const AUTHORIZATION_WORK = 500;
 
 /** Looks up which topics the patterns of a group mean, some names at a time, so that nobody else waits for it. */
 export class PatternLookup {
-  readonly #patterns: ReadonlyMap<string, Search>;
-  readonly #names: Iterator<string>;
-  readonly #namesPerStep: number;
+  readonly #found = new Map<string, string[]>();
+  readonly #matches: Iterator<number>;
 
   constructor(
     readonly groupId: string,
@@ -25,30 +20,36 @@ export class PatternLookup {
     patterns: ReadonlyMap<string, MayDescribe | undefined>,
     readonly topics: TopicsView,
   ) {
-    this.#patterns = new Map(
-      [...patterns].map(([text, mayDescribe]) => [text, { pattern: compilePattern(text), mayDescribe, found: [] }]),
-    );
-    this.#names = topics.names()[Symbol.iterator]();
-    const cost = [...this.#patterns.values()].reduce(
-      (sum, { pattern, mayDescribe }) => sum + pattern.cost + (mayDescribe === undefined ? 0 : AUTHORIZATION_WORK),
-      1,
-    );
-    this.#namesPerStep = Math.max(1, Math.floor(STEP_WORK / cost));
+    this.#matches = this.#matchAll(patterns);
   }
 
   /** Goes on; true when every topic has been looked at. */
   step(): boolean {
-    for (let count = 0; count < this.#namesPerStep; count += 1) {
-      const next = this.#names.next();
+    for (let work = 0; work < STEP_WORK;) {
+      const next = this.#matches.next();
       if (next.done === true) return true;
-      for (const { pattern, mayDescribe, found } of this.#patterns.values())
-        if (pattern.matches(next.value) && mayDescribe?.(next.value) !== false) found.push(next.value);
+      work += next.value;
     }
     return false;
   }
 
   /** Names of topics by pattern, in order. */
   found(): ReadonlyMap<string, readonly string[]> {
-    return new Map([...this.#patterns].map(([text, { found }]) => [text, [...found].sort()]));
+    return new Map([...this.#found].map(([text, found]) => [text, [...found].sort()]));
+  }
+
+  /** Yields the work of each compilation and match. Every member may have a pattern of its own, so no step handles them all. */
+  *#matchAll(patterns: ReadonlyMap<string, MayDescribe | undefined>): Iterator<number> {
+    for (const [text, mayDescribe] of patterns) {
+      const pattern = compilePattern(text);
+      const found: string[] = [];
+      this.#found.set(text, found);
+      yield Math.max(pattern.cost, text.length) * COMPILE_LENGTH;
+      for (const name of this.topics.names()) {
+        const matches = pattern.matches(name);
+        if (matches && mayDescribe?.(name) !== false) found.push(name);
+        yield pattern.cost * name.length + (matches && mayDescribe !== undefined ? AUTHORIZATION_WORK : 0);
+      }
+    }
   }
 }

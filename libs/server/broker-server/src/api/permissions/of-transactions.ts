@@ -46,9 +46,6 @@ export const TRANSACTION_PERMISSIONS: readonly AnyPermission[] = [
         topics: each.topics.filter((one) => isSeen(one, context)),
       })),
     })),
-  to(api.listTransactions).shows(({ transactionStates }, { access }) => ({
-    transactionStates: transactionStates.filter((each) =>
-      access.may('DESCRIBE', 'TRANSACTIONAL_ID', each.transactionalId),
-    ),
-  })),
+  // Its handler checks DESCRIBE for each transactional id, before it matches the id against the pattern.
+  to(api.listTransactions),
 ];

@@ -65,6 +65,22 @@ describe('transactional ids', () => {
     expect(await listed('orders-(')).toBe(errorCode('INVALID_REGULAR_EXPRESSION'));
   });
 
+  it('are not matched when they are too long for the size of the pattern', async () => {
+    const fake = new FakeBroker();
+    const transactions = [{ transactionalId: 'a'.repeat(30_000), transaction }];
+    fake.transactions = { list: () => ({ error: 'NONE', transactions }) };
+    const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'b{0,500}' };
+    expect((await fake.answer(listTransactions, 2, request)).errorCode).toBe(errorCode('INVALID_REGULAR_EXPRESSION'));
+  });
+
+  it('are not matched, nor listed, for a client that may not describe them', async () => {
+    const fake = new FakeBroker({ 'authorizer.class.name': 'any' });
+    const transactions = ['busy', 'a'.repeat(30_000)].map((transactionalId) => ({ transactionalId, transaction }));
+    fake.transactions = { list: () => ({ error: 'NONE', transactions }) };
+    const request = { stateFilters: [], producerIdFilters: [], transactionalIdPattern: 'busy|b{0,500}' };
+    expect(await fake.answer(listTransactions, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
+  });
+
   it('are not listed while some are being loaded', async () => {
     const fake = new FakeBroker();
     const transactions = [{ transactionalId: 'busy', transaction }];

@@ -1,6 +1,6 @@
 import type { Transaction, TransactionStatus } from '@milena/coordinator';
 import { listTransactions, type RequestOf } from '@milena/kafka-protocol';
-import { errorCode } from '@milena/model';
+import { errorCode, success } from '@milena/model';
 import { patternProblem } from '@milena/patterns';
 import type { ApiHandler } from '../api-handler';
 import { matchingIds } from './matching-ids';
@@ -21,7 +21,7 @@ const NEVER_SEEN: readonly string[] = ['Dead', 'PrepareEpochFence'];
 /** ListTransactions: transactional ids coordinated by this broker that pass the filters. */
 export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
   api: listTransactions,
-  async handle(request, { broker }) {
+  async handle(request, { broker, access }) {
     const { error, transactions } = broker.transactions.list();
     const { clock, timers } = broker.platform;
     const known: readonly string[] = [...STATUSES, ...NEVER_SEEN];
@@ -37,21 +37,29 @@ export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
       return { ...answer, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') };
     }
     const nowMs = clock.wallMs();
-    const wanted = transactions.filter(({ transaction }) => isWanted(transaction, request, nowMs));
-    const matching = pattern === '' ? wanted : await matchingIds(wanted, pattern, timers);
+    const isWanted = filterOf(request, nowMs);
+    // ACLs come first, so that a client cannot have its pattern matched against ids that it may not describe.
+    const wanted = transactions.filter(
+      ({ transactionalId, transaction }) =>
+        isWanted(transaction) && access.may('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId),
+    );
+    const matching = pattern === '' ? success(wanted) : await matchingIds(wanted, pattern, timers);
+    if (!matching.ok) return { ...answer, errorCode: errorCode(matching.error.code) };
     return {
       ...answer,
-      transactionStates: matching.map(({ transactionalId, transaction: { producerId, status } }) => {
+      transactionStates: matching.value.map(({ transactionalId, transaction: { producerId, status } }) => {
         return { transactionalId, producerId, transactionState: status };
       }),
     };
   },
 };
 
-function isWanted({ producerId, status, startedMs }: Transaction, request: Request, nowMs: number): boolean {
-  const { stateFilters, producerIdFilters, durationFilter } = request;
-  if (stateFilters.length > 0 && !stateFilters.includes(status)) return false;
-  if (producerIdFilters.length > 0 && !producerIdFilters.includes(producerId)) return false;
-  // An id without a transaction counts as one that runs for ever, as in Kafka.
-  return durationFilter < 0 || nowMs - startedMs > durationFilter;
+function filterOf({ stateFilters, producerIdFilters, durationFilter }: Request, nowMs: number) {
+  const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
+  return ({ producerId, status, startedMs }: Transaction): boolean => {
+    if (states.size > 0 && !states.has(status)) return false;
+    if (producerIds.size > 0 && !producerIds.has(producerId)) return false;
+    // An id without a transaction counts as one that runs for ever, as in Kafka.
+    return durationFilter < 0 || nowMs - startedMs > durationFilter;
+  };
 }

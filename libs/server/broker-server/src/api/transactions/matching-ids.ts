@@ -1,23 +1,33 @@
+import { failure, success, type Result } from '@milena/model';
 import { compilePattern } from '@milena/patterns';
 import type { Timers } from '@milena/platform';
 
-/** Work between two pauses: ids times the size of the pattern. */
-const STEP_WORK = 20_000;
+/** Work between two pauses: the lengths of ids times the size of the pattern. */
+const STEP_WORK = 200_000;
 
-/** Those whose id matches a pattern, looked at some at a time, so that nobody else waits for it. */
+/**
+ * The transactions whose id matches a pattern. Yields to the event loop between steps. INVALID_REGULAR_EXPRESSION if the
+ * pattern is too large for the length of an id.
+ */
 export async function matchingIds<T extends { readonly transactionalId: string }>(
   transactions: readonly T[],
   text: string,
   timers: Timers,
-): Promise<readonly T[]> {
+): Promise<Result<readonly T[]>> {
   const pattern = compilePattern(text);
-  const perStep = Math.max(1, Math.floor(STEP_WORK / pattern.cost));
   const found: T[] = [];
-  for (let at = 0; at < transactions.length; at += perStep) {
-    if (at > 0) await new Promise<void>((resolve) => timers.after(0, resolve));
-    found.push(
-      ...transactions.slice(at, at + perStep).filter(({ transactionalId }) => pattern.matches(transactionalId)),
-    );
+  let work = 0;
+  for (const transaction of transactions) {
+    const { length } = transaction.transactionalId;
+    if (length > pattern.textLengthMax) {
+      return failure('INVALID_REGULAR_EXPRESSION', `the pattern is too large for an id of ${length} characters`);
+    }
+    work += pattern.cost * length;
+    if (work > STEP_WORK) {
+      await new Promise<void>((resolve) => timers.after(0, resolve));
+      work = 0;
+    }
+    if (pattern.matches(transaction.transactionalId)) found.push(transaction);
   }
-  return found;
+  return success(found);
 }
