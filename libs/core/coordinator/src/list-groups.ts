@@ -32,12 +32,14 @@ export function listGroups(
       listed.set(groupId, { groupId, protocolType: '', state: 'Empty', type: 'classic' });
     }
   }
+  const [hasState, hasType] = [filterOf(states), filterOf(types)];
   return [...listed.values()]
-    .filter(({ state, type }) => isAmong(states, state) && isAmong(types, type))
+    .filter(({ state, type }) => hasState(state) && hasType(type))
     .sort((left, right) => (left.groupId < right.groupId ? -1 : 1));
 }
 
 /** No names let all through. */
-function isAmong(names: readonly string[], wanted: string): boolean {
-  return names.length === 0 || names.some((name) => name.toLowerCase() === wanted.toLowerCase());
+function filterOf(names: readonly string[]): (name: string) => boolean {
+  const wanted = new Set(names.map((name) => name.toLowerCase()));
+  return (name) => wanted.size === 0 || wanted.has(name.toLowerCase());
 }

@@ -25,7 +25,8 @@ export function validateTopicConfig(entries: Iterable<readonly [key: string, tex
   const lags = new Map<string, number>();
   for (const [key, text] of entries) {
     const definition = topicKey(key);
-    if (definition === undefined) messages.push(unknownTopicKey(key));
+    if (definition === undefined)
+      messages.push(messages.length === 0 ? unknownTopicKey(key) : `unknown topic key ${key}`);
     else if (text !== null) {
       const parsed = parseValue(definition, text);
       if (!parsed.ok) messages.push(`${key} ${parsed.message}`);
@@ -97,10 +98,19 @@ function defaultValue(definition: KeyDefinition): ConfigValue {
   };
 }
 
+/** Edit distances to all keys take half a millisecond, and a request may have 10,000 topics: only the likeliest key is compared. */
 function unknownTopicKey(key: string): string {
-  const nearest = nearestKey(
-    key,
-    definitions.map(([name]) => name),
-  );
+  const shared = definitions.map(([name]) => sharedEndsLength(key, name));
+  const [likeliest = ''] = definitions[shared.indexOf(Math.max(...shared))] ?? [];
+  const nearest = nearestKey(key, [likeliest]);
   return nearest === undefined ? `unknown topic key ${key}` : `unknown topic key ${key}, did you mean ${nearest}?`;
+}
+
+/** Length of the common prefix plus that of the common suffix. */
+function sharedEndsLength(left: string, right: string): number {
+  const lengthMax = Math.min(left.length, right.length);
+  let [prefix, suffix] = [0, 0];
+  while (prefix < lengthMax && left[prefix] === right[prefix]) prefix += 1;
+  while (suffix < lengthMax && left.at(-1 - suffix) === right.at(-1 - suffix)) suffix += 1;
+  return prefix + suffix;
 }

@@ -9,7 +9,15 @@ import { isShareGroupForgotten, replayShareGroup } from '../share-groups/replay-
 import { isStreamsGroupRecord, type StreamsGroupRecord } from '../records/streams-group-record';
 import { isStreamsForgotten, replayStreamsGroup } from '../streams-groups/replay-streams-group';
 import { NEW_STREAMS_GROUP, type StreamsGroup } from '../streams-groups/streams-group';
-import { commitPending, NOTHING_PENDING, withoutOlder, type PendingOffsets } from './pending-offsets';
+import {
+  abortPending,
+  commitPending,
+  hasPending,
+  NOTHING_PENDING,
+  withoutOlder,
+  withPending,
+  type PendingOffsets,
+} from './pending-offsets';
 
 /** Committed offsets of one topic by partition. */
 export type TopicOffsets = Map<number, CommittedOffset>;
@@ -82,7 +90,7 @@ export class GroupsImage {
   /** Whether an offset is pending that may replace the committed one. */
   isPending(groupId: string, topic: string, partition: number): boolean {
     const pending = this.groups.get(groupId)?.pending ?? NOTHING_PENDING;
-    return pending.some((each) => each.topic === topic && each.partition === partition);
+    return hasPending(pending, topic, partition);
   }
 
   /** The image with the records taken in. */
@@ -139,7 +147,7 @@ function replayOffset(
   const group = groups.get(groupId) ?? NOTHING;
   if (transaction !== undefined && value !== undefined) {
     const { producerId } = transaction;
-    keep(groups, groupId, { ...group, pending: group.pending.push({ producerId, topic, partition, value }) });
+    keep(groups, groupId, { ...group, pending: withPending(group.pending, { producerId, topic, partition, value }) });
     open.set(producerId, (open.get(producerId) ?? Set<string>()).add(groupId));
     return;
   }
@@ -153,7 +161,7 @@ function replayEnd({ groups, open }: Replayed, { producerId, outcome }: Transact
     if (group === undefined) continue;
     const { committed, pending } = commitPending(group.pending, producerId);
     if (outcome === 'abort') {
-      keep(groups, groupId, { ...group, pending: group.pending.filter((each) => each.producerId !== producerId) });
+      keep(groups, groupId, { ...group, pending: abortPending(group.pending, producerId) });
       continue;
     }
     let { offsets } = group;

@@ -26,7 +26,7 @@ export function offsetTombstones(
   for (const [topic, offsets] of group.offsets) {
     if (isSelected(topic)) partitionsByTopic.set(topic, new Set(offsets.keys()));
   }
-  for (const { topic, partition } of group.pending) {
+  for (const { topic, partition } of group.pending.valueSeq().flatMap((offsets) => offsets)) {
     if (isSelected(topic))
       partitionsByTopic.set(topic, (partitionsByTopic.get(topic) ?? new Set<number>()).add(partition));
   }

@@ -3,6 +3,7 @@ import type { MemberState } from '../consumer-groups/consumer-group';
 import type { HeldPartitions, Partitions } from '../consumer-groups/partitions';
 import type { StreamsPosition } from '../streams-groups/streams-group';
 import type { Tasks } from '../streams-groups/tasks';
+import { addToSet } from '../add-to-set';
 
 /** Kafka's numbers of the states of members, in order. */
 const STATES: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
@@ -28,7 +29,7 @@ export function encodeTasks(tasks: Partitions): readonly WireTasks[] {
 export function decodeTasks(listed: readonly WireTasks[]): Partitions {
   const tasks = new Map<string, Set<number>>();
   for (const { subtopologyId, partitions } of listed) {
-    if (partitions.length > 0) tasks.set(subtopologyId, new Set([...(tasks.get(subtopologyId) ?? []), ...partitions]));
+    if (partitions.length > 0) addToSet(tasks, subtopologyId, partitions);
   }
   return tasks;
 }

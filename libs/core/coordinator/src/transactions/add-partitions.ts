@@ -3,6 +3,7 @@ import type { ProducerIdentity } from '../producer-identity';
 import type { TopicPartitions } from '../offset-requests';
 import { changed, unchanged, type Transaction, type TransactionDecision } from './transaction';
 import type { TransactionsImage } from './transactions-image';
+import { addToSet } from '../add-to-set';
 
 /** Partitions that a transaction is about to write to, or has to have. */
 export interface TransactionPartitions extends ProducerIdentity {
@@ -54,16 +55,18 @@ export function verifyPartitions(image: TransactionsImage, request: TransactionP
 }
 
 function missing(known: Transaction, { partitions }: TransactionPartitions): readonly number[] {
-  return partitions.flatMap(({ topic, partitions: wanted }) => {
-    const there = known.partitions.find((each) => each.topic === topic)?.partitions ?? [];
-    return wanted.filter((partition) => !there.includes(partition));
-  });
+  const present = byTopic(known.partitions);
+  return partitions.flatMap(({ topic, partitions: wanted }) =>
+    wanted.filter((partition) => present.get(topic)?.has(partition) !== true),
+  );
 }
 
 function merged(before: readonly TopicPartitions[], added: readonly TopicPartitions[]): readonly TopicPartitions[] {
-  const byTopic = new Map(before.map(({ topic, partitions }) => [topic, partitions]));
-  for (const { topic, partitions } of added) {
-    byTopic.set(topic, [...new Set([...(byTopic.get(topic) ?? []), ...partitions])]);
-  }
-  return [...byTopic].map(([topic, partitions]) => ({ topic, partitions }));
+  return [...byTopic([...before, ...added])].map(([topic, partitions]) => ({ topic, partitions: [...partitions] }));
+}
+
+function byTopic(topics: readonly TopicPartitions[]): ReadonlyMap<string, ReadonlySet<number>> {
+  const sets = new Map<string, Set<number>>();
+  for (const { topic, partitions } of topics) addToSet(sets, topic, partitions);
+  return sets;
 }

@@ -48,7 +48,9 @@ export class ShareGroupOffsets {
     if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return error;
     if (members.length > 0) return 'NON_EMPTY_GROUP';
     const partitions = new Map<Uuid, Set<number>>();
-    for (const { startOffset, ...key } of offsets) {
+    // Each is a write, so only the last offset of a repeated partition is applied.
+    const distinct = new Map(offsets.map((offset) => [`${offset.topicId} ${offset.partition}`, offset]));
+    for (const { startOffset, ...key } of distinct.values()) {
       const failed = await states.initialize({ key, stateEpoch: epoch, startOffset });
       if (failed !== 'NONE') return failed;
       partitions.set(key.topicId, (partitions.get(key.topicId) ?? new Set()).add(key.partition));

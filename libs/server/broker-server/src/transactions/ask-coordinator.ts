@@ -8,7 +8,9 @@ export async function askCoordinator(
   { partitions, addsPartitions, ...producer }: TransactionBeginning,
 ): Promise<ErrorName> {
   const byTopic = new Map<string, number[]>();
-  for (const { topic, partition } of partitions) byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  for (const { topic, partition } of partitions) {
+    if (byTopic.get(topic)?.push(partition) === undefined) byTopic.set(topic, [partition]);
+  }
   const topics = [...byTopic].map(([topic, indexes]) => ({ topic, partitions: indexes }));
   return transactions.admit({ ...producer, verifyOnly: !addsPartitions, partitions: topics });
 }

@@ -8,6 +8,7 @@ import type { TopicsView } from '../../topics-view';
 import type { ConsumerMember } from '../consumer-group';
 import type { GroupEdit } from '../group-edit';
 import { PartitionsEdit, type HeldPartitions, type Partitions } from '../partitions';
+import { addToSet } from '../../add-to-set';
 
 /** Partitions of topics by name, as consumers list them. */
 type NamedPartitions = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
@@ -94,7 +95,7 @@ export function partitionsByName(named: NamedPartitions, topics: TopicsView): Pa
     const topic = topics.byName(name);
     const existing = partitions.filter((partition) => partition >= 0 && partition < (topic?.partitionCount ?? 0));
     if (topic === undefined || existing.length === 0) continue;
-    known.set(topic.id, new Set([...(known.get(topic.id) ?? []), ...existing]));
+    addToSet(known, topic.id, existing);
   }
   return known;
 }

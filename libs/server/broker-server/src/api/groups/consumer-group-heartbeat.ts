@@ -68,7 +68,10 @@ function given(request: Request) {
 function ownedPartitions(topics: NonNullable<Request['topicPartitions']>): Partitions {
   const owned = new Map<Uuid, Set<number>>();
   for (const { topicId, partitions } of topics) {
-    if (partitions.length > 0) owned.set(topicId, new Set([...(owned.get(topicId) ?? []), ...partitions]));
+    if (partitions.length === 0) continue;
+    const known = owned.get(topicId) ?? new Set<number>();
+    owned.set(topicId, known);
+    for (const partition of partitions) known.add(partition);
   }
   return owned;
 }

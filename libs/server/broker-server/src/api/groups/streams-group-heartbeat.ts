@@ -59,12 +59,12 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
     });
     if (answer.error !== 'NONE') return refused(answer.error, answer.message);
     const missing = answer.missingTopics.map(creatable);
-    const forbidden = missing.filter(({ name }) => access.topicDenial('CREATE', name));
+    const forbidden = new Set(missing.filter(({ name }) => access.topicDenial('CREATE', name)));
     const failures = topicAutoCreation.begin(
-      missing.filter((topic) => !forbidden.includes(topic)),
+      missing.filter((topic) => !forbidden.has(topic)),
       connection.principal,
     );
-    return accepted(answer, [...failures, ...forbidden.map(({ name }) => `${name} (not allowed)`)]);
+    return accepted(answer, [...failures, ...[...forbidden].map(({ name }) => `${name} (not allowed)`)]);
   },
 };
 

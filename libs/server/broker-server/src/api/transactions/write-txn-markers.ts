@@ -27,7 +27,8 @@ export const writeTxnMarkersApi: ApiHandler<typeof writeTxnMarkers> = {
       decision: 0,
       partitions: topics.map(({ name, partitionIndexes }) => ({ topic: name, partitions: partitionIndexes })),
     }));
-    const errors = isPossible ? [...(await broker.transactions.writeEnds(ends, TIMEOUT_MS))] : [];
+    const errors = isPossible ? await broker.transactions.writeEnds(ends, TIMEOUT_MS) : [];
+    let next = 0;
     return {
       markers: markers.map(({ producerId: id, topics }) => ({
         producerId: id,
@@ -35,7 +36,7 @@ export const writeTxnMarkersApi: ApiHandler<typeof writeTxnMarkers> = {
           name,
           partitions: partitionIndexes.map((partitionIndex) => ({
             partitionIndex,
-            errorCode: errorCode(errors.shift() ?? 'INVALID_REQUEST'),
+            errorCode: errorCode(errors[next++] ?? 'INVALID_REQUEST'),
           })),
         })),
       })),
