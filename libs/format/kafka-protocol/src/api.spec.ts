@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import type { Api } from './api';
 import type { Field, Fields, ScalarType } from './field';
 import { joinFrame } from './frame';
-import { deleteGroups, shareFetch } from './index';
+import { deleteGroups, fetch, shareFetch } from './index';
 import { KAFKA_APIS } from './kafka-apis';
 import { refusalOf } from './refusal';
 import { readRequestHeader } from './request-header';
@@ -167,10 +167,29 @@ describe('a refusal', () => {
   });
 });
 
-it('reads no request of more than a million elements', () => {
-  const body = { groupsNames: Array<string>(1_000_001).fill('') };
+it('reads no request with more elements than its API allows', () => {
+  const body = { groupsNames: Array<string>(25_001).fill('') };
   const frame = deleteGroups.encodeRequest({ apiVersion: 2, correlationId: 1, clientId: null }, body);
-  expect(() => decodeRequestFrame(deleteGroups, frame)).toThrow(/too many elements/);
+  expect(() => decodeRequestFrame(deleteGroups, frame)).toThrow(/DeleteGroups request has more than 25000 elements/);
+});
+
+it.each([4, 18])('encodes a large response in parts with the same bytes, version %i', (version) => {
+  const topic = (count: number) => ({
+    topic: 'events',
+    partitions: Array.from({ length: count }, (_, partitionIndex) => ({
+      partitionIndex,
+      errorCode: 0,
+      highWatermark: 7,
+      abortedTransactions: null,
+      records: Buffer.alloc(partitionIndex === 1 ? 5000 : 1),
+      currentLeader: { leaderId: 1, leaderEpoch: 2 },
+    })),
+  });
+  const body = { responses: [topic(3), topic(2500), topic(0), topic(600), topic(600)] };
+  const parts = [...(fetch.encodeResponseInParts(version, 9, body) ?? [])];
+  expect(parts.length).toBeGreaterThan(3);
+  expect(joinFrame(parts.flat()).equals(joinFrame(fetch.encodeResponse(version, 9, body)))).toBe(true);
+  expect(fetch.encodeResponseInParts(version, 9, { responses: [topic(3)] })).toBeUndefined();
 });
 
 it('refuses the acknowledgements in a ShareFetch with it', () => {

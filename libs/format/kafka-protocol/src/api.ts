@@ -3,8 +3,10 @@ import { invariant } from '@milena/model';
 import type { Fields, Message, MessageInput } from './field';
 import { joinFrame, type Frame } from './frame';
 import { FrameWriter } from './frame-writer';
-import { compileMessageReader, skipTaggedFields, type MessageReader } from './message-reader';
+import { compileMessageParts } from './message-parts';
+import { compileMessageReader, skipTaggedFields, type ElementLimit, type MessageReader } from './message-reader';
 import { compileMessageWriter, type MessageWriter } from './message-writer';
+import { requestElementsMax } from './request-elements-max';
 import { writeRequestHeader, type RequestHeader } from './request-header';
 import { includesVersion, type VersionRange } from './version-range';
 
@@ -39,6 +41,8 @@ export interface Api<Q extends Fields = Fields, S extends Fields = Fields> {
   encodeRequest(header: Omit<RequestHeader, 'apiKey'>, body: MessageInput<Q>): Buffer;
   /** A whole response: header and body. */
   encodeResponse(version: number, correlationId: number, body: MessageInput<S>): Frame;
+  /** The bytes of `encodeResponse`, encoded lazily in parts; undefined if the response is small enough to encode at once. */
+  encodeResponseInParts(version: number, correlationId: number, body: MessageInput<S>): Iterable<Frame> | undefined;
   /** Decodes a whole response; MalformedInput when the bytes are bad. */
   decodeResponse(version: number, frame: Buffer): { readonly correlationId: number; readonly body: Message<S> };
 }
@@ -55,28 +59,33 @@ export type ResponseInputOf<A> = A extends Api<infer _Q, infer S> ? MessageInput
 interface Codec<F extends Fields> {
   readonly reader: MessageReader<F>;
   readonly writer: MessageWriter<F>;
+  readonly parts: ReturnType<typeof compileMessageParts>;
 }
-
-/** An element of a request takes a byte or two to send, and hundreds to answer. */
-const REQUEST_ELEMENTS_MAX = 1_000_000;
 
 /** Makes an API out of its definition. Codecs are compiled once per version, when it is first used. */
 export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDefinition<Q, S>): Api<Q, S> {
   const { key, name, versions, flexibleSince = Infinity } = definition;
   const isFlexible = (version: number) => version >= flexibleSince;
-  const compiled = <F extends Fields>(fields: F, elementsMax?: number) => {
+  const compiled = <F extends Fields>(fields: F, limit?: ElementLimit) => {
     const codecs: Codec<F>[] = [];
     return (version: number): Codec<F> => {
       invariant(includesVersion(versions, version), 'no schema for this version', { name, version });
       return (codecs[version] ??= {
-        reader: compileMessageReader(fields, version, isFlexible(version), elementsMax),
+        reader: compileMessageReader(fields, version, isFlexible(version), limit),
         writer: compileMessageWriter(fields, version, isFlexible(version)),
+        parts: compileMessageParts(fields, version, isFlexible(version)),
       });
     };
   };
-  const requestCodec = compiled(definition.request, REQUEST_ELEMENTS_MAX);
+  const requestCodec = compiled(definition.request, { name: `${name} request`, elementsMax: requestElementsMax(name) });
   const responseCodec = compiled(definition.response);
   const hasTaggedHeader = (version: number) => isFlexible(version) && definition.plainResponseHeader !== true;
+  const responseWriter = (version: number, correlationId: number): FrameWriter => {
+    const writer = new FrameWriter();
+    writer.out.int32(correlationId);
+    if (hasTaggedHeader(version)) writer.out.unsignedVarint(0);
+    return writer;
+  };
   return {
     key,
     name,
@@ -96,12 +105,12 @@ export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDef
       return joinFrame(writer.finish());
     },
     encodeResponse(version, correlationId, body) {
-      const writer = new FrameWriter();
-      writer.out.int32(correlationId);
-      if (hasTaggedHeader(version)) writer.out.unsignedVarint(0);
+      const writer = responseWriter(version, correlationId);
       responseCodec(version).writer.write(writer, body);
       return writer.finish();
     },
+    encodeResponseInParts: (version, correlationId, body) =>
+      responseCodec(version).parts(body, () => responseWriter(version, correlationId)),
     decodeResponse(version, frame) {
       const reader = new ByteReader(frame);
       const correlationId = reader.int32();

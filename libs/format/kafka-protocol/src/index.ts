@@ -143,3 +143,4 @@ export { transactionLogKey, transactionLogValue } from './records/transaction-lo
 export type { RecordSchema, RecordVersions } from './records/record-schema';
 export { refusalOf } from './refusal';
 export { ANSWERED_ITEMS } from './answered-items';
+export { requestElementsMax } from './request-elements-max';

@@ -15,7 +15,10 @@ describe('arrays', () => {
   const fields = { names: stringList('0+'), items: array('0+', { id: int32('0+'), size: int64('0+') }) };
 
   it('have only so many elements in a message, all of them together', () => {
-    const lists = compileMessageReader({ first: stringList('0+'), second: stringList('0+') }, 0, false, 10);
+    const lists = compileMessageReader({ first: stringList('0+'), second: stringList('0+') }, 0, false, {
+      name: 'message',
+      elementsMax: 10,
+    });
     const of = (...counts: number[]) =>
       bytesOf((out) => {
         for (const count of counts) {
@@ -23,8 +26,22 @@ describe('arrays', () => {
           out.bytes(Buffer.alloc(2 * count));
         }
       });
-    expect(() => lists.read(of(9, 2))).toThrow(/too many elements/);
+    expect(() => lists.read(of(9, 2))).toThrow(/the message has more than 10 elements/);
     expect(lists.read(of(9, 1)).second).toEqual(['']);
+  });
+
+  it('share their limit with long strings and tagged fields', () => {
+    const reader = compileMessageReader({ name: string('0+') }, 0, true, { name: 'message', elementsMax: 10 });
+    const of = (nameBytes: number, tags: number) =>
+      bytesOf((out) => {
+        out.unsignedVarint(nameBytes + 1);
+        out.bytes(Buffer.alloc(nameBytes));
+        out.unsignedVarint(tags);
+        for (let tag = 0; tag < tags; tag += 1) out.bytes(Buffer.from([tag, 0]));
+      });
+    expect(reader.read(of(5 * 64, 5)).name).toHaveLength(5 * 64);
+    expect(() => reader.read(of(6 * 64, 5))).toThrow(/more than 10 elements/);
+    expect(() => reader.read(of(5 * 64, 6))).toThrow(/more than 10 elements/);
   });
 
   it.each([false, true])('refuse a count that the remaining bytes cannot hold (flexible: %s)', (flexible) => {

@@ -9,11 +9,22 @@ const TAGGED_FIELDS_MAX = 64;
 const STRING_BYTES_MAX = 0x7fff;
 /** Bytes of the character that stands for a byte that is no text. */
 const REPLACEMENT_BYTES = 3;
+/** A string counts as one more element for each so many bytes: it is decoded, hashed, compared and often sent back. */
+const STRING_BYTES_PER_ELEMENT = 64;
+
+/** The most elements of one message, and the name of the message for the error. */
+export interface ElementLimit {
+  readonly name: string;
+  readonly elementsMax: number;
+}
+
+const NO_LIMIT: ElementLimit = { name: 'message', elementsMax: Infinity };
 
 /** What all readers of one message of one version share. */
 interface Reading {
   readonly version: number;
   readonly flexible: boolean;
+  readonly limit: ElementLimit;
   /** Of the message that is being read. */
   elementsLeft: number;
 }
@@ -31,19 +42,19 @@ export interface MessageReader<F extends Fields> {
 
 /**
  * Compiles the decoder of `fields` at `version`. Flexible versions have compact lengths and tagged fields (KIP-482).
- * `elementsMax` is of all arrays of a message together.
+ * `limit` counts the elements of all arrays of a message, its tagged fields, and every full 64 bytes of each string.
  */
 export function compileMessageReader<F extends Fields>(
   fields: F,
   version: number,
   flexible: boolean,
-  elementsMax = Infinity,
+  limit = NO_LIMIT,
 ): MessageReader<F> {
-  const reading = { version, flexible, elementsLeft: 0 };
+  const reading = { version, flexible, limit, elementsLeft: 0 };
   const message = fieldsReader(fields, reading);
   return {
     read(reader) {
-      reading.elementsLeft = elementsMax;
+      reading.elementsLeft = limit.elementsMax;
       return message.read(reader) as Message<F>;
     },
   };
@@ -86,18 +97,18 @@ function fieldsReader(fields: Fields, reading: Reading): ValueReader {
         const value = values[index];
         message[names[index] as string] = value === undefined ? defaults[index] : value.read(reader);
       }
-      if (flexible) readTaggedFields(reader, tagged, message);
+      if (flexible) countElements(reading, readTaggedFields(reader, tagged, message));
       return message;
     },
   };
 }
 
-/** Tags are strictly ascending; those we do not know are skipped and forgotten. */
+/** Tags are strictly ascending; those we do not know are skipped and forgotten. Returns the number of fields. */
 function readTaggedFields(
   reader: ByteReader,
   known: ReadonlyMap<number, NamedReader>,
   message: Record<string, unknown>,
-): void {
+): number {
   const count = reader.unsignedVarint();
   if (count > TAGGED_FIELDS_MAX) throw new MalformedInput(`${count} tagged fields`);
   let previous = -1;
@@ -114,17 +125,26 @@ function readTaggedFields(
     message[field.name] = field.value.read(inner);
     if (inner.remaining > 0) throw new MalformedInput(`${inner.remaining} bytes left over in tag ${tag}`);
   }
+  return count;
+}
+
+function countElements(reading: Reading, count: number): void {
+  if (count === 0) return;
+  reading.elementsLeft -= count;
+  if (reading.elementsLeft >= 0) return;
+  const { name, elementsMax } = reading.limit;
+  throw new MalformedInput(`the ${name} has more than ${elementsMax} elements; split it into smaller ones`);
 }
 
 function fieldReader(field: Field, reading: Reading): ValueReader {
-  const { version, flexible } = reading;
+  const { version } = reading;
   const nullable = includesVersion(field.nullableIn, version);
   const { shape } = field;
   switch (shape.kind) {
     case 'scalar':
-      return scalarReader(shape.type, nullable, flexible);
+      return scalarReader(shape.type, nullable, reading);
     case 'list':
-      return arrayReader(scalarReader(shape.type, false, flexible), nullable, reading);
+      return arrayReader(scalarReader(shape.type, false, reading), nullable, reading);
     case 'array':
       return arrayReader(fieldsReader(shape.fields, reading), nullable, reading);
     case 'struct': {
@@ -141,7 +161,8 @@ function nullableStructReader(value: ValueReader): ValueReader {
   return { bytesMin: 1, read: (reader) => (reader.int8() < 0 ? null : value.read(reader)) };
 }
 
-function scalarReader(type: ScalarType, nullable: boolean, flexible: boolean): ValueReader {
+function scalarReader(type: ScalarType, nullable: boolean, reading: Reading): ValueReader {
+  const { flexible } = reading;
   switch (type) {
     case 'bool':
       return { bytesMin: 1, read: (reader) => reader.boolean() };
@@ -169,7 +190,10 @@ function scalarReader(type: ScalarType, nullable: boolean, flexible: boolean): V
         bytesMin: flexible ? 1 : 2,
         read(reader) {
           const length = readLength(reader);
-          return length < 0 ? absent(length, nullable) : text(reader, length);
+          if (length < 0) return absent(length, nullable);
+          const value = text(reader, length);
+          countElements(reading, Math.floor(length / STRING_BYTES_PER_ELEMENT));
+          return value;
         },
       };
     }
@@ -201,8 +225,7 @@ function arrayReader(element: ValueReader, nullable: boolean, reading: Reading):
       if (count > reader.remaining / elementBytesMin) {
         throw new MalformedInput(`${count} elements declared with ${reader.remaining} bytes remaining`);
       }
-      reading.elementsLeft -= count;
-      if (reading.elementsLeft < 0) throw new MalformedInput('too many elements in one message');
+      countElements(reading, count);
       const elements: unknown[] = [];
       for (let index = 0; index < count; index++) elements.push(element.read(reader));
       return elements;

@@ -28,7 +28,12 @@ interface FieldWriter {
   readonly write: (writer: FrameWriter, value: unknown) => void;
 }
 
-function fieldsWriter(fields: Fields, version: number, flexible: boolean): ValueWriter {
+/** The writers of the fields that a version has, in wire order. */
+export function fieldWriters(
+  fields: Fields,
+  version: number,
+  flexible: boolean,
+): { readonly inLine: readonly FieldWriter[]; readonly tagged: readonly FieldWriter[] } {
   const inLine: FieldWriter[] = [];
   const tagged: FieldWriter[] = [];
   for (const [name, field] of Object.entries(fields)) {
@@ -38,6 +43,11 @@ function fieldsWriter(fields: Fields, version: number, flexible: boolean): Value
     (field.tag === undefined ? inLine : tagged).push(entry);
   }
   tagged.sort((left, right) => left.tag - right.tag);
+  return { inLine, tagged };
+}
+
+function fieldsWriter(fields: Fields, version: number, flexible: boolean): ValueWriter {
+  const { inLine, tagged } = fieldWriters(fields, version, flexible);
   return (writer, message: Readonly<Record<string, unknown>>) => {
     for (const { name, defaultValue, write } of inLine) {
       const value = message[name];
@@ -48,7 +58,7 @@ function fieldsWriter(fields: Fields, version: number, flexible: boolean): Value
 }
 
 /** A tagged field is sent only when it differs from its default. */
-function writeTaggedFields(
+export function writeTaggedFields(
   writer: FrameWriter,
   message: Readonly<Record<string, unknown>>,
   tagged: readonly FieldWriter[],

@@ -20,6 +20,8 @@ interface Refusing {
   readonly error: ErrorName;
   readonly version: number;
   readonly items: AnsweredItems;
+  /** Cache of `itemRefuser`. */
+  readonly refusers: Map<Fields, (item: unknown) => Item>;
 }
 
 /** The answer that refuses all of a request: `error` stands with everything that was asked. */
@@ -29,7 +31,12 @@ export function refusalOf<A extends Api>(
   request: RequestOf<A>,
   error: ErrorName,
 ): ResponseInputOf<A> {
-  const refused = refuse(api.response, request as Item, { error, version, items: ANSWERED_ITEMS[api.name] ?? {} });
+  const refused = refuse(api.response, request as Item, {
+    error,
+    version,
+    items: ANSWERED_ITEMS[api.name] ?? {},
+    refusers: new Map(),
+  });
   return (ITEMS_ONLY.has(api.name) ? { ...refused, errorCode: 0 } : refused) as ResponseInputOf<A>;
 }
 
@@ -53,25 +60,39 @@ function valueOf(
     return refuse(shape.fields, {}, refusing);
   const sources = refusing.items[name];
   if (shape.kind !== 'array' || sources === undefined) return UNKNOWN.test(name) ? -1 : defaultValue;
-  const listed = [sources].flat().flatMap((path) => itemsAt(asked, path));
-  return listed.map((item) => ({
-    ...refuse(shape.fields, Object(item) as Item, refusing),
-    ...namesOf(shape.fields, item, refusing.version),
-  }));
+  const listed =
+    typeof sources === 'string'
+      ? itemsAt(asked, sources)
+      : ([] as unknown[]).concat(...sources.map((path) => itemsAt(asked, path)));
+  return listed.length === 0 ? [] : listed.map(itemRefuser(shape.fields, refusing));
+}
+
+/** Computes once what all items of a list have in common: a request may have tens of thousands. */
+function itemRefuser(fields: Fields, refusing: Refusing): (item: unknown) => Item {
+  const known = refusing.refusers.get(fields);
+  if (known !== undefined) return known;
+  const common = refuse(fields, {}, refusing);
+  const varying = Object.entries(fields).filter(([name]) => name in refusing.items || name === 'acknowledgeErrorCode');
+  const names = Object.keys(fields).filter((name) => NAMING.test(name));
+  const mayBeNull = (name: string) => includesVersion(fields[name]?.nullableIn ?? NO_VERSIONS, refusing.version);
+  const refuser = (item: unknown): Item => {
+    const refused: Record<string, unknown> = { ...common };
+    if (typeof item !== 'object') return Object.assign(refused, { [names[0] ?? '']: item });
+    const asked = item as Item;
+    for (const [name, field] of varying) refused[name] = valueOf(name, field, asked, refusing);
+    for (const name of names) {
+      const value = asked[name in asked ? name : (ASKED_AS[name] ?? name)];
+      if (value === null ? mayBeNull(name) : value !== undefined) refused[name] = value;
+    }
+    return refused;
+  };
+  refusing.refusers.set(fields, refuser);
+  return refuser;
 }
 
 function itemsAt(asked: Item, path: string): readonly unknown[] {
+  if (!path.includes('.')) return (asked[path] ?? []) as readonly unknown[];
   return path
     .split('.')
     .reduce<unknown[]>((found, name) => found.flatMap((each) => (each as Item)[name] ?? []), [asked]);
-}
-
-function namesOf(fields: Fields, item: unknown, version: number): Item {
-  const names = Object.keys(fields).filter((name) => NAMING.test(name));
-  if (typeof item !== 'object') return { [names[0] ?? '']: item };
-  const given = names.map(
-    (name) => [name, (item as Item)[name in (item as Item) ? name : (ASKED_AS[name] ?? name)]] as const,
-  );
-  const mayBeNull = (name: string): boolean => includesVersion(fields[name]?.nullableIn ?? NO_VERSIONS, version);
-  return Object.fromEntries(given.filter(([name, value]) => (value === null ? mayBeNull(name) : value !== undefined)));
 }

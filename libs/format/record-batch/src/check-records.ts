@@ -29,6 +29,9 @@ export interface RefusedBatch extends Failure {
 export type BatchResult<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RefusedBatch };
 
+/** Most records that one failure lists; a batch may have millions. */
+export const REFUSED_RECORDS_MAX = 10_000;
+
 const NO_KEY = 'a compacted topic takes no record without a key';
 const UNTIMELY = 'the timestamp is outside the range that the topic allows';
 const APPEND_TIME = 'only the broker may say that a timestamp is the time of the append';
@@ -48,16 +51,21 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
  */
 export function checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): BatchResult<TimestampMs> {
   const refused: RefusedRecord[] = [];
+  let refusedCount = 0;
+  const refuse = (index: number, message: string): void => {
+    refusedCount += 1;
+    if (refusedCount <= REFUSED_RECORDS_MAX) refused.push({ index, message });
+  };
   let isUntimely = false;
   let maxTimestamp: number = NO_TIMESTAMP;
   const check = ({ index, timestampDelta, hasKey }: WalkedRecord): void => {
     const timestamp = header.baseTimestamp + timestampDelta;
     if (timestamp > maxTimestamp && timestamp <= Number.MAX_SAFE_INTEGER) maxTimestamp = timestamp;
-    if (rules.mustHaveKey && !hasKey) return void refused.push({ index, message: NO_KEY });
+    if (rules.mustHaveKey && !hasKey) return refuse(index, NO_KEY);
     const message = timestampError(timestamp, header, rules);
     if (message === undefined) return;
     isUntimely = true;
-    refused.push({ index, message });
+    refuse(index, message);
   };
   try {
     walkRecords(records, header, check, true);
@@ -69,7 +77,7 @@ export function checkRecords(records: Buffer, header: BatchHeader, rules: Record
   if (first === undefined) return success(maxTimestamp as TimestampMs);
   const { error } = failure(
     isUntimely ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD',
-    `${refused.length} of ${header.recordCount} records are refused, the first: ${first.message}`,
+    `${refusedCount} of ${header.recordCount} records are refused, the first: ${first.message}`,
   );
   return { ok: false, error: { ...error, records: refused } };
 }

@@ -17,6 +17,7 @@ export { checkProducedFrame } from './produced-frame';
 export { validateProducedBatch } from './validate-produced-batch';
 export {
   checkRecords,
+  REFUSED_RECORDS_MAX,
   type BatchResult,
   type RecordRules,
   type RefusedBatch,

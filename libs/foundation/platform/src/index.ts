@@ -55,3 +55,4 @@ export {
 export type { Platform } from './platform';
 export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type RequestPipelineOptions, type Turn } from './request-pipeline';
+export { TimeSlicer } from './time-slicer';

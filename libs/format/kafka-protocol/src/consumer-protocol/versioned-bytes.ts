@@ -5,6 +5,10 @@ import { joinFrame } from '../frame';
 import { FrameWriter } from '../frame-writer';
 import { compileMessageReader } from '../message-reader';
 import { compileMessageWriter } from '../message-writer';
+import { requestElementsMax } from '../request-elements-max';
+
+/** A subscription is opaque bytes in its request, so the request's limit does not count its elements. */
+const LIMIT = { name: 'consumer protocol message', elementsMax: requestElementsMax('Metadata') };
 
 /** A message of clients among themselves: a 16-bit version, then the fields of that version, never flexible. */
 export interface VersionedBytes<F extends Fields> {
@@ -17,7 +21,7 @@ export interface VersionedBytes<F extends Fields> {
 /** Makes the codec of a message whose versions go from 0 to `versionMax`. */
 export function defineVersionedBytes<F extends Fields>(fields: F, versionMax: number): VersionedBytes<F> {
   const versions = Array.from({ length: versionMax + 1 }, (_, version) => ({
-    reader: compileMessageReader(fields, version, false),
+    reader: compileMessageReader(fields, version, false, LIMIT),
     writer: compileMessageWriter(fields, version, false),
   }));
   return {

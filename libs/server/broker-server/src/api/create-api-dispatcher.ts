@@ -16,6 +16,10 @@ import { guarded } from './permissions/guarded';
 import { createRequestMetrics } from './request-metrics';
 import { requestSpan } from './request-span';
 import { createSaslSessions } from './security/sasl-session';
+import { mapInSlices } from './map-in-slices';
+
+/** After decoding a request that exceeds both, the dispatcher yields to the event loop before it calls the handler. */
+const LARGE_REQUEST = { bytes: 16 * 1024, decodeMs: 10 };
 
 type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
 
@@ -77,10 +81,14 @@ async function carryOut<Parts>(
 ): Promise<Frame | undefined> {
   const { api } = handler;
   const { broker, throttle } = shared;
-  const { clock, tracer } = broker.platform;
+  const { clock, timers, tracer } = broker.platform;
   const { apiVersion, clientId, correlationId } = header;
   const beganMs = clock.monotonicMs();
   const request = api.decodeRequest(reader, apiVersion);
+  const decodeMs = clock.monotonicMs() - beganMs;
+  if (reader.buffer.length > LARGE_REQUEST.bytes && decodeMs > LARGE_REQUEST.decodeMs)
+    await new Promise<void>((resolve) => timers.after(0, resolve));
+  const decodedMs = clock.monotonicMs();
   const span = requestSpan(tracer, api, header, connection);
   const context = {
     ...shared,
@@ -98,18 +106,17 @@ async function carryOut<Parts>(
   try {
     const isServed = apiVersion >= api.servedSince;
     const answering = isServed ? handler.handle(request, context) : handler.refuseVersion?.(request);
-    const workMs = clock.monotonicMs() - beganMs;
+    const workMs = decodeMs + clock.monotonicMs() - decodedMs;
     const response = await answering;
     const requestBytes = reader.buffer.length;
     const throttleTimeMs = isCounted
       ? throttle.after(api, { connection, clientId, requestBytes, response, workMs })
       : 0;
     if (response === undefined) return undefined;
-    return api.encodeResponse(
-      apiVersion,
-      correlationId,
-      throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response,
-    );
+    const body = throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response;
+    const parts = api.encodeResponseInParts(apiVersion, correlationId, body);
+    if (parts === undefined) return api.encodeResponse(apiVersion, correlationId, body);
+    return (await mapInSlices(context, parts, (part) => part)).flat();
   } catch (error) {
     problem = error instanceof Error ? error.message : String(error);
     throw error;

@@ -1,7 +1,6 @@
 import { invariant, type Offset, type OffsetAndEpoch } from '@milena/model';
-import type { Clock, Disk, DiskFile, Timers } from '@milena/platform';
+import { TimeSlicer, type Clock, type Disk, type DiskFile, type Timers } from '@milena/platform';
 import { type BatchView, decodeRecords } from '@milena/record-batch';
-import { Breather } from '../breather';
 import type { MetadataSnapshot } from '../metadata-log';
 import { isSameSnapshot, parseSnapshotFileName, partialSnapshotFileName, snapshotFileName } from './snapshot-name';
 import { readSnapshotHead, snapshotBatches, type SnapshotHead } from './snapshot-reader';
@@ -158,7 +157,7 @@ export class SnapshotStore {
     const { disk, clock } = this.options;
     const { id, head } = snapshot;
     const path = this.#pathOfMade(id);
-    const breather = new Breather(this.options);
+    const slicer = new TimeSlicer(this.options);
     const writer = new SnapshotWriter({ disk, path, id, now: clock.wallMs() });
     let isWhole = false;
     try {
@@ -166,9 +165,9 @@ export class SnapshotStore {
       for (const record of snapshot.records) {
         writer.append(record);
         if (writer.isSyncDue) await writer.sync();
-        if (breather.isDue()) {
-          await breather.pause(REST_MS);
-          while (shouldWait() && mayGoOn()) await breather.pause(LOOK_AGAIN_MS);
+        if (slicer.isDue()) {
+          await slicer.pause(REST_MS);
+          while (shouldWait() && mayGoOn()) await slicer.pause(LOOK_AGAIN_MS);
         }
         if (!mayGoOn()) return false;
       }
@@ -211,9 +210,9 @@ export class SnapshotStore {
   }
 
   async #checkFile(id: OffsetAndEpoch, path: string): Promise<void> {
-    const breather = new Breather(this.options);
+    const slicer = new TimeSlicer(this.options);
     for (const { header } of snapshotBatches(this.options.disk, path, id)) {
-      if (header.sizeInBytes > 0 && breather.isDue()) await breather.pause();
+      if (header.sizeInBytes > 0 && slicer.isDue()) await slicer.pause();
     }
   }
 

@@ -15,6 +15,7 @@ import type { NodeContext } from '../../broker-context';
 import { serverConfigLayers } from '../../cluster/server-config-layers';
 import type { NodeApiHandler } from '../api-handler';
 import { configurableType } from './config-resource-number';
+import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof describeConfigs>;
 type RequestedResource = Request['resources'][number];
@@ -43,11 +44,14 @@ const UNKNOWN_TYPE = 0;
  */
 export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
   api: describeConfigs,
-  handle(request, { broker }) {
-    const resources = new Map(
-      request.resources.map((resource) => [`${resource.resourceType} ${resource.resourceName}`, resource]),
+  async handle(request, context) {
+    const resources = new Map<string, RequestedResource>();
+    await mapInSlices(context, request.resources, (resource) =>
+      resources.set(`${resource.resourceType} ${resource.resourceName}`, resource),
     );
-    const results = [...resources.values()].map((resource) => resourceResponse(resource, request, broker));
+    const results = await mapInSlices(context, resources.values(), (resource) =>
+      resourceResponse(resource, request, context.broker),
+    );
     return { throttleTimeMs: 0, results };
   },
 };

@@ -3,6 +3,7 @@ import { consumerGroupDescribe, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf }
 import type { MetadataImage } from '@milena/metadata';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
+import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof consumerGroupDescribe>['groups'][number];
 
@@ -13,17 +14,18 @@ const CONSUMER_MEMBER = 1;
 /** ConsumerGroupDescribe: state and members of groups of the KIP-848 protocol. A group is described once, however often named. */
 export const consumerGroupDescribeApi: ApiHandler<typeof consumerGroupDescribe> = {
   api: consumerGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, { broker, access }) {
+  async handle({ groupIds, includeAuthorizedOperations }, context) {
+    const { broker, access } = context;
     const image = broker.image();
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
-    const groups = [...new Set(groupIds)].map(async (groupId): Promise<GroupResponse> => {
+    const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
       const described = await broker.groups.describeConsumerGroup(groupId);
       if (described.error !== 'NONE') return failed(groupId, described.error);
       return { ...groupResponse(described, image), authorizedOperations: operations(groupId) };
     });
-    return { groups: await Promise.all(groups) };
+    return { groups };
   },
 };
 

@@ -2,6 +2,7 @@ import type { GroupDescription } from '@milena/coordinator';
 import { describeGroups, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
+import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof describeGroups>['groups'][number];
 
@@ -11,14 +12,15 @@ const MISSING_GROUPS_SINCE = 6;
 /** DescribeGroups: state and members of the groups this broker coordinates. A group is described once, however often named. */
 export const describeGroupsApi: ApiHandler<typeof describeGroups> = {
   api: describeGroups,
-  async handle({ groups, includeAuthorizedOperations }, { broker, access, apiVersion }) {
-    const described = await Promise.all([...new Set(groups)].map((groupId) => broker.groups.describeGroup(groupId)));
+  async handle({ groups, includeAuthorizedOperations }, context) {
+    const { broker, access, apiVersion } = context;
+
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     return {
-      groups: described.map((group) => ({
-        ...groupResponse(group, apiVersion),
-        authorizedOperations: operations(group.groupId),
+      groups: await mapInSlices(context, new Set(groups), async (groupId) => ({
+        ...groupResponse(await broker.groups.describeGroup(groupId), apiVersion),
+        authorizedOperations: operations(groupId),
       })),
     };
   },

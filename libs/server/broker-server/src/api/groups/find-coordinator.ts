@@ -3,6 +3,7 @@ import { errorCode, failure, isUuid, NO_NODE, success, type Result } from '@mile
 import type { BrokerContext } from '../../broker-context';
 import type { ApiHandler, RequestContext } from '../api-handler';
 import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
+import { mapInSlices } from '../map-in-slices';
 
 /** Kafka's numbers of what is coordinated. */
 const GROUP = 0;
@@ -19,12 +20,10 @@ type Coordinator = Omit<ResponseInputOf<typeof findCoordinator>, 'coordinators' 
 export const findCoordinatorApi: ApiHandler<typeof findCoordinator> = {
   api: findCoordinator,
   async handle(request, context) {
-    const coordinators = await Promise.all(
-      requestedKeys(request, context.apiVersion).map(async (key) => {
-        const located = await locate(request.keyType, key, context);
-        return { key, ...answer(located) };
-      }),
-    );
+    const coordinators = await mapInSlices(context, requestedKeys(request, context.apiVersion), async (key) => {
+      const located = await locate(request.keyType, key, context);
+      return { key, ...answer(located) };
+    });
     return context.apiVersion >= BATCHES_SINCE ? { coordinators } : { ...coordinators[0] };
   },
 };

@@ -3,6 +3,7 @@ import { errorCode, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { outcomesByPartition } from '../records/outcomes-by-partition';
 import { offsetsToCommit } from './offsets-to-commit';
+import { mapInSlices } from '../map-in-slices';
 
 type TopicResponse = ResponseInputOf<typeof offsetCommit>['topics'][number];
 
@@ -14,9 +15,12 @@ const TOPIC_IDS_SINCE = 10;
 /** OffsetCommit: offsets of partitions that exist go to the group's coordinator; the others are refused here. */
 export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
   api: offsetCommit,
-  async handle({ topics, ...request }, { broker, apiVersion }) {
+  async handle({ topics, ...request }, context) {
+    const { broker, apiVersion } = context;
     const image = broker.image();
-    const asked = topics.map((topic) => offsetsToCommit(topic, image, apiVersion >= TOPIC_IDS_SINCE));
+    const asked = await mapInSlices(context, topics, (topic) =>
+      offsetsToCommit(topic, image, apiVersion >= TOPIC_IDS_SINCE),
+    );
     const known = asked.flatMap(({ known: commit }) => (commit.partitions.length === 0 ? [] : [commit]));
     const { groupInstanceId, retentionTimeMs } = request;
     const committed =

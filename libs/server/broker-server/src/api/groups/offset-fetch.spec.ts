@@ -40,6 +40,13 @@ describe('OffsetFetch of one group', () => {
     expect(asked.at(-1)?.requireStable).toBe(true);
   });
 
+  it('returns a repeated topic or partition once', async () => {
+    const { fake, asked } = broker(found());
+    const topics = [[0, 0], [0]].map((partitionIndexes) => ({ name: AUDIT.name, partitionIndexes }));
+    expect((await fake.answer(offsetFetch, 7, { groupId: 'g', topics })).topics).toHaveLength(1);
+    expect(asked[0]?.topics).toEqual([{ topic: AUDIT.name, partitions: [0] }]);
+  });
+
   it('answers everything when no topics are named, topics that are gone too', async () => {
     const { fake, asked } = broker(found('gone'));
     expect(await fake.answer(offsetFetch, 2, { groupId: 'g', topics: null })).toMatchObject({

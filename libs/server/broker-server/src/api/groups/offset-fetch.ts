@@ -4,6 +4,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { errorCode, NO_EPOCH, ZERO_UUID, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import type { BrokerContext } from '../../broker-context';
+import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof offsetFetch>;
 type RequestedGroup = Pick<Request['groups'][number], 'groupId' | 'topics'> & Partial<Request['groups'][number]>;
@@ -25,13 +26,14 @@ const TOPIC_IDS_SINCE = 10;
  */
 export const offsetFetchApi: ApiHandler<typeof offsetFetch> = {
   api: offsetFetch,
-  async handle(request, { broker, apiVersion }) {
+  async handle(request, context) {
+    const { broker, apiVersion } = context;
     const { requireStable } = request;
     if (apiVersion >= BATCHES_SINCE) {
       const groups = new Map(request.groups.map((group) => [group.groupId, group]));
       return {
-        groups: await Promise.all(
-          [...groups.values()].map((group) => fetchGroup({ ...group, requireStable }, broker, apiVersion)),
+        groups: await mapInSlices(context, groups.values(), (group) =>
+          fetchGroup({ ...group, requireStable }, broker, apiVersion),
         ),
       };
     }
@@ -62,7 +64,8 @@ async function fetchGroup(
   version: number,
 ): Promise<GroupResponse> {
   const image = broker.image();
-  const named = topics?.map((topic) => ({ topic, name: nameOf(topic, image, version) }));
+  const named =
+    topics === null ? undefined : eachOnce(topics).map((topic) => ({ topic, name: nameOf(topic, image, version) }));
   const wanted = named?.flatMap(({ topic, name }) =>
     name === undefined ? [] : [{ topic: name, partitions: topic.partitionIndexes }],
   );
@@ -76,6 +79,22 @@ async function fetchGroup(
   if (fetched.error !== 'NONE') return { groupId, topics: [], errorCode: errorCode(fetched.error) };
   const shown = named === undefined ? everything(fetched, image, version) : asAsked(named, fetched.topics);
   return { groupId, topics: shown, errorCode: 0 };
+}
+
+/** Merges repeated topics and partitions, each of which would repeat its offsets and their metadata in the response. */
+function eachOnce(topics: readonly RequestedTopic[]): readonly RequestedTopic[] {
+  const merged = new Map<string, { readonly topic: RequestedTopic; readonly indexes: Set<number> }>();
+  for (const topic of topics) {
+    const key = topic.name || topic.topicId;
+    const known = merged.get(key) ?? { topic, indexes: new Set<number>() };
+    merged.set(key, known);
+    for (const index of topic.partitionIndexes) known.indexes.add(index);
+  }
+  return [...merged.values()].map(({ topic: { name, topicId }, indexes }) => ({
+    name,
+    topicId,
+    partitionIndexes: [...indexes],
+  }));
 }
 
 function nameOf({ name, topicId }: RequestedTopic, image: MetadataImage, version: number): string | undefined {

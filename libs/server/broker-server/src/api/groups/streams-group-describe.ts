@@ -9,24 +9,26 @@ import { errorCode, errorInfo, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { isProtocolOn } from './group-protocol';
 import { listedOffsets } from './task-offsets';
+import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof streamsGroupDescribe>['groups'][number];
 
 /** StreamsGroupDescribe: state, topology and members of groups of Kafka Streams. A group is described once, however often named. */
 export const streamsGroupDescribeApi: ApiHandler<typeof streamsGroupDescribe> = {
   api: streamsGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, { broker, access }) {
+  async handle({ groupIds, includeAuthorizedOperations }, context) {
+    const { broker, access } = context;
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
     const isOn = isProtocolOn('streams', broker);
-    const groups = [...new Set(groupIds)].map(async (groupId): Promise<GroupResponse> => {
+    const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
       if (!isOn) return failed(groupId, 'UNSUPPORTED_VERSION');
       if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
       const described = await broker.groups.describeStreamsGroup(groupId);
       if (described.error !== 'NONE') return failed(groupId, described.error);
       return { ...groupResponse(described), authorizedOperations: operations(groupId) };
     });
-    return { groups: await Promise.all(groups) };
+    return { groups };
   },
 };
 

@@ -2,6 +2,7 @@ import * as api from '@milena/kafka-protocol';
 import { errorCode, ZERO_UUID } from '@milena/model';
 import type { NodeRequestContext } from '../api-handler';
 import { group, isSeen, to, topic, topicOf, type AnyPermission, type Check, type TopicItem } from './permission';
+import { mapInSlices } from '../map-in-slices';
 
 const DENIED = { errorCode: errorCode('TOPIC_AUTHORIZATION_FAILED') };
 const SEVERAL_KEYS_SINCE = 4;
@@ -18,13 +19,13 @@ const coordinated =
   };
 
 /** Of a topic that may not be seen nothing is told, and its name only where the caller has `named` it himself. */
-function offsetsSeen<
+async function offsetsSeen<
   Topic extends Exclude<TopicItem, string> & { readonly partitions: readonly { readonly partitionIndex: number }[] },
 >(
   topics: readonly Topic[] = [],
   named: readonly TopicItem[] | null | undefined,
   context: NodeRequestContext,
-): readonly Topic[] {
+): Promise<readonly Topic[]> {
   const names = new Set(named?.map((each) => topicOf(each, context)));
   const nothing = {
     ...DENIED,
@@ -34,13 +35,14 @@ function offsetsSeen<
     metadata: '',
     errorMessage: null,
   };
-  return topics.flatMap((each) => {
+  const seen = await mapInSlices(context, topics, (each): readonly Topic[] => {
     if (topicOf(each, context) === undefined || isSeen(each, context)) return [each];
     const partitions = each.partitions.map(({ partitionIndex }) => ({ partitionIndex, ...nothing }));
     return names.has(topicOf(each, context))
       ? [{ ...each, partitions, ...('topicName' in each && { topicId: ZERO_UUID }) }]
       : [];
   });
+  return seen.flat();
 }
 
 const namedBy = (groups: readonly { readonly groupId: string; readonly topics: readonly TopicItem[] | null }[]) =>
@@ -119,19 +121,25 @@ export const GROUP_PERMISSIONS: readonly AnyPermission[] = [
       context.apiVersion < SEVERAL_GROUPS_SINCE ? group('DESCRIBE')(request, context) : undefined,
     )
     .each('groups', group('DESCRIBE'))
-    .shows(({ topics, groups = [] }, context, request) => {
+    .shows(async ({ topics, groups = [] }, context, request) => {
       const named = namedBy(request.groups);
       return {
-        topics: offsetsSeen(topics, request.topics, context),
-        groups: groups.map((each) => ({ ...each, topics: offsetsSeen(each.topics, named.get(each.groupId), context) })),
+        topics: await offsetsSeen(topics, request.topics, context),
+        groups: await mapInSlices(context, groups, async (each) => ({
+          ...each,
+          topics: await offsetsSeen(each.topics, named.get(each.groupId), context),
+        })),
       };
     }),
   to(api.describeShareGroupOffsets)
     .each('groups', group('DESCRIBE'))
-    .shows(({ groups }, context, request) => {
+    .shows(async ({ groups }, context, request) => {
       const named = namedBy(request.groups);
       return {
-        groups: groups.map((each) => ({ ...each, topics: offsetsSeen(each.topics, named.get(each.groupId), context) })),
+        groups: await mapInSlices(context, groups, async (each) => ({
+          ...each,
+          topics: await offsetsSeen(each.topics, named.get(each.groupId), context),
+        })),
       };
     }),
   to(api.alterShareGroupOffsets).changes().needs(group('READ')).each('topics', topic('READ')),

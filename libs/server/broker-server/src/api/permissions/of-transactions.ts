@@ -1,5 +1,6 @@
 import * as api from '@milena/kafka-protocol';
 import { cluster, clusterOr, group, isSeen, to, topic, type AnyPermission, type Check, type Guard } from './permission';
+import { mapInSlices } from '../map-in-slices';
 
 /** From here on AddPartitionsToTxn is one of brokers (KIP-890). */
 const OF_BROKERS_SINCE = 4;
@@ -11,14 +12,14 @@ const writes: Check<{ readonly transactionalId: string | null }> = ({ transactio
 const addsAll: Guard<typeof api.addPartitionsToTxn> = async (request, context, next) => {
   const errors = request.v3AndBelowTopics.map((each) => topic('WRITE')(each, context));
   if (errors.every((error) => error === undefined)) return next(request);
-  const resultsByTopicV3AndBelow = request.v3AndBelowTopics.flatMap((each, index) => {
+  const results = await mapInSlices(context, request.v3AndBelowTopics.entries(), ([index, each]) => {
     const [part, error] = [
       { ...request, v3AndBelowTopics: [each] },
       errors[index] ?? 'OPERATION_NOT_ATTEMPTED',
     ] as const;
     return api.refusalOf(api.addPartitionsToTxn, context.apiVersion, part, error).resultsByTopicV3AndBelow ?? [];
   });
-  return { throttleTimeMs: 0, resultsByTopicV3AndBelow };
+  return { throttleTimeMs: 0, resultsByTopicV3AndBelow: results.flat() };
 };
 
 /** Producer ids and transactions. */

@@ -3,10 +3,13 @@ import { ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { Operation } from '@milena/security';
 import type { NodeRequestContext } from '../api-handler';
 import { CloseConnection } from '../close-connection';
+import { mapInSlices } from '../map-in-slices';
 
 type Answer<A extends Api> = Promise<ResponseInputOf<A> | undefined>;
 type Lists = Readonly<Record<string, readonly unknown[] | null>>;
 type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;
+
+const SHORT_LIST_MAX = 1000;
 
 /** Stands before a handler, which is `next`: refuses a request, hands on a part of it, or shows a part of the answer. */
 export type Guard<A extends Api = Api> = (
@@ -56,7 +59,9 @@ export class Permission<A extends Api> {
     const answered = Object.keys(ANSWERED_ITEMS[this.api.name] ?? {}).filter((name) => name in this.api.response);
     return this.by(async (request, context, next) => {
       const items = ((request as Lists)[list] ?? []) as readonly ItemOf<RequestOf<A>[List]>[];
-      const errors = items.map((item) => check(item, context, request));
+      const errorOf = (item: (typeof items)[number]) => check(item, context, request);
+      // A short list is checked without an await, so that the dispatcher counts the handler's time for the request quota.
+      const errors = items.length <= SHORT_LIST_MAX ? items.map(errorOf) : await mapInSlices(context, items, errorOf);
       if (errors.every((error) => error === undefined)) return next(request);
       const part = (error?: ErrorName) => ({ ...request, [list]: items.filter((_, index) => errors[index] === error) });
       const answer = await next(part());
@@ -65,7 +70,7 @@ export class Permission<A extends Api> {
       );
       const joined = answered.map((name) => [
         name,
-        [answer, ...refusals].flatMap((each) => (each as Lists)[name] ?? []),
+        ([] as unknown[]).concat(...[answer, ...refusals].map((each) => (each as Lists)[name] ?? [])),
       ]);
       return { ...answer, ...Object.fromEntries(joined) } as ResponseInputOf<A>;
     });
@@ -77,11 +82,11 @@ export class Permission<A extends Api> {
       answer: ResponseInputOf<A>,
       context: NodeRequestContext,
       request: RequestOf<A>,
-    ) => Partial<ResponseInputOf<A>>,
+    ) => Partial<ResponseInputOf<A>> | Promise<Partial<ResponseInputOf<A>>>,
   ): this {
     return this.by(async (request, context, next) => {
       const answer = await next(request);
-      return answer && { ...answer, ...shown(answer, context, request) };
+      return answer && { ...answer, ...(await shown(answer, context, request)) };
     });
   }
 

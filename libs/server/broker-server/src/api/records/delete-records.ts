@@ -7,6 +7,7 @@ import type { RecordDeletion } from '../../partition/record-deletion';
 import { serverConfigLayers } from '../../cluster/server-config-layers';
 import type { ApiHandler } from '../api-handler';
 import { requestedPartition } from '../requested-topic';
+import { mapInSlices } from '../map-in-slices';
 
 type PartitionResponse = ResponseInputOf<typeof deleteRecords>['topics'][number]['partitions'][number];
 
@@ -16,10 +17,11 @@ const HIGH_WATERMARK = -1;
 /** DeleteRecords: the leader forgets what is below an offset, and its followers after it (KIP-107). */
 export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   api: deleteRecords,
-  handle({ topics }, { broker }) {
-    const image = broker.image();
+  async handle({ topics }, context) {
+    const { broker } = context;
+
     const deleteOne = (topic: string, partition: number, before: number): PartitionResponse => {
-      const deletion = checked(image, broker.config, topic, partition, before);
+      const deletion = checked(broker.image(), broker.config, topic, partition, before);
       if (!deletion.ok) return outcome(partition, errorCode(deletion.error.code));
       const [deleted] = broker.replicaManager.deleteRecords([deletion.value]);
       if (deleted === undefined) return outcome(partition, errorCode('UNKNOWN_SERVER_ERROR'));
@@ -27,9 +29,11 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
     };
     return {
       throttleTimeMs: 0,
-      topics: topics.map(({ name, partitions }) => ({
+      topics: await mapInSlices(context, topics, async ({ name, partitions }) => ({
         name,
-        partitions: partitions.map(({ partitionIndex, offset }) => deleteOne(name, partitionIndex, offset)),
+        partitions: await mapInSlices(context, partitions, ({ partitionIndex, offset }) =>
+          deleteOne(name, partitionIndex, offset),
+        ),
       })),
     };
   },

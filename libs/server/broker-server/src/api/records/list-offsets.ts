@@ -5,6 +5,7 @@ import type { OffsetAnswer, OffsetQuery, OffsetSpec } from '../../partition/offs
 import type { ApiHandler } from '../api-handler';
 import { isolationOf } from './isolation-level';
 import { requestedPartition } from '../requested-topic';
+import { mapInSlices } from '../map-in-slices';
 
 type ListOffsetsRequest = RequestOf<typeof listOffsets>;
 type Topic = ListOffsetsRequest['topics'][number];
@@ -32,24 +33,29 @@ const OFFSET_NOT_AVAILABLE_SINCE = 5;
 /** ListOffsets: the first offset at or after a timestamp, or one of the special places. */
 export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
   api: listOffsets,
-  async handle(request, { broker, apiVersion }) {
+  async handle(request, context) {
+    const { broker, apiVersion } = context;
     const image = broker.image();
     const isolation = isolationOf(request.isolationLevel);
     const answerOf = (query: OffsetQuery) =>
       new Promise<OffsetAnswer | undefined>((resolve) =>
         broker.replicaManager.listOffsets([query], ([answer]) => resolve(answer)),
       );
-    const topics = eachOnce(request.topics).map(async ({ name, partitions }) => {
-      const answers = [...partitions].map(async ([partitionIndex, partition]): Promise<PartitionResponse> => {
-        if (partition === 'repeated') return refused(partitionIndex, 'INVALID_REQUEST');
-        if (!isolation.ok) return refused(partitionIndex, isolation.error.code);
-        const asked = question(name, partition, image, apiVersion, isolation.value);
-        if (!asked.ok) return refused(partitionIndex, asked.error.code);
-        return answered(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
-      });
-      return { name, partitions: await Promise.all(answers) };
+    const topics = await mapInSlices(context, eachOnce(request.topics), async ({ name, partitions }) => {
+      const answers = await mapInSlices(
+        context,
+        partitions,
+        async ([partitionIndex, partition]): Promise<PartitionResponse> => {
+          if (partition === 'repeated') return refused(partitionIndex, 'INVALID_REQUEST');
+          if (!isolation.ok) return refused(partitionIndex, isolation.error.code);
+          const asked = question(name, partition, image, apiVersion, isolation.value);
+          if (!asked.ok) return refused(partitionIndex, asked.error.code);
+          return answered(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
+        },
+      );
+      return { name, partitions: answers };
     });
-    return { topics: await Promise.all(topics) };
+    return { topics };
   },
 };
 

@@ -3,13 +3,15 @@ import { errorCode } from '@milena/model';
 import type { EpochEndAnswer } from '../../partition/offset-query';
 import type { ApiHandler } from '../api-handler';
 import { requestedPartition } from '../requested-topic';
+import { mapInSlices } from '../map-in-slices';
 
 type EpochEnd = ResponseInputOf<typeof offsetForLeaderEpoch>['topics'][number]['partitions'][number];
 
 /** OffsetForLeaderEpoch: where an epoch ends in the leader's log, so that a consumer notices truncation (KIP-320). */
 export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = {
   api: offsetForLeaderEpoch,
-  handle({ topics }, { broker }) {
+  async handle({ topics }, context) {
+    const { broker } = context;
     const image = broker.image();
     const answerOne = (topic: string, asked: (typeof topics)[number]['partitions'][number]): EpochEnd => {
       const { partition, currentLeaderEpoch, leaderEpoch } = asked;
@@ -19,9 +21,9 @@ export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = 
       return epochEnd(partition, broker.replicaManager.endOffsetForEpoch([query])[0]);
     };
     return {
-      topics: topics.map(({ topic, partitions }) => ({
+      topics: await mapInSlices(context, topics, async ({ topic, partitions }) => ({
         topic,
-        partitions: partitions.map((asked) => answerOne(topic, asked)),
+        partitions: await mapInSlices(context, partitions, (asked) => answerOne(topic, asked)),
       })),
     };
   },

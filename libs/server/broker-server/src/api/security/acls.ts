@@ -14,6 +14,7 @@ import { failure, success, type Result } from '@milena/model';
 import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
+import { mapInSlices } from '../map-in-slices';
 
 /** What Kafka's brokers answer without `authorizer.class.name`: there are no ACLs, and none can be made. */
 const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
@@ -74,7 +75,7 @@ export const deleteAclsApi: NodeApiHandler<typeof deleteAcls> = {
   async handle(request, context) {
     const filters = request.filters.map((filter) => checked(filter, context));
     const deleted = await alter(context, { creations: [], deletions: valuesOf(filters) });
-    const filterResults = filters.map((filter) => {
+    const filterResults = await mapInSlices(context, filters, (filter) => {
       const meant = filter.ok && deleted.ok ? deleted.value.filter((acl) => matchesAcl(filter.value, acl)) : [];
       const outcome = errorFields(filter.ok ? deleted : filter);
       return { ...outcome, matchingAcls: meant.map((acl) => ({ ...outcome, ...numberedAcl(acl) })) };

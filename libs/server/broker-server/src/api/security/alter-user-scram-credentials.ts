@@ -5,6 +5,7 @@ import type { NodeApiHandler } from '../api-handler';
 import { changeMetadata } from '../controller-call';
 import { errorFields } from '../error-fields';
 import { scramMechanism } from './scram-mechanism';
+import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof alterUserScramCredentials>;
 
@@ -25,11 +26,16 @@ export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramC
       const mechanism = scramMechanism(number);
       return mechanism === undefined || refused.has(user) ? [] : [{ user, mechanism }];
     });
-    const upsertions = request.upsertions.flatMap(({ name: user, mechanism: number, saltedPassword, ...rest }) => {
-      const mechanism = scramMechanism(number);
-      if (mechanism === undefined || refused.has(user)) return [];
-      return [{ user, mechanism, ...rest, ...deriveScramKeys(mechanism, saltedPassword) }];
-    });
+    const derived = await mapInSlices(
+      context,
+      request.upsertions,
+      ({ name: user, mechanism: number, saltedPassword, ...rest }) => {
+        const mechanism = scramMechanism(number);
+        if (mechanism === undefined || refused.has(user)) return [];
+        return [{ user, mechanism, ...rest, ...deriveScramKeys(mechanism, saltedPassword) }];
+      },
+    );
+    const upsertions = derived.flat();
     const change = { principal, deletions, upsertions, timeoutMs: TIMEOUT_MS };
     const outcomes = new Map(refused);
     const asked = [...deletions, ...upsertions];

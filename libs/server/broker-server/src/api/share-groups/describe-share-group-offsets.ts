@@ -2,33 +2,36 @@ import type { NamedPartitions } from '@milena/coordinator';
 import { describeShareGroupOffsets, type RequestOf } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { ZERO_UUID } from '@milena/model';
-import type { BrokerContext } from '../../broker-context';
-import type { ApiHandler } from '../api-handler';
+
+import type { ApiHandler, RequestContext } from '../api-handler';
 import { isSharingOn } from './is-sharing-on';
 import { errorWithText } from './sharer-request';
+import { mapInSlices } from '../map-in-slices';
 
 type Group = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
 
 const NOT_BEGUN = { startOffset: -1, leaderEpoch: 0, lag: -1 };
 
-/** DescribeShareGroupOffsets: where share groups are in the partitions they read; without topics in all of them. */
+/** DescribeShareGroupOffsets: where share groups are in the partitions they read; without topics in all of them. A repeated group is described once. */
 export const describeShareGroupOffsetsApi: ApiHandler<typeof describeShareGroupOffsets> = {
   api: describeShareGroupOffsets,
-  async handle({ groups }, { broker }) {
-    return { groups: await Promise.all(groups.map((group) => describeGroup(group, broker))) };
+  async handle({ groups }, context) {
+    const distinct = new Map(groups.map((group) => [group.groupId, group]));
+    return { groups: await mapInSlices(context, distinct.values(), (group) => describeGroup(group, context)) };
   },
 };
 
-async function describeGroup({ groupId, topics }: Group, broker: BrokerContext) {
+async function describeGroup({ groupId, topics }: Group, context: RequestContext) {
+  const { broker } = context;
   const failed = (error: Parameters<typeof errorWithText>[0]) => ({ groupId, topics: [], ...errorWithText(error) });
   if (!isSharingOn(broker)) return failed('UNSUPPORTED_VERSION');
   const { error, states } = await broker.groups.describeShareGroup(groupId);
   if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return failed(error);
   const asked = topics ?? allOf(states.initialized);
   const image = broker.image();
-  const described = asked.map(async ({ topicName, partitions }) => {
+  const described = await mapInSlices(context, asked, async ({ topicName, partitions }) => {
     const topicId = topicIdOf(image, topicName);
-    const offsets = partitions.map(async (partition) => {
+    const offsets = await mapInSlices(context, partitions, async (partition) => {
       const isKept = states.initialized.get(topicId)?.partitions.has(partition) === true;
       const offset = isKept ? await broker.shares.offsets.describe({ groupId, topicId, partition }) : undefined;
       const where = offset?.ok === true ? offset.value : NOT_BEGUN;
@@ -38,9 +41,9 @@ async function describeGroup({ groupId, topics }: Group, broker: BrokerContext) 
         ...errorWithText(offset?.ok === false ? offset.error.code : 'NONE'),
       };
     });
-    return { topicName, topicId, partitions: await Promise.all(offsets) };
+    return { topicName, topicId, partitions: offsets };
   });
-  return { groupId, topics: await Promise.all(described), ...errorWithText('NONE') };
+  return { groupId, topics: described, ...errorWithText('NONE') };
 }
 
 function allOf(initialized: NamedPartitions) {

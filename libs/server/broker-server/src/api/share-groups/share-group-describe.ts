@@ -4,6 +4,7 @@ import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { listedPartitions } from '../listed-partitions';
 import { isSharingOn } from './is-sharing-on';
+import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof shareGroupDescribe>['groups'][number];
 
@@ -13,12 +14,13 @@ const ASSIGNOR = 'simple';
 /** ShareGroupDescribe: state and members of share groups. A group is described once, however often named. */
 export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
   api: shareGroupDescribe,
-  async handle({ groupIds, includeAuthorizedOperations }, { broker, access }) {
+  async handle({ groupIds, includeAuthorizedOperations }, context) {
+    const { broker, access } = context;
     const image = broker.image();
     const topicName = (topicId: string): string | undefined => image.topicById(topicId)?.name;
     const operations = (groupId: string): number =>
       includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
-    const groups = [...new Set(groupIds)].map(async (groupId) => {
+    const groups = await mapInSlices(context, new Set(groupIds), async (groupId) => {
       const described = !isSharingOn(broker)
         ? missingShareGroup(groupId, 'UNSUPPORTED_VERSION')
         : groupId === ''
@@ -26,7 +28,7 @@ export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
           : await broker.groups.describeShareGroup(groupId);
       return { ...groupResponse(described, topicName), authorizedOperations: operations(groupId) };
     });
-    return { groups: await Promise.all(groups) };
+    return { groups };
   },
 };
 

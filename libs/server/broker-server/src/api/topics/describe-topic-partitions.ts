@@ -4,6 +4,7 @@ import { isInternalTopic, type MetadataImage } from '@milena/metadata';
 import { errorCode, ZERO_UUID, type ErrorName } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { PartitionViews } from './partition-view';
+import { mapInSlices } from '../map-in-slices';
 
 type DescribeRequest = RequestOf<typeof describeTopicPartitions>;
 type DescribeResponse = ResponseInputOf<typeof describeTopicPartitions>;
@@ -19,7 +20,8 @@ const PAGE_PARTITIONS_MAX = 2_000;
  */
 export const describeTopicPartitionsApi: ApiHandler<typeof describeTopicPartitions> = {
   api: describeTopicPartitions,
-  handle(request, { broker, connection, access }) {
+  async handle(request, context) {
+    const { broker, connection, access } = context;
     const { cursor, topics } = request;
     if (cursor !== null && !continues(cursor, topics)) {
       return { throttleTimeMs: 0, topics: topics.map(({ name }) => absentTopic('INVALID_REQUEST', name)) };
@@ -27,10 +29,14 @@ export const describeTopicPartitionsApi: ApiHandler<typeof describeTopicPartitio
     const image = broker.image();
     const limit = Math.max(1, Math.min(PAGE_PARTITIONS_MAX, request.responsePartitionLimit));
     const names = namesFrom(request, image);
-    const visible = names.filter((name) => access.may('DESCRIBE', 'TOPIC', name));
-    const denied = topics.length === 0 ? [] : names.filter((name) => access.denial('DESCRIBE', 'TOPIC', name));
+    const visible: string[] = [];
+    const denied: string[] = [];
+    await mapInSlices(context, names, (name) => {
+      if (access.may('DESCRIBE', 'TOPIC', name)) visible.push(name);
+      else if (topics.length > 0 && access.denial('DESCRIBE', 'TOPIC', name)) denied.push(name);
+    });
     const found = page(visible, new PartitionViews(image, connection.listenerName), cursor, limit);
-    const described = found.topics.map((topic) => ({
+    const described = await mapInSlices(context, found.topics, (topic) => ({
       ...topic,
       topicAuthorizedOperations: access.operationBits('TOPIC', topic.name ?? ''),
     }));

@@ -5,6 +5,7 @@ import { errorCode, ZERO_UUID, type ErrorName, type Uuid } from '@milena/model';
 import type { ApiHandler, RequestContext } from '../api-handler';
 import { controllerForClients, liveEndpoints, namedEndpoints } from '../cluster/client-endpoints';
 import { PartitionViews } from './partition-view';
+import { mapInSlices } from '../map-in-slices';
 
 type MetadataRequest = RequestOf<typeof metadata>;
 type RequestedTopic = NonNullable<MetadataRequest['topics']>[number];
@@ -45,11 +46,10 @@ export const metadataApi: ApiHandler<typeof metadata> = {
     };
     const topics =
       asked === null
-        ? allTopics(
-            [...image.topics()].filter(({ name }) => access.may('DESCRIBE', 'TOPIC', name)),
-            views,
-          ).map(withOperations)
-        : eachOnce(asked, image).map(describe);
+        ? await mapInSlices(context, await visibleTopics(image, context), (topic) =>
+            withOperations(knownTopic(topic, views)),
+          )
+        : await mapInSlices(context, await eachOnce(asked, image, context), describe);
     return {
       brokers: namedEndpoints(broker, connection.listenerName),
       clusterId: broker.clusterId,
@@ -70,27 +70,40 @@ function requestedTopics({ topics }: MetadataRequest, version: number): readonly
 async function createMissing(
   request: MetadataRequest,
   asked: readonly RequestedTopic[],
-  { broker, connection, topicAutoCreation, access }: RequestContext,
+  context: RequestContext,
 ): Promise<ReadonlySet<string>> {
+  const { broker, connection, topicAutoCreation, access } = context;
   if (!request.allowAutoTopicCreation || !broker.config.server.boolean('auto.create.topics.enable')) return new Set();
   const image = broker.image();
-  const missing = asked.flatMap(({ name }) => (name === null || image.topicByName(name) !== undefined ? [] : [name]));
-  const forbidden = new Set(
-    missing.filter((name) => access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)),
-  );
-  const allowed = missing.filter((name) => !forbidden.has(name));
+  const forbidden = new Set<string>();
+  const allowed: string[] = [];
+  await mapInSlices(context, asked, ({ name }) => {
+    if (name === null || image.topicByName(name) !== undefined) return;
+    if (access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)) forbidden.add(name);
+    else allowed.push(name);
+  });
   if (allowed.length > 0) await topicAutoCreation.create(allowed, connection.principal);
   return forbidden;
 }
 
-function allTopics(topics: Iterable<TopicImage>, views: PartitionViews): readonly TopicResponse[] {
-  return [...topics].sort((left, right) => (left.name < right.name ? -1 : 1)).map((topic) => knownTopic(topic, views));
+/** The topics that the client may describe, sorted by name. */
+async function visibleTopics(image: MetadataImage, context: RequestContext): Promise<readonly TopicImage[]> {
+  const topics = await mapInSlices(context, image.topics(), (topic) =>
+    context.access.may('DESCRIBE', 'TOPIC', topic.name) ? topic : undefined,
+  );
+  return topics.filter((topic) => topic !== undefined).sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
 /** A topic may be asked for by its name and by its id; one that is not there is told by what it was asked for by. */
-function eachOnce(asked: readonly RequestedTopic[], image: MetadataImage): readonly RequestedTopic[] {
+async function eachOnce(
+  asked: readonly RequestedTopic[],
+  image: MetadataImage,
+  context: RequestContext,
+): Promise<Iterable<RequestedTopic>> {
   const nameOf = ({ name, topicId }: RequestedTopic) => name ?? image.topicById(topicId)?.name ?? topicId;
-  return [...new Map(asked.map((topic) => [nameOf(topic), topic])).values()];
+  const distinct = new Map<string, RequestedTopic>();
+  await mapInSlices(context, asked, (topic) => distinct.set(nameOf(topic), topic));
+  return distinct.values();
 }
 
 function topicResponse({ name, topicId }: RequestedTopic, views: PartitionViews, version: number): TopicResponse {

@@ -6,6 +6,7 @@ import type { ReplicaManager } from '../../replica-manager';
 import type { ApiHandler } from '../api-handler';
 import { distinctPartitions } from '../distinct-partitions';
 import { errorFields } from '../error-fields';
+import { mapInSlices } from '../map-in-slices';
 
 type PartitionResponse = ResponseInputOf<typeof describeProducers>['topics'][number]['partitions'][number];
 type ProducerResponse = PartitionResponse['activeProducers'][number];
@@ -15,11 +16,14 @@ const NO_SEQUENCE = -1;
 /** DescribeProducers: who has written to the replicas on this broker lately, leader or not. */
 export const describeProducersApi: ApiHandler<typeof describeProducers> = {
   api: describeProducers,
-  handle({ topics }, { broker }) {
+  async handle({ topics }, context) {
+    const { broker } = context;
     const named = topics.map(({ name, partitionIndexes }) => ({ topic: name, partitions: partitionIndexes }));
-    const described = [...distinctPartitions(named)].map(([topic, partitions]) => ({
+    const described = await mapInSlices(context, distinctPartitions(named), async ([topic, partitions]) => ({
       name: topic,
-      partitions: [...partitions].map((partition) => describe({ topic, partition }, broker.replicaManager)),
+      partitions: await mapInSlices(context, partitions, (partition) =>
+        describe({ topic, partition }, broker.replicaManager),
+      ),
     }));
     return { throttleTimeMs: 0, topics: described };
   },

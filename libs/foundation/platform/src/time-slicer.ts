@@ -1,4 +1,5 @@
-import type { Clock, Timers } from '@milena/platform';
+import type { Clock } from './clock';
+import type { Timers } from './timers';
 
 /** Longest a piece of background work keeps the process from everything else, milliseconds. */
 const SLICE_MS = 2;
@@ -8,7 +9,7 @@ const SLICE_STEPS_MAX = 2048;
 const STEPS_PER_LOOK = 16;
 
 /** Cuts long work into slices: ask `isDue` at each step, and when it is, wait for `pause`. */
-export class Breather {
+export class TimeSlicer {
   #steps = 0;
   #sinceMs: number;
 

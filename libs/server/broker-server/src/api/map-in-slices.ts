@@ -1,0 +1,30 @@
+import { TimeSlicer } from '@milena/platform';
+import type { NodeRequestContext } from './api-handler';
+
+/**
+ * Maps the items of a request or response in order, and yields to the event loop every few milliseconds, so that a large
+ * request delays other clients by little. Promises that `map` returns run concurrently within a slice. The caller is charged
+ * for the later slices in its request quota. State that the caller read before may have changed afterwards.
+ */
+export async function mapInSlices<Item, Mapped>(
+  context: Pick<NodeRequestContext, 'broker' | 'throttle' | 'connection' | 'clientId'>,
+  items: Iterable<Item>,
+  map: (item: Item) => Mapped | Promise<Mapped>,
+): Promise<Mapped[]> {
+  const { platform } = context.broker;
+  const slicer = new TimeSlicer(platform);
+  const mapped: Mapped[] = [];
+  let slice: (Mapped | Promise<Mapped>)[] = [];
+  let resumedMs: number | undefined;
+  for (const item of items) {
+    slice.push(map(item));
+    if (!slicer.isDue()) continue;
+    if (resumedMs !== undefined)
+      context.throttle.workedElsewhere(context, platform.clock.monotonicMs() - resumedMs, false);
+    mapped.push(...(await Promise.all(slice)));
+    slice = [];
+    await slicer.pause();
+    resumedMs = platform.clock.monotonicMs();
+  }
+  return mapped.concat(await Promise.all(slice));
+}
