@@ -1,0 +1,23 @@
+/** The most CPU time, in milliseconds, for which one request may hold an event loop. */
+export const STALL_MS_MAX = 100;
+
+/**
+ * APIs that exceed STALL_MS_MAX or come too close to it for a reliable test, with their own bound: about twice the measured
+ * time. docs/request-costs.md gives the reason for each.
+ */
+export const ACCEPTED_STALLS_MS = {
+  Produce: 1000,
+  Fetch: 700,
+  OffsetCommit: 700,
+  CreateTopics: 3000,
+  CreatePartitions: 400,
+  DeleteTopics: 400,
+  AlterPartitionReassignments: 500,
+  CreateAcls: 300,
+  DeleteAcls: 250,
+  DeleteGroups: 300,
+  ShareFetch: 300,
+  AlterShareGroupOffsets: 300,
+  AlterUserScramCredentials: 400,
+  ConsumerGroupHeartbeat: 300,
+};
