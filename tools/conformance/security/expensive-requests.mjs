@@ -15,7 +15,7 @@ import { CHANGES_MAX } from '../harness/request-costs/valid-values.mjs';
 export const title =
   'no Kafka request holds an event loop for more than 100 ms of CPU, apart from the documented exceptions';
 export const needs = [];
-export const tier = 'rotation';
+export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = [
   'libs/format/kafka-protocol/',
