@@ -1,11 +1,12 @@
 import { serverKey } from '../server-config-layers';
 
-/** Names of security settings, of Kafka, of ZooKeeper and of the Confluent and Bitnami images. */
+/** Names of security settings, of Milena, of Kafka, of ZooKeeper and of the Confluent and Bitnami images. */
 const SECURITY_NAME = new RegExp(
   `^(${[
     String.raw`(ssl|tls|sasl|security|authori[sz]er|principal\.builder|delegation\.token|password\.encoder)\.`,
     String.raw`super\.user|allow\.everyone|listener\.security\.|client\.(users|passwords)$`,
     String.raw`(create\.topic|alter\.config)\.policy`,
+    String.raw`audit\.log|connections?\.max\.reauth`,
     String.raw`zookeeper\.(ssl|tls|sasl|auth|secure|digest|kerberos|x509|super|set\.acl|protocol|user|password)`,
     String.raw`zookeeper\.(enforce\.auth|(session\.?)?require)`,
   ].join('|')})`,
