@@ -120,6 +120,21 @@ describe('Metadata', () => {
     expect(early.topics[0]).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), name: '' });
   });
 
+  it.each(['', 'other'])(
+    'ignores the name "%s" next to a topic id; the Java client sends an empty one',
+    async (name) => {
+      const broker = new FakeBroker();
+      const topics = [AUDIT.id, EVENTS.id, testUuid(99)].map((topicId) => ({ name, topicId }));
+      const answer = await broker.answer(metadata, 13, { topics });
+      expect(answer.topics.map((topic) => [topic.errorCode, topic.name])).toEqual([
+        [0, AUDIT.name],
+        [0, EVENTS.name],
+        [errorCode('UNKNOWN_TOPIC_ID'), null],
+      ]);
+      expect(broker.controllerCalls).toEqual([]);
+    },
+  );
+
   it('describes a topic once, however often it is named', async () => {
     const topics = [{ name: EVENTS.name }, { name: null, topicId: EVENTS.id }, { name: 'none' }, { name: 'none' }];
     const answer = await new FakeBroker().answer(metadata, 12, { topics, allowAutoTopicCreation: false });

@@ -63,7 +63,10 @@ export const metadataApi: ApiHandler<typeof metadata> = {
 };
 
 function requestedTopics({ topics }: MetadataRequest, version: number): readonly RequestedTopic[] | null {
-  return version === 0 && topics?.length === 0 ? null : topics;
+  if (topics === null || (version === 0 && topics.length === 0)) return null;
+  if (version < TOPIC_IDS_SINCE) return topics;
+  // As in Kafka, an id takes precedence over a name: the Java client sends an empty name with each id, not null.
+  return topics.map((topic) => (topic.topicId === ZERO_UUID ? topic : { ...topic, name: null }));
 }
 
 /** Resolves to the names of those that the caller may not create. */
