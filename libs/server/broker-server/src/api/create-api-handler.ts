@@ -11,12 +11,13 @@ import { createTopicAutoCreation } from './topics/topic-auto-creation';
 
 /** Serves the Kafka APIs of a broker; `createApiDispatcher` says when a request closes its connection. */
 export function createApiHandler(broker: BrokerContext, ports: ApiPorts): RequestHandler {
+  const throttle = new ClientThrottle(broker);
   return createApiDispatcher(API_HANDLERS, {
     broker,
     endpointType: 'broker',
     ports,
-    throttle: new ClientThrottle(broker),
-    topicAutoCreation: createTopicAutoCreation(broker),
+    throttle,
+    topicAutoCreation: createTopicAutoCreation(broker, throttle),
     fetchSessions: new FetchSessions(
       broker.platform,
       broker.config.server.number('max.incremental.fetch.session.cache.slots'),

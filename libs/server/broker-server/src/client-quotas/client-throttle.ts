@@ -81,6 +81,16 @@ export class ClientThrottle {
     return success(undefined);
   }
 
+  /**
+   * Charges the partitions of an automatically created topic; false if the quota was exceeded before. As in Kafka, the connection is
+   * not paused, because it also carries the records of existing topics.
+   */
+  admitAutoCreation(client: ThrottledClient, partitions: number): boolean {
+    if (this.#spend('controller_mutation_rate', client, 0, false) > 0) return false;
+    this.#spend('controller_mutation_rate', client, partitions, false);
+    return true;
+  }
+
   #spend(key: ClientQuotaKey, { connection, clientId }: ThrottledClient, amount: number, pauses = true): number {
     const user = connection.principal.slice(connection.principal.indexOf(':') + 1);
     const limit = clientLimit(this.broker.image(), { user, clientId: clientId ?? '' }, key);

@@ -62,7 +62,7 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
     const forbidden = new Set(missing.filter(({ name }) => access.topicDenial('CREATE', name)));
     const failures = topicAutoCreation.begin(
       missing.filter((topic) => !forbidden.has(topic)),
-      connection.principal,
+      { connection, clientId },
     );
     return accepted(answer, [...failures, ...[...forbidden].map(({ name }) => `${name} (not allowed)`)]);
   },

@@ -9,7 +9,9 @@ function creating(broker: FakeBroker): void {
     const { topics } = createTopicsRpc.decodeRequest(bytes);
     let metadataOffset = broker.image.provenance.offset;
     for (const [index, { name }] of topics.entries()) {
-      metadataOffset = broker.commit(topicRecords({ name, id: testUuid(10 + index) }, [1]));
+      metadataOffset = broker.commit(
+        topicRecords({ name, id: testUuid(10 * broker.controllerCalls.length + index) }, [1]),
+      );
     }
     const created = { topicId: testUuid(10), partitions: 1, replicationFactor: 1, configs: [] };
     const results = topics.map(({ name }) => ({ name, result: success(created) }));
@@ -193,6 +195,19 @@ describe('Metadata for a topic that does not exist', () => {
     expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
     expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'topics were not created on demand' }]);
+  });
+
+  it('charges controller_mutation_rate, and creates nothing beyond it without pausing the client', async () => {
+    const broker = new FakeBroker({ 'quota.window.num': '1', 'num.partitions': '3' });
+    broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
+    creating(broker);
+    const answer = await broker.answer(metadata, 12, { topics: [{ name: 'first' }, { name: 'fresh' }] });
+    expect(answer).toMatchObject({ throttleTimeMs: 0, topics: [{ errorCode: 0 }, unknown] });
+    expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
+    expect(broker.controllerCalls).toHaveLength(1);
+    await broker.passTime(500);
+    await broker.answer(metadata, 12, ask);
+    expect(broker.controllerCalls).toHaveLength(2);
   });
 
   it('creates it once when two clients ask at a time', async () => {

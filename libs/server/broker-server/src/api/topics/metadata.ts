@@ -75,7 +75,7 @@ async function createMissing(
   asked: readonly RequestedTopic[],
   context: RequestContext,
 ): Promise<ReadonlySet<string>> {
-  const { broker, connection, topicAutoCreation, access } = context;
+  const { broker, topicAutoCreation, access } = context;
   if (!request.allowAutoTopicCreation || !broker.config.server.boolean('auto.create.topics.enable')) return new Set();
   const image = broker.image();
   const forbidden = new Set<string>();
@@ -85,7 +85,7 @@ async function createMissing(
     if (access.denial('DESCRIBE', 'TOPIC', name) ?? access.topicDenial('CREATE', name)) forbidden.add(name);
     else allowed.push(name);
   });
-  if (allowed.length > 0) await topicAutoCreation.create(allowed, connection.principal);
+  if (allowed.length > 0) await topicAutoCreation.create(allowed, context);
   return forbidden;
 }
 
