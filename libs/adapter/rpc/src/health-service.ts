@@ -12,7 +12,7 @@ import {
   type HealthListResponse,
 } from '@milena/proto';
 import { failureStatus } from './failure-status';
-import { decodeMessage, methodPath } from './typed-service';
+import { decodeOpenRequest, methodPath } from './typed-service';
 
 /** How often states are asked for on behalf of watchers. */
 const WATCH_INTERVAL_MS = 50;
@@ -38,7 +38,7 @@ const encodeWith =
 const decodeWith =
   <S extends DescMessage>(schema: S) =>
   (bytes: Buffer): MessageShape<S> =>
-    decodeMessage(schema, bytes);
+    decodeOpenRequest(schema, bytes);
 
 class ServingStates implements HealthService {
   readonly #states = new Map<string, Serving>([['', false]]);

@@ -1,5 +1,6 @@
 import { connect as connectHttp2, constants } from 'node:http2';
 import { connect } from 'node:net';
+import { gzipSync } from 'node:zlib';
 import { create, toBinary } from '@bufbuild/protobuf';
 import { success } from '@milena/model';
 import { HealthCheckRequestSchema, ServerReflectionRequestSchema } from '@milena/proto';
@@ -175,6 +176,19 @@ describe('a server under hostile input', () => {
     );
     expect(await request('/grpc.health.v1.Health/Watch', {}, prefixed(message))).toBe(status);
   });
+
+  it.each(['/grpc.health.v1.Health/Check', '/grpc.health.v1.Health/List', ...REFLECTION_METHODS])(
+    'rejects a request that is large after decompression, on %s',
+    async (path) => {
+      const unknownFields = (bytes: number): Buffer => {
+        const body = prefixed(gzipSync(Buffer.alloc(bytes, Buffer.from([(15 << 3) | 2, 0]))));
+        return body.fill(1, 0, 1);
+      };
+      expect(await request(path, { 'grpc-encoding': 'gzip' }, unknownFields(100))).toBe('0');
+      expect(await request(path, { 'grpc-encoding': 'gzip' }, unknownFields(10_000))).toMatch(/^1?3$/);
+      await expectAlive();
+    },
+  );
 
   it('ends a connection whose calls are reset as soon as they are made', async () => {
     const frameTypesAfter = async (count: number): Promise<readonly number[]> => {

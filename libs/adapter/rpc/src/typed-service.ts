@@ -55,6 +55,20 @@ export function decodeMessage<S extends DescMessage>(schema: S, bytes: Uint8Arra
   }
 }
 
+/** Largest health or reflection request, after decompression. Such a request holds a name or two. */
+const OPEN_REQUEST_BYTES_MAX = 4 * 1024;
+
+/**
+ * Decodes a request that needs no authentication. Throws MalformedInput if it is too large: a few kilobytes of gzip can
+ * decompress to millions of fields.
+ */
+export function decodeOpenRequest<S extends DescMessage>(schema: S, bytes: Uint8Array): MessageShape<S> {
+  if (bytes.length > OPEN_REQUEST_BYTES_MAX) {
+    throw new MalformedInput(`${schema.typeName} has ${bytes.length} bytes; the limit is ${OPEN_REQUEST_BYTES_MAX}`);
+  }
+  return decodeMessage(schema, bytes);
+}
+
 type AnyHandler = (request: unknown, context: CallContext) => Promise<Result<MessageInitShape<DescMessage>>>;
 
 /** Registers the unary methods of a service. Streams are registered by path, because their bytes pass through. */

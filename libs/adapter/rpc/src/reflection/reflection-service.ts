@@ -9,7 +9,7 @@ import {
   type ServerReflectionRequest,
 } from '@milena/proto';
 import { readServiceDescriptors, type ServiceDescriptors } from './service-descriptors';
-import { decodeMessage, methodPath } from '../typed-service';
+import { decodeOpenRequest, methodPath } from '../typed-service';
 
 type Answer = MessageInitShape<typeof ServerReflectionResponseSchema>['messageResponse'];
 
@@ -29,7 +29,7 @@ export function createReflection(services: readonly string[]): StreamAcceptor {
   let descriptors: ServiceDescriptors | undefined;
   return (stream) => ({
     onMessage(bytes) {
-      const request = decodeMessage(ServerReflectionRequestSchema, bytes);
+      const request = decodeOpenRequest(ServerReflectionRequestSchema, bytes);
       descriptors ??= readServiceDescriptors();
       stream.send(encode(request, answerTo(request, descriptors, listed)));
     },
