@@ -100,7 +100,8 @@ export type {
   ZnodeTransactionRecord,
   ZookeeperSessionRecord,
 } from './znodes/znode-records';
-export { noZnodes, type ZnodeMoment, type ZnodesImage } from './znodes/znodes-image';
+export type { ZnodeLookup, ZnodeMoment, ZnodesEditor } from './znodes/znodes-editor';
+export { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 export { ACL_WORDS, aclKey, CLUSTER_RESOURCE, type Acl } from './acls/acl';
 export { ALL_ACLS, coversName, isAclFilter, matchesAcl, type AclFilter } from './acls/acl-filter';
 export { numberedAcl, parseAcl, readAcl, type NumberedAcl } from './acls/acl-forms';

@@ -80,7 +80,7 @@ export {
 export { ConnectionStatistics } from './protocol/connection-statistics';
 export { dumpText, type ListedSessions } from './protocol/session-listing';
 export { encodeWatchEvent, type WatchEvent, type WatchEventType } from './protocol/watch-event';
-export { wchcText, wchpText, wchsText } from './protocol/watch-listing';
+export { watchGroupsText, wchsText, type WatchGroups } from './protocol/watch-listing';
 export type { ZookeeperError } from './protocol/zookeeper-error';
 export type { ZnodeStat } from './protocol/znode-stat';
 export { isKafkaChroot } from './projection/kafka-mount';
@@ -112,7 +112,7 @@ export type {
   WriteZnodesRequest,
   WriteZnodesResponse,
 } from './writes/write-requests';
-export { isAllowed, SUPER_USER } from './writes/access';
+export { createAccessCheck, isAllowed, SUPER_USER, type AccessCheck } from './writes/access';
 export {
   decideWrites,
   DEFAULT_CHANGE_BYTES_MAX,

@@ -1,9 +1,8 @@
 import type { AclEntry } from '@milena/metadata';
 import { unreachable } from '@milena/model';
 import {
-  isAllowed,
   znodeStat,
-  type ClientIdentity,
+  type AccessCheck,
   type Reply,
   type RequestOf,
   type StepResult,
@@ -18,7 +17,7 @@ const STAT_BYTES = 68;
 
 /** Who reads. */
 export interface Reader {
-  readonly identities: readonly ClientIdentity[];
+  readonly isAllowed: AccessCheck;
   /** Sets a watch of the client that asks; false when it has too many. */
   readonly arm: (kind: WatchKind & ('data' | 'child'), path: string) => boolean;
 }
@@ -43,9 +42,7 @@ export function answerRead(tree: ZnodeTree, request: TreeRead, reader: Reader): 
     case 'getAllChildrenNumber': {
       const znode = tree.find(request.path);
       if (znode === undefined) return NO_NODE;
-      return isAllowed(znode.acl, 'read', reader.identities)
-        ? { kind: 'number', value: znode.descendantCount }
-        : NO_AUTH;
+      return reader.isAllowed(znode.acl, 'read') ? { kind: 'number', value: znode.descendantCount } : NO_AUTH;
     }
     case 'multiRead':
       return { kind: 'results', results: stepResults(tree, request, reader) };
@@ -55,11 +52,11 @@ export function answerRead(tree: ZnodeTree, request: TreeRead, reader: Reader): 
 }
 
 /** Whoever may not change a list is told of passwords only that there are some. */
-function answerGetAcl(tree: ZnodeTree, { path }: RequestOf<'getAcl'>, { identities }: Reader): Reply {
+function answerGetAcl(tree: ZnodeTree, { path }: RequestOf<'getAcl'>, { isAllowed }: Reader): Reply {
   const znode = tree.find(path);
   if (znode === undefined) return NO_NODE;
-  const isAdmin = isAllowed(znode.acl, 'admin', identities);
-  if (!isAdmin && !isAllowed(znode.acl, 'read', identities)) return NO_AUTH;
+  const isAdmin = isAllowed(znode.acl, 'admin');
+  if (!isAdmin && !isAllowed(znode.acl, 'read')) return NO_AUTH;
   return { kind: 'acl', acl: isAdmin ? znode.acl : znode.acl.map(masked), stat: znodeStat(znode) };
 }
 
@@ -70,10 +67,10 @@ function masked(entry: AclEntry): AclEntry {
 function answerWatchable(
   tree: ZnodeTree,
   { operation, path, watch }: WatchableRead,
-  { identities, arm }: Reader,
+  { isAllowed, arm }: Reader,
 ): Reply {
   const znode = tree.find(path);
-  if (znode !== undefined && !isAllowed(znode.acl, 'read', identities)) return NO_AUTH;
+  if (znode !== undefined && !isAllowed(znode.acl, 'read')) return NO_AUTH;
   // A watch by exists waits for a znode that is not there yet; the others are about one that is.
   const isArmed = !watch || (znode === undefined && operation !== 'exists') || arm(watchKind(operation), path);
   if (!isArmed) return THROTTLED;
@@ -116,7 +113,7 @@ function sizeInBytes(result: StepResult): number {
 
 /** Each read of a multiRead stands for itself: the failure of one does not touch the others. None sets a watch. */
 function stepResult(tree: ZnodeTree, read: WatchableRead, reader: Reader): StepResult {
-  const reply = answerWatchable(tree, { ...read, watch: false }, reader);
+  const reply = answerWatchable(tree, { operation: read.operation, path: read.path, watch: false }, reader);
   if (reply.kind === 'data') return { step: 'getData', data: reply.data, stat: reply.stat };
   if (reply.kind === 'children') return { step: 'getChildren', children: reply.children };
   return { step: 'error', error: reply.kind === 'error' ? reply.error : 'SystemError' };

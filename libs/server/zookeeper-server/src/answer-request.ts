@@ -1,6 +1,6 @@
 import { ByteReader } from '@milena/bytes';
 import {
-  catchUpWatches,
+  createAccessCheck,
   isZnodePath,
   MalformedInput,
   readRequest,
@@ -17,7 +17,7 @@ import type { AttachedClient } from './attached-client';
 import { authenticatedIdentities, shownIdentities, withIdentity } from './client-identities';
 import { isStranger, type SaslExchange } from './sasl-login';
 import type { ServerParts } from './server-parts';
-import { tellReader } from './tell-reader';
+import { setWatches } from './set-watches';
 
 /** Longest wait of a sync for the active controller and the log. */
 const SYNC_WAIT_MAX_MS = 5_000;
@@ -45,7 +45,7 @@ export interface AnswerContext {
 
 const NOTHING: Reply = { kind: 'nothing' };
 
-/** Answers a request from what this server knows; only a sync and a login wait for something. */
+/** Answers a request from what this server knows; only sync, sasl and setWatches take more than one step. */
 export function answerRequest(
   operation: Operation | undefined,
   packet: Buffer,
@@ -89,8 +89,10 @@ function answer(request: ZookeeperRequest, context: AnswerContext): Answer | Pro
     case 'removeWatches':
       return watches.remove(client, request.path, request.selection) ? { reply: NOTHING } : refused('NoWatcher');
     case 'setWatches':
-    case 'setWatches2':
-      return setWatches(request, context);
+    case 'setWatches2': {
+      const isSet = setWatches(request, context);
+      return isSet instanceof Promise ? isSet.then(setWatchesAnswer) : setWatchesAnswer(isSet);
+    }
     case 'exists':
     case 'getData':
     case 'getChildren':
@@ -99,7 +101,7 @@ function answer(request: ZookeeperRequest, context: AnswerContext): Answer | Pro
     case 'getAllChildrenNumber':
     case 'multiRead': {
       const arm = (kind: 'data' | 'child', path: string) => watches.tryAdd(client, kind, path);
-      return { reply: answerRead(parts.tree(), request, { identities: session.identities, arm }) };
+      return { reply: answerRead(parts.tree(), request, { isAllowed: createAccessCheck(session.identities), arm }) };
     }
     case 'reconfig':
       return refused('ReconfigDisabled');
@@ -160,13 +162,8 @@ function ephemerals(prefix: string, { session, parts }: AnswerContext): readonly
   return [...(owner?.ephemerals ?? [])].filter((path) => path.startsWith(prefix)).sort();
 }
 
-function setWatches(request: RequestOf<'setWatches' | 'setWatches2'>, { client, parts }: AnswerContext): Answer {
-  const { missed, armed } = catchUpWatches(parts.tree(), request);
-  const isArmed = armed.every(({ kind, path }) => parts.watches.tryAdd(client, kind, path));
-  if (!isArmed) return { reply: undefined, closing: 'more watches than a client may have' };
-  const tree = parts.tree();
-  for (const event of missed) tellReader(client, event, { tree, before: tree.znodes });
-  return { reply: NOTHING };
+function setWatchesAnswer(isSet: boolean): Answer {
+  return isSet ? { reply: NOTHING } : { reply: undefined, closing: 'more watches than a client may have' };
 }
 
 /** The request in a packet; undefined when its body is not one. */

@@ -10,12 +10,12 @@ import {
   srvrText,
   sessionIdText,
   statText,
-  wchcText,
-  wchpText,
+  watchGroupsText,
   wchsText,
   type AnsweredWord,
   type ClientTree,
   type ServerStatus,
+  type WatchGroups,
   type WatchRegistry,
 } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
@@ -77,17 +77,24 @@ function answerFrom(
       return dumpText({ sessions, ephemerals: [...tree.ephemerals()] });
     }
     case 'wchs':
-      return wchsText(watchingSessions(watches), watches.count);
+      return wchsText(watches);
     case 'wchc':
-      return wchcText(watchingSessions(watches));
+      return watchGroupsText(pathsBySession(watches));
     case 'wchp':
-      return wchpText(watchingSessions(watches));
+      return watchGroupsText(sessionsByPath(watches));
     default:
       return unreachable(word);
   }
 }
 
-function watchingSessions(watches: WatchRegistry<AttachedClient>): ReadonlyMap<string, ReadonlySet<string>> {
-  const named = ({ session }: AttachedClient): string => sessionIdText(session?.id ?? 0n);
-  return new Map([...watches.byPath()].map(([path, clients]) => [path, new Set([...clients].map(named))]));
+function* pathsBySession(watches: WatchRegistry<AttachedClient>): WatchGroups {
+  for (const [client, paths] of watches.byWatcher()) yield [sessionOf(client), paths];
+}
+
+function* sessionsByPath(watches: WatchRegistry<AttachedClient>): WatchGroups {
+  for (const [path, clients] of watches.byPath()) yield [path, Array.from(clients, sessionOf)];
+}
+
+function sessionOf({ session }: AttachedClient): string {
+  return sessionIdText(session?.id ?? 0n);
 }

@@ -30,7 +30,12 @@ const WRITES: ReadonlySet<Operation | undefined> = new Set<Operation>([
 ]);
 
 /** Requests that change nothing in the log, and still have to be waited for. */
-const SLOW_READS: ReadonlySet<Operation | undefined> = new Set<Operation>(['sync', 'sasl']);
+const SLOW_READS: ReadonlySet<Operation | undefined> = new Set<Operation>([
+  'sync',
+  'sasl',
+  'setWatches',
+  'setWatches2',
+]);
 
 interface WaitingRequest {
   readonly header: RequestHeader;

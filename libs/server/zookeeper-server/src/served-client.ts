@@ -15,6 +15,8 @@ import type { ServerParts } from './server-parts';
 
 /** Bytes of deferred packets at which the connection is closed. The client recovers its watch events with setWatches. */
 const DEFERRED_BYTES_MAX = 64 * 1024 * 1024;
+/** Watches of a closed connection that are removed in one turn of the event loop. */
+const REMOVED_WATCHES_MAX = 5_000;
 
 /** The connection of one client: its handshake, then its requests, with its watch events between the replies. */
 export class ServedClient implements AttachedClient, ClientConnection {
@@ -155,8 +157,13 @@ export class ServedClient implements AttachedClient, ClientConnection {
 
   #stopSending(): void {
     this.#isClosing = true;
-    this.parts.watches.forget(this);
+    this.#removeWatches();
     this.#flush();
+  }
+
+  #removeWatches(): void {
+    const { watches, platform } = this.parts;
+    if (!watches.forget(this, REMOVED_WATCHES_MAX)) platform.timers.after(0, () => this.#removeWatches());
   }
 
   async #takeAfterRenewal(packet: Buffer): Promise<void> {

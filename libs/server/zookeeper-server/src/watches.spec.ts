@@ -48,6 +48,27 @@ describe('watches', () => {
     expect(moved.story()).toEqual(['NodeDeleted /brokers/ids/1']);
   });
 
+  it('of a large setWatches are restored in slices, before the response and before later requests', async () => {
+    const scene = await ShimScene.started();
+    const client = await scene.connected();
+    const data = Array.from({ length: 4_500 }, (_, index) => `/gone${index}`);
+    client.send('setWatches', bodyOf.setWatches(0, { data }), -8);
+    client.send('whoAmI', undefined, 7);
+    expect(client.story()).toEqual([]);
+    await scene.time.resolve(client.settled());
+    const replies = [-8, 7].map((xid) => `reply ${xid} zxid ${scene.cluster.zxid} error 0`);
+    expect(client.story()).toEqual([...data.map((path) => `NodeDeleted ${path}`), ...replies]);
+  });
+
+  it('of a large setWatches are not added after the connection has closed', async () => {
+    const scene = await ShimScene.started();
+    const client = await scene.connected();
+    client.send('setWatches', bodyOf.setWatches(0, { exist: Array<string>(4_500).fill('/never') }), -8);
+    client.hangUp();
+    await scene.time.resolve(client.settled());
+    expect(scene.server.answerWord('mntr')).toContain('zk_watch_count\t0\n');
+  });
+
   it('of a connection that is gone tell nobody and cost nothing', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();

@@ -23,7 +23,7 @@ import { ServedClient } from './served-client';
 import { ServedClients } from './served-clients';
 import type { ServerParts } from './server-parts';
 import { SessionRenewal } from './session-renewal';
-import { tellReader } from './tell-reader';
+import { createEventSender } from './event-sender';
 import { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
@@ -197,8 +197,8 @@ class Server implements ZookeeperServer {
   }
 
   #fire(events: readonly ZnodeEvent[], before: ZnodesImage): void {
-    const trees = { tree: this.#tree(), before };
-    for (const event of events) this.#watches.fire(event, (client, told) => tellReader(client, told, trees));
+    const send = createEventSender({ tree: this.#tree(), before });
+    for (const event of events) this.#watches.fire(event, send);
   }
 
   #look(): void {

@@ -1,6 +1,6 @@
 import { Set } from 'immutable';
 
-/** Names of a znode's children. Immutable; sorted once, by whoever asks first. */
+/** Names of a znode's children. Sorted at first use. Immutable, except between `add` or `delete` and `freeze`. */
 export class ChildNames implements Iterable<string> {
   #sorted: readonly string[] | undefined;
 
@@ -14,16 +14,22 @@ export class ChildNames implements Iterable<string> {
     return this.names.has(name);
   }
 
-  with(name: string): ChildNames {
-    return new ChildNames(this.names.add(name));
+  /** Returns the names with one more. The result is changed in place by further calls, until it is frozen. */
+  add(name: string): ChildNames {
+    return new ChildNames(this.names.asMutable().add(name));
   }
 
-  without(name: string): ChildNames {
-    return this.size === 1 ? noChildren : new ChildNames(this.names.delete(name));
+  /** Returns the names with one less. The result is changed in place by further calls, until it is frozen. */
+  delete(name: string): ChildNames {
+    return this.size === 1 ? noChildren : new ChildNames(this.names.asMutable().delete(name));
+  }
+
+  freeze(): void {
+    this.names.asImmutable();
   }
 
   get sorted(): readonly string[] {
-    this.#sorted ??= [...this.names].sort();
+    this.#sorted ??= this.names.toArray().sort();
     return this.#sorted;
   }
 

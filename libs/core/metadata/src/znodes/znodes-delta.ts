@@ -6,39 +6,42 @@ import type {
   ZnodeTransactionRecord,
   ZookeeperSessionRecord,
 } from './znode-records';
+import type { ZnodesEditor } from './znodes-editor';
 import type { ZnodesImage } from './znodes-image';
 
 /** The part of a delta that holds what ZooKeeper clients did. */
 export class ZnodesDelta {
   /** What happened to znodes, in order. */
   readonly events: ZnodeEvent[] = [];
+  /** Holds the changes that `image` does not have yet. */
+  #editor: ZnodesEditor<ZnodesImage> | undefined;
 
   constructor(private image: ZnodesImage) {}
 
   apply(): ZnodesImage {
-    this.image = this.image.settled();
+    this.image = this.#editor?.finish() ?? this.image;
+    this.#editor = undefined;
     return this.image;
   }
 
   /** `offset` is where the record stands, and so the id of a session that begins with it. */
   attachSession(record: ZookeeperSessionRecord, offset: Offset): void {
-    this.image = this.image.withSession(record.sessionId ?? offset, record);
+    this.image = this.apply().withSession(record.sessionId ?? offset, record);
   }
 
   endSession({ sessionId }: EndZookeeperSessionRecord, offset: Offset): void {
-    const moment = { zxid: offset + 1, timeMs: this.image.lastTimeMs };
-    this.image = this.image.withoutSession(sessionId, moment, this.events);
+    this.#editor ??= this.image.edit();
+    this.#editor.endSession(sessionId, { zxid: offset + 1, timeMs: this.#editor.lastTimeMs }, this.events);
   }
 
   transact({ timeMs, changes }: ZnodeTransactionRecord, offset: Offset): void {
     const moment = { zxid: offset + 1, timeMs };
-    this.image = changes.reduce(
-      (image, change) => image.changed(change, moment, this.events),
-      this.image.drafted().withTime(timeMs),
-    );
+    this.#editor ??= this.image.edit();
+    this.#editor.lastTimeMs = timeMs;
+    for (const change of changes) this.#editor.change(change, moment, this.events);
   }
 
   load(record: ZnodeRecord): void {
-    this.image = this.image.loaded(record);
+    this.image = this.apply().loaded(record);
   }
 }

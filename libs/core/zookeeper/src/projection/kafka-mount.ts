@@ -1,4 +1,4 @@
-import { parentPath, type AclEntry, type ZnodesImage } from '@milena/metadata';
+import { parentPath, type AclEntry, type ZnodeLookup, type ZnodesImage } from '@milena/metadata';
 import { READ_ONLY_ACL } from '../protocol/acl';
 import { isZnodePath } from '../tree/znode-path';
 import { isAllowed } from '../writes/access';
@@ -55,7 +55,12 @@ export class KafkaMount {
   }
 
   isReserved(path: string): boolean {
-    return this.#reserved.some((reserved) => isWithin(path, reserved));
+    for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
+      const ancestor = end < 0 ? path : path.slice(0, end);
+      // Every ancestor of a reserved path is a shared parent, so the first one that is not decides.
+      if (!this.isSharedParent(ancestor)) return this.#reserved.includes(ancestor);
+      if (end < 0) return false;
+    }
   }
 
   isSharedParent(path: string): boolean {
@@ -64,7 +69,13 @@ export class KafkaMount {
 
   /** The shared parents among a path and its ancestors, the topmost first. */
   sharedParentsOn(path: string): readonly string[] {
-    return [...this.#children.keys()].filter((parent) => isWithin(path, parent)).sort();
+    const parents = ['/'];
+    for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
+      const ancestor = end < 0 ? path : path.slice(0, end);
+      if (ancestor === '/' || !this.isSharedParent(ancestor)) return parents;
+      parents.push(ancestor);
+      if (end < 0) return parents;
+    }
   }
 
   /** The reserved paths and shared parents directly below a shared parent. */
@@ -91,7 +102,7 @@ export class KafkaMount {
 }
 
 /** The ACL of a shared parent that is not stored yet: that of its nearest stored ancestor, and readable by anyone. */
-export function sharedParentAcl(znodes: ZnodesImage, path: string): readonly AclEntry[] {
+export function sharedParentAcl(znodes: ZnodeLookup, path: string): readonly AclEntry[] {
   const parent = parentPath(path) ?? '/';
   const acl = znodes.znode(parent)?.acl ?? sharedParentAcl(znodes, parent);
   return isAllowed(acl, 'read', []) ? acl : [...acl, ...READ_ONLY_ACL];

@@ -5,7 +5,8 @@ const WORDS: readonly string[] =
 /** The words that are answered. */
 export type AnsweredWord = (typeof ANSWERED)[number];
 
-const ANSWERED = [
+/** The four-letter words that the shim implements. */
+export const ANSWERED = [
   'conf',
   'cons',
   'dump',

@@ -1,29 +1,26 @@
 import { boundedLines } from './bounded-lines';
 
-/** Which sessions watch a path, path by path. */
-export type ListedWatches = ReadonlyMap<string, ReadonlySet<string>>;
-
-/** The answer to `wchs`: how many there are. */
-export function wchsText(watches: ListedWatches, total: number): string {
-  const sessions = new Set([...watches.values()].flatMap((watching) => [...watching]));
-  return `${sessions.size} connections watching ${watches.size} paths\nTotal watches:${total}\n`;
+/** The numbers that `wchs` reports. */
+export interface WatchCounts {
+  readonly watcherCount: number;
+  readonly pathCount: number;
+  readonly count: number;
 }
 
-/** The answer to `wchp`: each path with the sessions that watch it. */
-export function wchpText(watches: ListedWatches): string {
-  return boundedLines(groupLines(watches));
+/** Paths with their sessions (`wchp`), or sessions with their paths (`wchc`). */
+export type WatchGroups = Iterable<readonly [string, Iterable<string>]>;
+
+/** The response to `wchs`. */
+export function wchsText({ watcherCount, pathCount, count }: WatchCounts): string {
+  return `${watcherCount} connections watching ${pathCount} paths\nTotal watches:${count}\n`;
 }
 
-/** The answer to `wchc`: each session with the paths it watches. */
-export function wchcText(watches: ListedWatches): string {
-  const bySession = new Map<string, Set<string>>();
-  for (const [path, sessions] of watches) {
-    for (const session of sessions) bySession.set(session, (bySession.get(session) ?? new Set()).add(path));
-  }
-  return boundedLines(groupLines(bySession));
+/** The response to `wchp` or `wchc`. It reads only as many groups as fit into the response. */
+export function watchGroupsText(groups: WatchGroups): string {
+  return boundedLines(groupLines(groups));
 }
 
-function* groupLines(groups: ReadonlyMap<string, Iterable<string>>): Iterable<string> {
+function* groupLines(groups: WatchGroups): Iterable<string> {
   for (const [name, members] of groups) {
     yield name;
     for (const member of members) yield `\t${member}`;

@@ -41,7 +41,9 @@ describe('leases of sessions', () => {
             for (const { sessionId, attachment } of silent) {
               expect(overdueBy(sessionId)).toBeGreaterThanOrEqual(0);
               expect(attachment).toBe(znodes.session(sessionId)?.attachment);
-              znodes = znodes.withoutSession(sessionId, { zxid: 1, timeMs: 1 });
+              const editor = znodes.edit();
+              editor.endSession(sessionId, { zxid: 1, timeMs: 1 });
+              znodes = editor.finish();
             }
             for (const { id } of znodes.sessions()) expect(overdueBy(id)).toBeLessThan(LEASE_STEP_MS);
           }

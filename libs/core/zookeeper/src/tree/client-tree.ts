@@ -28,6 +28,8 @@ export class ClientTree implements ZnodeTree {
   readonly #configuredMount: KafkaMount;
   #mount: KafkaMount;
   #znodes = noZnodes;
+  /** The shared parents that were read since the last change: building one looks up all of Kafka's paths below it. */
+  readonly #sharedParents = new Map<string, Znode>();
 
   constructor(options: ClientTreeOptions) {
     this.#projected = new ProjectedTree(options);
@@ -59,10 +61,19 @@ export class ClientTree implements ZnodeTree {
 
   find(path: string): Znode | undefined {
     if (this.#mount.isReserved(path)) return this.#findProjected(path);
-    const own = this.#isStored(path) ? new ClientZnode(this.#znodes, path) : undefined;
-    if (!this.#mount.isSharedParent(path)) return own;
+    if (!this.#mount.isSharedParent(path)) return this.#findStored(path);
+    const shared = this.#sharedParents.get(path) ?? this.#sharedParent(path);
+    this.#sharedParents.set(path, shared);
+    return shared;
+  }
+
+  #findStored(path: string): Znode | undefined {
+    return this.#isStored(path) ? new ClientZnode(this.#znodes, path) : undefined;
+  }
+
+  #sharedParent(path: string): Znode {
     return sharedZnode({
-      own: own ?? this.#unstoredParent(path),
+      own: this.#findStored(path) ?? this.#unstoredParent(path),
       projected: this.#findProjected(path),
       shown: this.#mount
         .childrenOf(path)
@@ -87,6 +98,7 @@ export class ClientTree implements ZnodeTree {
 
   /** Takes in a batch of records. Events come after everything they tell of is there. */
   apply(applied: ProjectedChange, onEvent?: OnZnodeEvent): void {
+    this.#sharedParents.clear();
     this.#znodes = applied.image.znodes;
     this.#mount = this.#configuredMount.effectiveFor(this.#znodes);
     this.#projected.apply(applied, this.#mounted(onEvent));
@@ -99,6 +111,7 @@ export class ClientTree implements ZnodeTree {
 
   /** Takes in a change of leader. */
   applyLeaderChange(leaderChange: LeaderChangeInLog, onEvent?: OnZnodeEvent): void {
+    this.#sharedParents.clear();
     this.#projected.applyLeaderChange(leaderChange, this.#mounted(onEvent));
   }
 

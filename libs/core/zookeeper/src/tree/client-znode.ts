@@ -1,4 +1,4 @@
-import type { AclEntry, StoredZnode, ZnodesImage } from '@milena/metadata';
+import type { AclEntry, StoredZnode, ZnodeLookup } from '@milena/metadata';
 import { clientSessionId } from '../sessions/session-id';
 import { usageData } from './quota';
 import type { Znode, ZnodeHistory } from './znode';
@@ -9,7 +9,7 @@ export class ClientZnode implements Znode {
 
   /** `path` must be there. */
   constructor(
-    private readonly znodes: ZnodesImage,
+    private readonly znodes: ZnodeLookup,
     private readonly path: string,
   ) {
     this.#state = znodes.existing(path);

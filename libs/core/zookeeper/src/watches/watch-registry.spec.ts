@@ -19,6 +19,21 @@ describe('watches', () => {
     expect(registry.count).toBe(1);
   });
 
+  it('are counted and listed once per path, and can be removed in slices', () => {
+    const registry = new WatchRegistry<string>(PLENTY);
+    for (const kind of ['data', 'child'] as const) registry.tryAdd('ann', kind, '/a');
+    registry.tryAdd('ann', 'recursive', '/b');
+    registry.tryAdd('bob', 'child', '/a');
+    const listed = (groups: Iterable<readonly [string, Iterable<string>]>) =>
+      Array.from(groups, ([name, members]) => [name, ...members].join(' '));
+    expect(listed(registry.byPath())).toEqual(['/a ann bob', '/b ann']);
+    expect(listed(registry.byWatcher())).toEqual(['ann /a /b', 'bob /a']);
+    expect([registry.watcherCount, registry.pathCount, registry.count]).toEqual([2, 2, 4]);
+    expect([registry.forget('ann', 2), registry.count]).toEqual([false, 2]);
+    expect(registry.forget('ann', 2)).toBe(true);
+    expect([registry.watcherCount, registry.pathCount, registry.count]).toEqual([1, 1, 1]);
+  });
+
   it('are one per client, kind and path', () => {
     const registry = new WatchRegistry<string>(PLENTY);
     registry.tryAdd('ann', 'data', '/a');

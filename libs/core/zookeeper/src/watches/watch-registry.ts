@@ -40,17 +40,36 @@ export class WatchRegistry<Watcher> {
     return Object.values(this.#tables).reduce((sum, table) => sum + table.count, 0);
   }
 
-  /** Who watches a path, path by path; a watcher once, however many kinds of watches it has there. */
-  byPath(): ReadonlyMap<string, ReadonlySet<Watcher>> {
-    const watched = new Map<string, Set<Watcher>>();
-    for (const table of Object.values(this.#tables)) {
-      for (const [path, watchers] of table.byPath) {
-        const known = watched.get(path) ?? new Set();
-        watched.set(path, known);
-        for (const watcher of watchers) known.add(watcher);
+  /** Paths that have a watch of any kind. */
+  get pathCount(): number {
+    const tables = Object.values(this.#tables).sort((left, right) => right.byPath.size - left.byPath.size);
+    let count = tables[0]?.byPath.size ?? 0;
+    for (let index = 1; index < tables.length; index += 1) {
+      const larger = tables.slice(0, index);
+      for (const path of tables[index]?.byPath.keys() ?? []) {
+        if (!larger.some(({ byPath }) => byPath.has(path))) count += 1;
       }
     }
-    return watched;
+    return count;
+  }
+
+  /** Watchers that have a watch. */
+  get watcherCount(): number {
+    return this.#bytes.size;
+  }
+
+  /** Lazily lists each watched path with its watchers; a watcher appears once, however many kinds of watches it has there. */
+  *byPath(): Iterable<readonly [string, Iterable<Watcher>]> {
+    const tables = Object.values(this.#tables);
+    for (const path of distinct(tables.map(({ byPath }) => byPath.keys()))) {
+      yield [path, distinct(tables.map((table) => table.watchers(path)))];
+    }
+  }
+
+  /** Lazily lists each watcher with the paths that it watches. */
+  *byWatcher(): Iterable<readonly [Watcher, Iterable<string>]> {
+    const tables = Object.values(this.#tables);
+    for (const watcher of this.#bytes.keys()) yield [watcher, distinct(tables.map((table) => table.paths(watcher)))];
   }
 
   /** Sets a watch, or leaves the one that is there; false when it would be one too many. */
@@ -82,11 +101,18 @@ export class WatchRegistry<Watcher> {
     return removed;
   }
 
-  /** Forgets a watcher. */
-  forget(watcher: Watcher): void {
-    for (const table of Object.values(this.#tables)) table.forget(watcher);
-    this.#totalBytes -= this.#bytes.get(watcher) ?? 0;
-    this.#bytes.delete(watcher);
+  /** Removes the watches of a watcher, at most `countMax` of them. Returns whether none is left. */
+  forget(watcher: Watcher, countMax = Infinity): boolean {
+    let count = 0;
+    for (const table of Object.values(this.#tables)) {
+      for (const path of table.paths(watcher)) {
+        if (count === countMax) return false;
+        count += 1;
+        table.remove(watcher, path);
+        this.#charge(watcher, -cost(path));
+      }
+    }
+    return true;
   }
 
   /** Tells everybody who watches what happened, one event each and path at most; watches that fire once are gone then. */
@@ -122,6 +148,17 @@ export class WatchRegistry<Watcher> {
     const held = (this.#bytes.get(watcher) ?? 0) + bytes;
     if (held === 0) this.#bytes.delete(watcher);
     else this.#bytes.set(watcher, held);
+  }
+}
+
+function* distinct<Item>(lists: readonly Iterable<Item>[]): Iterable<Item> {
+  const seen = new Set<Item>();
+  for (const list of lists) {
+    for (const item of list) {
+      if (seen.has(item)) continue;
+      seen.add(item);
+      yield item;
+    }
   }
 }
 

@@ -22,6 +22,11 @@ export class WatchTable<Watcher> {
     return this.#byPath.get(path) ?? [];
   }
 
+  /** The paths that a watcher watches. */
+  paths(watcher: Watcher): Iterable<string> {
+    return this.#byWatcher.get(watcher) ?? [];
+  }
+
   /** Adds a watch that is not there. */
   add(watcher: Watcher, path: string): void {
     const watchers = this.#byPath.get(path) ?? new Set();
@@ -48,10 +53,5 @@ export class WatchTable<Watcher> {
     const watchers = [...this.watchers(path)];
     for (const watcher of watchers) this.remove(watcher, path);
     return watchers;
-  }
-
-  /** Removes all watches of a watcher. */
-  forget(watcher: Watcher): void {
-    for (const path of [...(this.#byWatcher.get(watcher) ?? [])]) this.remove(watcher, path);
   }
 }

@@ -24,6 +24,21 @@ export function isAllowed(
   return acl.some((entry) => (entry.permissions & bit) !== 0 && names(entry, identities));
 }
 
+/** `isAllowed` for the identities of one client. */
+export type AccessCheck = (acl: readonly AclEntry[], permission: keyof typeof PERMISSIONS) => boolean;
+
+/** Creates a check for one request or one batch of watch events. It evaluates each ACL once per permission. */
+export function createAccessCheck(identities: readonly ClientIdentity[]): AccessCheck {
+  const results = new Map<readonly AclEntry[], Partial<Record<keyof typeof PERMISSIONS, boolean>>>();
+  return (acl, permission) => {
+    // Most znodes have an ACL of their own with this one entry, which is quicker to evaluate than to remember.
+    if (acl.length === 1 && acl[0]?.scheme === 'world') return isAllowed(acl, permission, identities);
+    const known = results.get(acl) ?? {};
+    results.set(acl, known);
+    return (known[permission] ??= isAllowed(acl, permission, identities));
+  };
+}
+
 function names({ scheme, id }: AclEntry, identities: readonly ClientIdentity[]): boolean {
   if (scheme === 'world') return id === 'anyone';
   return identities.some((known) => {
@@ -42,10 +57,14 @@ export function keptAcl(
 ): readonly AclEntry[] | undefined {
   if (acl.length === 0 || acl.length > ENTRIES_MAX) return undefined;
   const kept = new Map<string, AclEntry>();
+  const expanded = new Set<number>();
   for (const entry of acl) {
+    if (entry.scheme === 'auth' && expanded.has(entry.permissions)) continue;
+    if (entry.scheme === 'auth') expanded.add(entry.permissions);
     const entries = entry.scheme === 'auth' ? authenticated(entry, identities) : [entry];
     if (entries.length === 0 || !entries.every((each) => isPossible(each, identities))) return undefined;
     for (const each of entries) kept.set(`${each.permissions} ${each.scheme} ${each.id}`, each);
+    if (kept.size > ENTRIES_MAX) return undefined;
   }
   return [...kept.values()];
 }

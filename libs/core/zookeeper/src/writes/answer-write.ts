@@ -35,9 +35,9 @@ export function answerWrite(draft: ZnodeDraft, request: ReadWrite['request'], co
     case 'createTtl':
     case 'delete':
     case 'setData':
-      return replyOf(decideStep(draft, request, context));
+      return replyOf(draft, decideStep(draft, request, context));
     case 'setAcl':
-      return replyOf(decideSetAcl(draft, request, context));
+      return replyOf(draft, decideSetAcl(draft, request, context));
     case 'multi':
       return answerMulti(draft, request, context);
     default:
@@ -45,7 +45,7 @@ export function answerWrite(draft: ZnodeDraft, request: ReadWrite['request'], co
   }
 }
 
-function replyOf(result: ReturnType<typeof decideStep> | ReturnType<typeof decideSetAcl>): Reply {
+function replyOf(draft: ZnodeDraft, result: ReturnType<typeof decideStep> | ReturnType<typeof decideSetAcl>): Reply {
   switch (result.step) {
     case 'create':
       return { kind: 'path', path: result.path };
@@ -55,6 +55,7 @@ function replyOf(result: ReturnType<typeof decideStep> | ReturnType<typeof decid
     case 'setAcl':
       return { kind: 'stat', stat: result.stat };
     case 'error':
+      draft.abort();
       return { kind: 'error', error: result.error === 'none' ? 'SystemError' : result.error };
     default:
       return { kind: 'nothing' };
@@ -67,13 +68,13 @@ function replyOf(result: ReturnType<typeof decideStep> | ReturnType<typeof decid
  */
 function answerMulti(draft: ZnodeDraft, { steps }: RequestOf<'multi'>, context: StepContext): Reply {
   const results: StepResult[] = [];
-  const attempt = draft.attempt();
   for (const step of steps) {
-    const result = decideStep(attempt, step, context);
+    const result = decideStep(draft, step, context);
     results.push(result);
-    if (result.step === 'error') return { kind: 'results', results: failedSteps(steps.length, results) };
+    if (result.step !== 'error') continue;
+    draft.abort();
+    return { kind: 'results', results: failedSteps(steps.length, results) };
   }
-  draft.adopt(attempt);
   return { kind: 'results', results };
 }
 

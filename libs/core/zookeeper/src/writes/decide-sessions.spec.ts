@@ -4,11 +4,11 @@ import { decideExpiry } from './decide-sessions';
 /** A session that carries so many ephemeral znodes. */
 function withOwner(before: ZnodesImage, sessionId: number, ephemerals: number): ZnodesImage {
   const znode = { kind: 'create', data: undefined, acl: [], lifetime: { sessionId } } as const;
-  let znodes = before.withSession(sessionId, { type: 'ZookeeperSessionRecord', timeoutMs: 1, attachment: 1 });
+  const editor = before.withSession(sessionId, { type: 'ZookeeperSessionRecord', timeoutMs: 1, attachment: 1 }).edit();
   for (let index = 0; index < ephemerals; index++) {
-    znodes = znodes.changed({ ...znode, path: `/${sessionId}-${index}` }, { zxid: 1, timeMs: 1 });
+    editor.change({ ...znode, path: `/${sessionId}-${index}` }, { zxid: 1, timeMs: 1 });
   }
-  return znodes;
+  return editor.finish();
 }
 
 describe('sessions that are silent', () => {

@@ -10,7 +10,7 @@ import { isZnodePath } from '../tree/znode-path';
 import { ClientZnode } from '../tree/client-znode';
 import { exceedsQuota } from '../tree/quota';
 import { znodeStat } from '../tree/znode';
-import { isAllowed, keptAcl } from './access';
+import { keptAcl, type AccessCheck } from './access';
 import type { ZnodeDraft } from './znode-draft';
 
 /** Most milliseconds a time to live may have: ZooKeeper keeps it in five bytes. */
@@ -26,6 +26,7 @@ const BUILT_IN: readonly string[] = ['/', '/zookeeper', '/zookeeper/quota'];
 export interface StepContext {
   readonly sessionId: number;
   readonly identities: readonly ClientIdentity[];
+  readonly isAllowed: AccessCheck;
   /** Where the client's shim shows Kafka's metadata. */
   readonly mount: KafkaMount;
   /** Whether a change beyond a hard quota fails. */
@@ -44,31 +45,20 @@ function refused(error: ZookeeperError): RefusedStep {
 
 /** Carries out one step on a draft, or says why not; the checks come in ZooKeeper's order. */
 export function decideStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
-  return withSharedParents(draft, step.path, context, (prepared) => applyStep(prepared, step, context));
+  return storeSharedParents(draft, step.path, context) ?? applyStep(draft, step, context);
 }
 
-/**
- * Stores the shared parents on a path that are not stored yet, then runs `decide`. A rejected step stores none of them.
- */
-function withSharedParents<Result extends { readonly step: string }>(
-  draft: ZnodeDraft,
-  path: string,
-  { mount }: StepContext,
-  decide: (draft: ZnodeDraft) => Result | RefusedStep,
-): Result | RefusedStep {
-  const missing = mount.sharedParentsOn(path).filter((each) => draft.znodes.znode(each) === undefined);
-  if (missing.length === 0) return decide(draft);
-  const attempt = draft.attempt();
-  for (const each of missing) {
-    const parent = attempt.znodes.existing(parentPath(each) ?? '/');
+/** Stores the shared parents on a path that are not stored yet. Returns an error if one cannot be stored. */
+function storeSharedParents(draft: ZnodeDraft, path: string, { mount }: StepContext): RefusedStep | undefined {
+  for (const each of mount.sharedParentsOn(path)) {
+    if (draft.znodes.znode(each) !== undefined) continue;
+    const parent = draft.znodes.existing(parentPath(each) ?? '/');
     if (parent.lifetime.sessionId !== undefined) return refused('NoChildrenForEphemerals');
-    const acl = sharedParentAcl(attempt.znodes, each);
-    if (!attempt.make({ kind: 'create', path: each, data: undefined, acl, lifetime: {} }))
+    const acl = sharedParentAcl(draft.znodes, each);
+    if (!draft.make({ kind: 'create', path: each, data: undefined, acl, lifetime: {} }))
       return refused('QuotaExceeded');
   }
-  const result = decide(attempt);
-  if (result.step !== 'error') draft.adopt(attempt);
-  return result;
+  return undefined;
 }
 
 function applyStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
@@ -100,7 +90,7 @@ function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext)
   if (context.mount.isReserved(parentName)) return refused('NoAuth');
   const parent = draft.znodes.znode(parentName);
   if (parent === undefined) return refused('NoNode');
-  if (!isAllowed(parent.acl, 'create', context.identities)) return refused('NoAuth');
+  if (!context.isAllowed(parent.acl, 'create')) return refused('NoAuth');
   const path = isSequential(request.flags) ? `${request.path}${sequenceText(parent.childrenCreated)}` : request.path;
   if (!isZnodePath(path) || path.split('/').length - 1 > DEPTH_MAX) return refused('BadArguments');
   if (context.mount.isReserved(path)) return refused('NoAuth');
@@ -118,7 +108,7 @@ function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext)
 }
 
 function hasRoomForEphemeral({ znodes }: ZnodeDraft, sessionId: number): boolean {
-  return (znodes.session(sessionId)?.ephemerals.size ?? 0) < EPHEMERALS_MAX;
+  return znodes.ephemeralCountOf(sessionId) < EPHEMERALS_MAX;
 }
 
 /** What the flags say; undefined when they say nothing that can be. Whether it is a container the operation alone says. */
@@ -152,7 +142,7 @@ function remove(
   if (context.mount.isReserved(path)) return refused('NoAuth');
   const parent = draft.znodes.znode(parentPath(path) ?? '/');
   if (parent === undefined) return refused('NoNode');
-  if (!isAllowed(parent.acl, 'delete', context.identities)) return refused('NoAuth');
+  if (!context.isAllowed(parent.acl, 'delete')) return refused('NoAuth');
   const znode = draft.znodes.znode(path);
   if (znode === undefined) return refused('NoNode');
   if (!isVersion(version, znode.version)) return refused('BadVersion');
@@ -186,7 +176,7 @@ type SetAclResult = { readonly step: 'setAcl'; readonly stat: ZnodeStat } | Refu
 
 /** Replaces the access control list of a znode. */
 export function decideSetAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
-  return withSharedParents(draft, request.path, context, (prepared) => setAcl(prepared, request, context));
+  return storeSharedParents(draft, request.path, context) ?? setAcl(draft, request, context);
 }
 
 function setAcl(draft: ZnodeDraft, request: RequestOf<'setAcl'>, context: StepContext): SetAclResult {
@@ -204,13 +194,13 @@ function existing(
   draft: ZnodeDraft,
   path: string,
   permission: 'read' | 'write' | 'admin',
-  { identities, mount }: StepContext,
+  { isAllowed, mount }: StepContext,
 ): StoredZnode | RefusedStep {
   if (!isZnodePath(path)) return refused('BadArguments');
   if (mount.isReserved(path)) return refused('NoAuth');
   const znode = draft.znodes.znode(path);
   if (znode === undefined) return refused('NoNode');
-  return isAllowed(znode.acl, permission, identities) ? znode : refused('NoAuth');
+  return isAllowed(znode.acl, permission) ? znode : refused('NoAuth');
 }
 
 function statOf({ znodes }: ZnodeDraft, path: string): ZnodeStat {

@@ -1,6 +1,7 @@
 import type { MetadataRecord, ZnodesImage } from '@milena/metadata';
 import { KafkaMount } from '../projection/kafka-mount';
 import { encodeReply, type Reply } from '../protocol/reply';
+import { createAccessCheck } from './access';
 import { answerWrite, readWrite, type ReadWrite } from './answer-write';
 import type { StepContext } from './decide-step';
 import { settledReply } from './settled-reply';
@@ -85,12 +86,20 @@ interface DecidedClient {
 class WritesDraft {
   readonly records: MetadataRecord[] = [];
   #changeBytes = 0;
+  /** Applies the last record to `image`. Only a further request needs that, so a large last one is spared the work. */
+  #applyLast: (() => ZnodesImage) | undefined;
 
   constructor(
-    private znodes: ZnodesImage,
+    private image: ZnodesImage,
     private readonly timeMs: number,
     private readonly limits: DraftRoom,
   ) {}
+
+  private get znodes(): ZnodesImage {
+    this.image = this.#applyLast?.() ?? this.image;
+    this.#applyLast = undefined;
+    return this.image;
+  }
 
   /** What the records take in the log at most. */
   get changeBytes(): number {
@@ -105,11 +114,14 @@ class WritesDraft {
     const state = sessionState(this.znodes, session);
     if (state !== 'live') return { sessionState: state, replies: [] };
     const { sessionId } = session;
+    const isAllowed = createAccessCheck(identities);
     const replies: DecidedClient['replies'][number][] = [];
     for (const packet of packets) {
       const { xid, request } = readWrite(packet);
       const isEnd = request?.operation === 'closeSession';
-      const reply = isEnd ? this.#end(sessionId) : this.#transact(request, { sessionId, identities, ...rules });
+      const reply = isEnd
+        ? this.#end(sessionId)
+        : this.#transact(request, { sessionId, identities, isAllowed, ...rules });
       replies.push({ xid, zxid: provisionalZxid(this.records.length), reply });
       if (isEnd) break;
     }
@@ -122,14 +134,18 @@ class WritesDraft {
     const reply = answerWrite(draft, request, context);
     if (draft.changes.length > 0) {
       this.records.push({ type: 'ZnodeTransactionRecord', timeMs: this.timeMs, changes: draft.changes });
-      this.znodes = draft.znodes;
+      this.#applyLast = () => draft.znodes.finish();
       this.#changeBytes += draft.changeBytes;
     }
     return reply;
   }
 
   #end(sessionId: number): Reply {
-    this.znodes = this.znodes.withoutSession(sessionId, this.#nextMoment());
+    const [editor, moment] = [this.znodes.edit(), this.#nextMoment()];
+    this.#applyLast = () => {
+      editor.endSession(sessionId, moment);
+      return editor.finish();
+    };
     this.records.push({ type: 'EndZookeeperSessionRecord', sessionId });
     return { kind: 'nothing' };
   }

@@ -82,6 +82,26 @@ describe('much of everything', () => {
     expect(replyText(replies.at(-1)!, ['create'])[0]).toMatch('BadArguments');
   });
 
+  it('an ACL has at most 1,000 entries after `auth` is expanded', () => {
+    const writer = new Writer(['a', 'b'].map((name) => ({ scheme: 'digest', user: `${name}:x` })));
+    const acl = (length: number) =>
+      Array.from({ length }, (_, permissions) => ({ permissions, scheme: 'auth', id: '' }));
+    const { replies } = writer.write(
+      [500, 501].map((length) => createPacket(`/${length}`, Buffer.alloc(0), acl(length))),
+    );
+    expect(replies.map((reply) => replyText(reply, ['create'])[0])).toEqual([
+      '/500, zxid 2',
+      expect.stringMatching('InvalidACL'),
+    ]);
+  });
+
+  it('the entries of an ACL count towards the size of the tree', () => {
+    const writer = new Writer();
+    const acl = Array.from({ length: 1_000 }, (_, permissions) => ({ permissions, scheme: 'ip', id: '::' }));
+    writer.write([createPacket('/guarded', Buffer.alloc(0), acl)]);
+    expect(writer.log.image.znodes.sizeInBytes).toBeGreaterThan(100_000);
+  });
+
   it('what `auth` stands for is not put on the log without bound', () => {
     const identities = Array.from({ length: 16 }, (_, index) => ({
       scheme: 'digest',

@@ -1,4 +1,4 @@
-import type { ZnodeChange, ZnodesImage } from '@milena/metadata';
+import type { ZnodeChange, ZnodesEditor, ZnodesImage } from '@milena/metadata';
 
 /** From here on a zxid is a place in a decision, and not yet one in the log. */
 const PROVISIONAL = 2 ** 52;
@@ -23,17 +23,16 @@ export interface DraftRoom {
 
 /** Changes that are being decided, on top of what is there: each sees those before it. */
 export class ZnodeDraft {
+  readonly znodes: ZnodesEditor<ZnodesImage>;
   readonly #changes: ZnodeChange[] = [];
   #changeBytes = 0;
 
   constructor(
-    private image: ZnodesImage,
+    image: ZnodesImage,
     private readonly moment: { readonly zxid: number; readonly timeMs: number },
     private readonly room: DraftRoom,
-  ) {}
-
-  get znodes(): ZnodesImage {
-    return this.image;
+  ) {
+    this.znodes = image.edit();
   }
 
   get changes(): readonly ZnodeChange[] {
@@ -45,27 +44,20 @@ export class ZnodeDraft {
     return this.#changeBytes;
   }
 
-  /** A draft of its own on top of this one, to be adopted when all of it may be done. */
-  attempt(): ZnodeDraft {
-    const changeBytesMax = this.room.changeBytesMax - this.#changeBytes;
-    return new ZnodeDraft(this.image, this.moment, { ...this.room, changeBytesMax });
+  /** Discards all changes, because the request has failed. The draft must not be used afterwards. */
+  abort(): void {
+    this.#changes.length = 0;
   }
 
-  adopt({ znodes, changes, changeBytes }: ZnodeDraft): void {
-    this.image = znodes;
-    for (const change of changes) this.#changes.push(change);
-    this.#changeBytes += changeBytes;
-  }
-
-  /** Makes a change if there is room for it; otherwise says false, and all is as it was. */
+  /** Makes a change. Returns false if the change exceeds a limit; the caller must then abort the draft. */
   make(change: ZnodeChange): boolean {
     const { sizeInBytesMax, changeBytesMax } = this.room;
     const changeBytes = this.#changeBytes + bytesOf(change);
-    const next = this.image.changed(change, this.moment);
+    const sizeBefore = this.znodes.sizeInBytes;
+    this.znodes.change(change, this.moment);
     // What takes nothing more is allowed where there is no room: how else would there be any again?
-    const isTooMuch = next.sizeInBytes > Math.max(sizeInBytesMax, this.image.sizeInBytes);
+    const isTooMuch = this.znodes.sizeInBytes > Math.max(sizeInBytesMax, sizeBefore);
     if (isTooMuch || changeBytes > changeBytesMax) return false;
-    this.image = next;
     this.#changes.push(change);
     this.#changeBytes = changeBytes;
     return true;
