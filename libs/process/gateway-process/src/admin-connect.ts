@@ -10,7 +10,7 @@ import {
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
 import type { UniversalHandler, UniversalServerResponse } from '@connectrpc/connect/protocol';
 import { codeToHttpStatus, errorToJsonBytes } from '@connectrpc/connect/protocol-connect';
-import type { GatewayServer } from '@milena/gateway-server';
+import { REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
 import { errorInfo, type Failure } from '@milena/model';
 import { statusOf, type CallContext, type Logger, type Platform } from '@milena/platform';
 import {
@@ -28,8 +28,6 @@ import { adminCaller } from './identify-callers';
 
 type Method = GatewayServer['methods'][number];
 
-/** Longest request body that is read. */
-const BODY_BYTES_MAX = 1024 * 1024;
 /** Longest time a caller may ask for. */
 const TIMEOUT_MS_MAX = 60_000;
 /** Calls that are read and answered at one time: together with the limit of a body this bounds what they may hold. */
@@ -61,7 +59,7 @@ export function createAdminConnect(
     grpcWeb: false,
     // Nothing is decompressed: a short body could become a long one.
     acceptCompression: [],
-    readMaxBytes: BODY_BYTES_MAX,
+    readMaxBytes: REQUEST_BYTES_MAX,
     maxTimeoutMs: TIMEOUT_MS_MAX,
     // A misspelt field must not be a request for something else; answers have the same shape whatever their values are.
     jsonOptions: { ignoreUnknownFields: false, alwaysEmitImplicit: true },

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
-import { createGatewayServer, type GatewayServer } from '@milena/gateway-server';
+import { createGatewayServer, REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
 import { AllowedHosts, NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
@@ -26,8 +26,6 @@ const WHOLE_SERVER = '';
 const HEALTH_INTERVAL_MS = 50;
 /** How long calls under way may take to be answered at the end. */
 const DRAIN_MS = 300;
-/** Of a gRPC request: the worst of that size takes half a second to decode. */
-const MESSAGE_BYTES_MAX = 1024 * 1024;
 /** The most connections of each listener, whatever `max.connections` is. */
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
@@ -117,7 +115,7 @@ class RunningGateway implements GatewayProcess {
       admission: admission('GRPC'),
       identify: identifyCallers(this.#gateway, security, 'GRPC'),
       checkHeaders: (headers) => hosts.grpc.rejection(headers),
-      maxReceiveBytes: MESSAGE_BYTES_MAX,
+      maxReceiveBytes: REQUEST_BYTES_MAX,
       startsTraces: true,
       health: this.#health,
     });

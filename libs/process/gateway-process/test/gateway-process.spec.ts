@@ -262,7 +262,7 @@ describe('a gateway process', () => {
     ['a misspelt field', '{"nam":"topics/orders"}', 'application/json', 400, 'INVALID_REQUEST'],
     [
       'a body beyond the limit',
-      JSON.stringify({ name: 'x'.repeat(1024 * 1024) }),
+      JSON.stringify({ name: 'x'.repeat(128 * 1024) }),
       'application/json',
       429,
       'MESSAGE_TOO_LARGE',

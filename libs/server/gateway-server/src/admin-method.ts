@@ -2,6 +2,7 @@ import type { DescMessage, DescMethod, DescService, MessageInitShape, MessageSha
 import { invariant, type Result } from '@milena/model';
 import type { TraceContext } from '@milena/platform';
 import type { Access } from '@milena/security';
+import { tooManyElements } from './request-limits';
 
 /** Who calls. */
 export interface AdminCaller {
@@ -57,7 +58,10 @@ export function adminMethods<S extends AdminServiceDescriptor>(
     invariant(isUnary(method), 'the admin API has unary methods only', { service: service.typeName, name });
     // The descriptor's types and its values say the same; only the compiler cannot see it.
     const answer = handlers[name as keyof S['method']] as unknown as AdminMethod['answer'];
-    return { method, answer: (request, call) => answer(request, call) };
+    return {
+      method,
+      answer: async (request, call) => tooManyElements(method.input, request) ?? (await answer(request, call)),
+    };
   });
 }
 

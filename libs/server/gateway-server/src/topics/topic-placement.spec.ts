@@ -84,6 +84,16 @@ describe('TopicService, placing', () => {
     });
   });
 
+  it('rejects more than 10,000 elements in a repeated field, and names the field', async () => {
+    const scene = await GatewayScene.with(orders);
+    const partitionIndexes = Array<number>(10_001).fill(0);
+    const { failure: failed } = await scene.call('TopicService/CancelReassignments', { name, partitionIndexes });
+    expect(failed).toMatchObject({
+      code: 'INVALID_REQUEST',
+      message: 'partition_indexes: has 10001 elements; send at most 10000 in one request',
+    });
+  });
+
   it('cancels what is on the move in a topic, and nothing when nothing is', async () => {
     const scene = await GatewayScene.with(orders);
     expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({});
