@@ -88,13 +88,13 @@ function applyChange(
     return failure('INVALID_CONFIG', `cannot ${operation} to ${name}, which is not a list`).error;
   const before = items(after.get(name) ?? rules.inherited(name) ?? '');
   // With what is empty in it, so that whoever appends nothing hears of it.
-  const named = value.split(',').map((item) => item.trim());
+  const named = new Set(value.split(',').map((item) => item.trim()));
   switch (operation) {
     case 'APPEND':
       after.set(name, [...new Set([...before, ...named])].join(','));
       return undefined;
     case 'SUBTRACT':
-      after.set(name, before.filter((item) => !named.includes(item)).join(','));
+      after.set(name, before.filter((item) => !named.has(item)).join(','));
       return undefined;
     default:
       return unreachable(operation);
