@@ -1,0 +1,243 @@
+// The most expensive known request of each admin RPC, of health and reflection, and of the RPCs between nodes.
+import { once } from 'node:events';
+import { connect } from 'node:http2';
+import { connect as connectTcp } from 'node:net';
+import { gzipSync } from 'node:zlib';
+import { createFileRegistry, fromBinary, fromJson, toBinary } from '@bufbuild/protobuf';
+import { FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { loadSource } from '../../../generate/load-source.mjs';
+import { adminPackage } from '../clients/admin-callers.mjs';
+import { expect, until } from '../process.mjs';
+
+const KIB = 1024;
+/** Slightly less than the gateway's limit. */
+const adminBytes = 127 * KIB;
+const partitionCount = 10_000;
+/** For the exceptions of docs/request-costs.md: a request that takes about 100 ms, and one that opens or deletes many logs. */
+const largeRequest = { allowedMs: 250 };
+const manyLogs = { allowedMs: 1_500, tries: 1 };
+const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));
+
+/** Sends one message on a new connection and returns the gRPC status code and message. */
+function call(address, path, message, { isCompressed = false } = {}) {
+  const prefix = Buffer.from([isCompressed ? 1 : 0, 0, 0, 0, 0]);
+  prefix.writeUInt32BE(message.length, 1);
+  const session = connect(`http://${address}`);
+  const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
+  return new Promise((resolve, reject) => {
+    const stream = session.request({ ...headers, ...(isCompressed && { 'grpc-encoding': 'gzip' }) });
+    const onHeaders = (received) => {
+      if (received['grpc-status'] === undefined) return;
+      resolve({ code: Number(received['grpc-status']), message: decodeURIComponent(received['grpc-message'] ?? '') });
+    };
+    session.on('error', reject);
+    stream.on('response', onHeaders).on('trailers', onHeaders).on('error', reject);
+    stream.on('close', () => reject(new Error(`${path} ended without a status`)));
+    // Health/Watch sends no status for as long as it watches.
+    stream.on('data', () => path.endsWith('/Watch') && resolve({ code: 0, message: '' }));
+    stream.end(Buffer.concat([prefix, message]));
+  }).finally(() => session.destroy());
+}
+
+/** Empty elements of one field, two bytes each: the most objects that a decoder can be made to allocate. */
+const emptyElements = (fieldNumber, bytes) => Buffer.alloc(bytes, Buffer.from([(fieldNumber << 3) | 2, 0]));
+const UNKNOWN_FIELD = 15;
+
+/** Sends FindCoordinator v0 for the group `g`, which makes the broker create `__consumer_offsets`. Returns whether it exists. */
+async function findCoordinator(bootstrap) {
+  const [host, port] = bootstrap.split(':');
+  const socket = connectTcp({ host, port: Number(port) });
+  socket.write(Buffer.from('0000000d000a000000000001ffff000167', 'hex'));
+  const [response] = await once(socket, 'data').finally(() => socket.destroy());
+  return response.readInt16BE(8) === 0;
+}
+
+/** Returns the methods of the admin API, by `Service/Method`. */
+export async function adminMethods() {
+  const { DESCRIPTOR_SET } = await loadSource('libs/format/proto/src/gen/descriptor-set.ts');
+  const registry = createFileRegistry(fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64')));
+  const services = [...registry].filter(({ typeName }) => typeName.startsWith(`${adminPackage}.`));
+  const methods = services.flatMap((service) => (service.kind === 'service' ? service.methods : []));
+  return new Map(methods.map((method) => [`${method.parent.name}/${method.name}`, method]));
+}
+
+/** Returns the requests, which must be sent in order. */
+export function grpcRequests(cluster, methods) {
+  const listener = (role, name) => cluster.listener(role, cluster.ids(role)[0], name);
+  const gateway = listener('gateway', 'GRPC');
+  const [brokerId] = cluster.ids('broker');
+  const OK = 0;
+  const INVALID_ARGUMENT = 3;
+  const NOT_FOUND = 5;
+  const FAILED_PRECONDITION = 9;
+
+  async function sendAdmin(api, json, expectedCode = OK) {
+    const { input } = methods.get(api);
+    const status = await call(gateway, `/${adminPackage}.${api}`, toBinary(input, fromJson(input, json)));
+    expect(status.code === expectedCode, `status ${status.code}: ${status.message.slice(0, 300)}`);
+  }
+  const admin = (api, request, json, { code = OK, ...more } = /** @type {Record<string, any>} */ ({})) => ({
+    api,
+    request,
+    send: () => sendAdmin(api, json, code),
+    ...more,
+  });
+  const long = 'x'.repeat(adminBytes - KIB);
+  const name = 'topics/large';
+  const group = 'groups/large';
+  const pageSize = 1_000;
+  const partitionIndexes = times(partitionCount, (index) => index);
+  const assignments = times(partitionCount, () => ({ brokerIds: [brokerId] }));
+  const placements = times(partitionCount, (index) => ({ index, brokerIds: [brokerId] }));
+  const replicas = (brokerIdOfAll) => times(12_000, (index) => `${index}:${brokerIdOfAll}`).join(',');
+  const throttled = (operation, value) => ({
+    name: 'topics/small',
+    alterations: [{ key: 'leader.replication.throttled.replicas', operation, value }],
+  });
+  const acl = { resourceType: 'TOPIC', resourceName: 'x'.repeat(1_900), principal: 'User:alice', operation: 'READ' };
+  const voter = { nodeId: cluster.ids('controller')[0], directoryId: 'AAAAAAAAAAAAAAAAAAAAew' };
+  const offsets = { name: group, topic: name, partitionIndexes };
+  const all = '10,000 partitions';
+  const page = 'page of 1,000';
+
+  const bomb = gzipSync(emptyElements(UNKNOWN_FIELD, 4_000 * KIB));
+  const gatewayBomb = gzipSync(emptyElements(UNKNOWN_FIELD, adminBytes));
+  const unauthenticated = (api, path) => ({
+    api,
+    request: 'gzip of 2 million unknown fields, to every service',
+    async send() {
+      await call(gateway, path, gatewayBomb, { isCompressed: true });
+      for (const address of [
+        listener('controller', 'CONTROLLER'),
+        listener('zookeeper', 'GRPC'),
+        listener('broker', 'INTERNAL'),
+      ])
+        await call(address, path, bomb, { isCompressed: true });
+    },
+  });
+
+  const betweenNodes = (api, address, method, fieldNumber) => ({
+    api,
+    request: '256 KiB of empty elements',
+    send: () => call(address, `/milena.${method}`, emptyElements(fieldNumber, 256 * KIB)),
+    allowedMs: 2_000,
+    tries: 1,
+  });
+
+  return [
+    unauthenticated('Health/Check', '/grpc.health.v1.Health/Check'),
+    unauthenticated('Health/List', '/grpc.health.v1.Health/List'),
+    unauthenticated('Health/Watch', '/grpc.health.v1.Health/Watch'),
+    unauthenticated('ServerReflection', '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo'),
+    ...[adminBytes, 1_000 * KIB].flatMap((bytes) => [
+      {
+        api: 'any admin RPC',
+        request: `${bytes / KIB} KiB of empty elements, gRPC`,
+        send: () => call(gateway, `/${adminPackage}.TopicService/ReassignPartitions`, emptyElements(2, bytes)),
+        ...(bytes === adminBytes && largeRequest),
+      },
+      {
+        api: 'any admin RPC',
+        request: `${bytes / KIB} KiB of empty elements, JSON`,
+        send: () =>
+          fetch(`http://${listener('gateway', 'HTTP')}/${adminPackage}.TopicService/ReassignPartitions`, {
+            method: 'POST',
+            headers: { 'content-type': 'application/json' },
+            body: JSON.stringify({ name, placements: times(bytes / 3, () => ({})) }),
+          }).then((response) => response.text()),
+        ...(bytes === adminBytes && largeRequest),
+      },
+    ]),
+    admin(
+      'TopicService/UpdateTopicConfigs',
+      'SUBTRACT of 12,000 list items',
+      throttled('OPERATION_SUBTRACT', replicas(2)),
+      {
+        async prepare(attempt) {
+          if (attempt > 0) return;
+          await until('a group coordinator', 30_000, () => findCoordinator(cluster.bootstrap));
+          await sendAdmin('TopicService/CreateTopic', { topic: { name: 'topics/small' } });
+          await sendAdmin('TopicService/UpdateTopicConfigs', throttled('OPERATION_SET', replicas(1)));
+        },
+      },
+    ),
+    admin('TopicService/GetTopicConfig', 'value of 85 kB', {
+      name: 'topics/small/configs/leader.replication.throttled.replicas',
+    }),
+    admin('TopicService/ListTopicConfigs', page, { parent: 'topics/small', pageSize }),
+    admin('TopicService/AddPartitions', `${all}, validation only`, {
+      name: 'topics/small',
+      partitionCount,
+      validateOnly: true,
+    }),
+    admin('TopicService/CreateTopic', all, { topic: { name }, assignments }, manyLogs),
+    admin('TopicService/GetTopic', all, { name }),
+    admin('TopicService/ListTopics', page, { pageSize }),
+    admin('TopicService/ListPartitions', `${page}, with logs`, { parent: name, pageSize, includeLogs: true }),
+    admin('TopicService/ReassignPartitions', all, { name, placements }, largeRequest),
+    admin('TopicService/ListReassignments', all, { parent: 'topics/-', pageSize }),
+    admin('TopicService/CancelReassignments', all, { name, partitionIndexes }, { code: FAILED_PRECONDITION }),
+    admin('TopicService/ElectLeaders', all, { name, electionType: 'ELECTION_TYPE_PREFERRED' }),
+    admin(
+      'TopicService/ElectLeaders',
+      '120,000 partition indexes',
+      {
+        name,
+        electionType: 'ELECTION_TYPE_PREFERRED',
+        partitionIndexes: times(120_000, (index) => index % 128),
+      },
+      { code: INVALID_ARGUMENT },
+    ),
+    admin('GroupService/ResetGroupOffsets', all, { ...offsets, offset: '0' }, largeRequest),
+    admin('GroupService/ListGroupOffsets', page, { parent: group, pageSize }),
+    admin('GroupService/GetGroup', 'offsets of 10,000 partitions', { name: group }),
+    admin('GroupService/ListGroups', '10,000 states', { states: times(10_000, () => 'GROUP_STATE_EMPTY') }),
+    admin('GroupService/DeleteGroupOffsets', all, offsets, {
+      prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, offset: '0' }),
+    }),
+    admin(
+      'GroupService/DeleteGroup',
+      'offsets of 10,000 partitions',
+      { name: group },
+      {
+        prepare: () => sendAdmin('GroupService/ResetGroupOffsets', { ...offsets, offset: '0' }),
+      },
+    ),
+    admin('BrokerService/ListBrokers', all, { pageSize }),
+    admin('BrokerService/GetBroker', all, { name: `brokers/${brokerId}` }),
+    admin('BrokerService/ListReplicaLogs', page, { parent: `brokers/${brokerId}`, pageSize }),
+    admin('BrokerService/UnregisterBroker', `${all}, validation only`, {
+      name: `brokers/${brokerId}`,
+      validateOnly: true,
+    }),
+    admin('ClusterService/GetCluster', all, {}),
+    admin('ClusterService/GetClusterHealth', all, {}),
+    admin('ClusterService/ListFeatures', page, { pageSize }),
+    admin('ClusterService/GetFeature', 'name of 126 KiB', { name: `features/${long}` }, { code: INVALID_ARGUMENT }),
+    admin(
+      'ClusterService/UpdateFeature',
+      'name of 126 KiB',
+      { name: `features/${long}`, level: 1 },
+      { code: INVALID_ARGUMENT },
+    ),
+    admin('QuorumService/GetQuorum', 'no parameters', {}),
+    admin('QuorumService/AddVoter', 'host of 126 KiB', { ...voter, host: long, port: 9 }, { code: INVALID_ARGUMENT }),
+    admin('QuorumService/RemoveVoter', 'unknown voter', voter, { code: NOT_FOUND }),
+    admin('AclService/CreateAcl', 'name of 1,900 characters', { acl }),
+    admin('AclService/ListAcls', page, { pageSize }),
+    admin('AclService/DeleteAcl', 'name of 1,900 characters', { acl }),
+    admin('TopicService/DeleteTopic', all, { name }, manyLogs),
+    betweenNodes(
+      'ControllerService',
+      listener('controller', 'CONTROLLER'),
+      'controller.v1.ControllerService/DeleteTopics',
+      2,
+    ),
+    betweenNodes(
+      'BrokerAdminService',
+      listener('broker', 'INTERNAL'),
+      'broker.v1.BrokerAdminService/DescribeReplicaLogs',
+      1,
+    ),
+  ];
+}

@@ -1,0 +1,86 @@
+import { loadSource } from '../../generate/load-source.mjs';
+import { startCluster } from '../harness/cluster.mjs';
+import { createStallMeter, stallLimitMs, stallTable } from '../harness/event-loop-stalls.mjs';
+import { adminMethods, grpcRequests } from '../harness/expensive-requests/grpc-requests.mjs';
+import { zookeeperRequests } from '../harness/expensive-requests/zookeeper-requests.mjs';
+import { expect, median } from '../harness/process.mjs';
+
+export const title = 'no ZooKeeper or admin request holds an event loop for longer than docs/request-costs.md allows';
+export const needs = [];
+export const tier = 'rotation';
+export const timeoutMs = 300_000;
+export const covers = [
+  'libs/core/zookeeper/',
+  'libs/server/zookeeper-server/',
+  'libs/server/gateway-server/',
+  'libs/adapter/rpc/',
+  'proto/milena/admin/',
+];
+export const isAlone = true;
+
+const settings = [
+  'zookeeper.max.session.timeout.ms=600000',
+  'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users=User:ANONYMOUS',
+  'offsets.topic.num.partitions=1',
+];
+
+/** CPU time of the workload in `slowdown` on the machine that docs/request-costs.md was measured on. */
+const referenceMs = 40;
+
+/** How many times slower this machine is than the reference; at least 1. The limits grow by that factor. */
+function slowdown() {
+  const timesMs = Array.from({ length: 5 }, () => {
+    const before = process.threadCpuUsage();
+    const objects = new Map();
+    for (let index = 0; index < 100_000; index++) objects.set(`/${index}`, { index });
+    const { user, system } = process.threadCpuUsage(before);
+    return (user + system) / 1000;
+  });
+  return Math.max(1, median(timesMs) / referenceMs);
+}
+
+/**
+ * Measures the requests in order and prints their table. Returns a line for each request that exceeds its limit: 100 ms, or
+ * the `allowedMs` of a request that docs/request-costs.md lists as an exception.
+ */
+async function measureAll({ meter, cluster, note }, apis, requests) {
+  const missing = apis.filter((api) => !requests.some((each) => each.api === api));
+  expect(missing.length === 0, `add the most expensive request of: ${missing.join(', ')}`);
+  const factor = slowdown();
+  const rows = [];
+  for (const request of requests) {
+    const measured = await meter.measure(cluster, { ...request, limitMs: stallLimitMs * factor }).catch((error) => {
+      throw new Error(`${request.api} (${request.request}): ${error.message}\n${cluster.recentLog()}`);
+    });
+    rows.push({ ...request, ...measured, limitMs: Math.round((request.allowedMs ?? stallLimitMs) * factor) });
+  }
+  note(`limits are multiplied by ${factor.toFixed(1)} for the speed of this machine`);
+  for (const line of stallTable(rows).split('\n')) note(line);
+  return rows
+    .filter(({ stallMs, limitMs }) => stallMs > limitMs)
+    .map(({ api, request, stallMs, limitMs }) => `${api} (${request}): ${Math.ceil(stallMs)} ms, limit ${limitMs} ms`);
+}
+
+export async function run(note) {
+  const { OPERATION_IDS } = await loadSource('libs/core/zookeeper/src/protocol/operation.ts');
+  const { ANSWERED } = await loadSource('libs/core/zookeeper/src/protocol/four-letter-word.ts');
+  const methods = await adminMethods();
+  const meter = createStallMeter();
+  let cluster, zookeeper;
+  try {
+    // With two shims, `milena dev` runs every service in a process of its own.
+    cluster = await startCluster({ controllers: 1, brokers: 1, gateways: 1, shims: 2, set: settings, env: meter.env });
+    const context = { meter, cluster, note };
+    zookeeper = await zookeeperRequests(cluster.listener('zookeeper', cluster.ids('zookeeper')[0], 'ZOOKEEPER'));
+    const tooLong = [
+      ...(await measureAll(context, [...Object.keys(OPERATION_IDS), ...ANSWERED], zookeeper.requests)),
+      ...(await measureAll(context, [...methods.keys()], grpcRequests(cluster, methods))),
+    ];
+    expect(tooLong.length === 0, `requests hold an event loop for too long:\n${tooLong.join('\n')}`);
+  } finally {
+    zookeeper?.close();
+    await cluster?.stop();
+    meter.close();
+  }
+}
