@@ -20,6 +20,8 @@ export const isAlone = true;
 
 const settings = [
   'zookeeper.max.session.timeout.ms=600000',
+  'zookeeper.4lw.commands.whitelist=*',
+  'zookeeper.enforce.quota=true',
   'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users=User:ANONYMOUS',
   'offsets.topic.num.partitions=1',
