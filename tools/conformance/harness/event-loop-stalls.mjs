@@ -32,6 +32,7 @@ export function createStallMeter() {
 
   return {
     env: { NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import=${probe.href}`.trim() },
+    takeLongest,
 
     /**
      * Returns the longest stall that `send` causes in any process, and the role of that process. Garbage collection and

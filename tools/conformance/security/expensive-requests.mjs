@@ -1,12 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { connect } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { loadSource } from '../../generate/load-source.mjs';
 import { startCluster } from '../harness/cluster.mjs';
+import { createStallMeter, stallLimitMs } from '../harness/event-loop-stalls.mjs';
 import { expect, until } from '../harness/process.mjs';
-import { ACCEPTED_STALLS_MS, STALL_MS_MAX } from '../harness/request-costs/accepted-stalls.mjs';
+import { ACCEPTED_STALLS_MS } from '../harness/request-costs/accepted-stalls.mjs';
 import { encodeRequest, kafkaConnection } from '../harness/request-costs/kafka-connection.mjs';
 import { DENIED_PREFIX, largestRequests, requestBuilder } from '../harness/request-costs/largest-requests.mjs';
 import { specialRequests } from '../harness/request-costs/special-requests.mjs';
@@ -28,14 +24,6 @@ const REFERENCE_MS = 10;
 /** Garbage collection and compilation add to some tries only, so the best one counts. */
 const TRIES = 6;
 const NAME = 'costs';
-
-/** The longest stall of the broker and the controller since the last call, in milliseconds of CPU time. */
-async function longestStallMs({ cluster, probes }) {
-  const stalls = [...new Set(cluster.ready.processes.map(({ pid }) => pid))].map((pid) =>
-    text(connect(join(probes, `${pid}`))),
-  );
-  return Math.max(...(await Promise.all(stalls)).map(Number));
-}
 
 /** Creates what the requests refer to: a topic, the coordinators' topics, transactional ids and ACLs. */
 async function prepare(protocol, address) {
@@ -110,14 +98,14 @@ function slowdown() {
 }
 
 async function measure(api, { title, frame }, scene, address) {
-  const boundMs = ACCEPTED_STALLS_MS[api.name] ?? STALL_MS_MAX;
+  const boundMs = ACCEPTED_STALLS_MS[api.name] ?? stallLimitMs;
   let stallMs = Infinity;
   for (let attempt = 0; attempt < TRIES; attempt += 1) {
     const request = frame();
     const connection = await kafkaConnection(address);
-    await longestStallMs(scene);
+    await scene.meter.takeLongest(scene.cluster);
     const response = await connection.exchange(request);
-    stallMs = Math.min(stallMs, Math.round(await longestStallMs(scene)));
+    stallMs = Math.min(stallMs, Math.round((await scene.meter.takeLongest(scene.cluster)).stallMs));
     connection.close();
     expect(response !== undefined, `${api.name} with ${title} closed the connection`);
     if (stallMs <= boundMs || (attempt > 0 && stallMs <= boundMs * slowdown()))
@@ -148,12 +136,11 @@ async function measureListener(scene, address, requestsMax) {
 
 export async function run(note) {
   const protocol = await loadSource('libs/format/kafka-protocol/src/index.ts');
-  const probes = mkdtempSync(join(tmpdir(), 'milena-stalls-'));
-  const probe = join(import.meta.dirname, '..', 'harness', 'request-costs', 'stall-probe.cjs');
+  const meter = createStallMeter();
   const cluster = await startCluster({
     controllers: 1,
     brokers: 1,
-    env: { NODE_OPTIONS: `--require "${probe}" `, STALL_PROBE_DIRECTORY: probes },
+    env: meter.env,
     set: [
       'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'allow.everyone.if.no.acl.found=true',
@@ -162,7 +149,7 @@ export async function run(note) {
     ],
   });
   try {
-    const scene = { protocol, cluster, probes, existing: await prepare(protocol, cluster.bootstrap) };
+    const scene = { protocol, cluster, meter, existing: await prepare(protocol, cluster.bootstrap) };
     const controller = cluster.listener('controller', cluster.ids('controller')[0], 'CONTROLLER');
     // The controller listener has the broker's handlers, so one request for each API is enough.
     const rows = [
@@ -178,6 +165,6 @@ export async function run(note) {
     throw error;
   } finally {
     await cluster.stop();
-    rmSync(probes, { recursive: true, force: true });
+    meter.close();
   }
 }

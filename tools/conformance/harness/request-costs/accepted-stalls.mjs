@@ -1,8 +1,5 @@
-/** The most CPU time, in milliseconds, for which one request may hold an event loop. */
-export const STALL_MS_MAX = 100;
-
 /**
- * APIs that exceed STALL_MS_MAX or come too close to it for a reliable test, with their own bound: about twice the measured
+ * APIs that exceed 100 ms or come too close to it for a reliable test, with their own bound: about twice the measured
  * time. docs/request-costs.md gives the reason for each.
  */
 export const ACCEPTED_STALLS_MS = {
