@@ -45,3 +45,22 @@ it('matches no text that is too long for the size of the pattern', () => {
   const { matches, textLengthMax } = compilePattern('a{0,500}.*');
   expect([textLengthMax, textLengthMax + 1].map((length) => matches('a'.repeat(length)))).toEqual([true, false]);
 });
+
+const OPTIONAL_LETTERS = Array.from({ length: 490 }, (_, index) => `${String.fromCharCode(0x4e00 + 2 * index)}?`);
+
+it.each([
+  ['an anchored pattern of distinct optional letters', `^${OPTIONAL_LETTERS.join('')}$`],
+  ['a pattern with thousands of active states', '(.?)'.repeat(1_990)],
+])('compiles and matches %s in a short CPU time', (_, text) => {
+  expect(patternProblem(text)).toBeUndefined();
+  const timesMs = Array.from({ length: 4 }, () => {
+    const before = process.threadCpuUsage();
+    compilePattern(text).matches('a'.repeat(249));
+    return process.threadCpuUsage(before).user / 1_000;
+  });
+  expect(Math.min(...timesMs)).toBeLessThan(200);
+});
+
+it('quotes only the given pattern in a syntax error', () => {
+  expect(patternProblem('a(b')).toMatch(/missing closing \): `a\(b`$/);
+});

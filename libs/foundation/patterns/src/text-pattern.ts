@@ -8,6 +8,11 @@ const MATCH_COST_MAX = COMPILE_COST_MAX * 250;
 const UNICODE_CLASS_COST = 40;
 /** RE2 folds the case of a range such as `[B-\x{1E942}]` one code point at a time. */
 const FOLDED_RANGE_COST = 2_000;
+/**
+ * An alternative that never matches, put before every pattern. RE2 runs its one-pass analysis, which takes cubic time, only on a
+ * program that starts with `^`.
+ */
+const NEVER_MATCHING_BRANCH = '\\b\\B|';
 
 /** A compiled regular expression that matches complete texts. */
 export interface TextPattern {
@@ -33,18 +38,20 @@ export function compilePattern(text: string): TextPattern {
   if (typeof compiled === 'string') return { cost: 1, textLengthMax: Infinity, matches: () => false };
   const cost = compiled.programSize();
   const textLengthMax = Math.floor(MATCH_COST_MAX / cost);
-  return { cost, textLengthMax, matches: (input) => input.length <= textLengthMax && compiled.testExact(input) };
+  // `testExact` would build a DFA, whose new states cost several times as much as the steps that `cost` counts.
+  const matches = (input: string): boolean => input.length <= textLengthMax && compiled.matcher(input).matches();
+  return { cost, textLengthMax, matches };
 }
 
 function compile(text: string): RE2JS | string {
   const tooLarge = 'the pattern is too large: shorten it, or lower its repeat counts';
   if (text.length > COMPILE_COST_MAX || compileCost(text) > COMPILE_COST_MAX) return tooLarge;
   try {
-    const compiled = RE2JS.compile(text);
+    const compiled = RE2JS.compile(NEVER_MATCHING_BRANCH + text);
     return compiled.programSize() > COMPILE_COST_MAX ? tooLarge : compiled;
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
-    return `${text} is no pattern: ${error.message}`;
+    return `${text} is no pattern: ${error.message.replace(NEVER_MATCHING_BRANCH, '')}`;
   }
 }
 
