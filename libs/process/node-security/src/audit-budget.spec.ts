@@ -20,6 +20,10 @@ describe('the audit log of a node', () => {
     return new NodeSecurity(loaded.config, silentLogger);
   }
 
+  it('is named by its key when it cannot be created', () => {
+    expect(() => start(join(file, 'missing', 'audit'))).toThrow(/^audit\.log\.file: .*ENOENT.*missing/);
+  });
+
   it('cannot be opened by a second node, also through a link, until the first has stopped', () => {
     const first = start();
     symlinkSync(file, `${file}-link`);

@@ -195,12 +195,18 @@ export class AuditLog {
 
 /** Two writers would break each other's hash chain. The lock is on a separate file, because rotation renames the log. */
 function createAndLock(file: string): DiskLock | undefined {
-  appendFileSync(file, '', { mode: 0o600 });
-  // A pipe or a device, such as /dev/stdout, has no directory for a lock file.
-  if (!statSync(file).isFile()) return undefined;
-  const path = `${realpathSync(file)}.lock`;
-  const lock = nodeDisk.lock(path);
-  if (lock !== undefined) return lock;
+  let path: string;
+  try {
+    appendFileSync(file, '', { mode: 0o600 });
+    // A pipe or a device, such as /dev/stdout, has no directory for a lock file.
+    if (!statSync(file).isFile()) return undefined;
+    path = `${realpathSync(file)}.lock`;
+    const lock = nodeDisk.lock(path);
+    if (lock !== undefined) return lock;
+  } catch (cause) {
+    const reason = (cause as Error).message;
+    throw new Error(`audit.log.file: ${reason}; name a file in an existing, writable directory`, { cause });
+  }
   const holder = nodeDisk.lockHolder(path) ?? 'another process';
   throw new Error(`audit.log.file: ${file} is in use by ${holder}; give each node its own file`);
 }
