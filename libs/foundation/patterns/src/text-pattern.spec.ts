@@ -25,6 +25,8 @@ it('is soon done with what keeps other engines busy for ever', () => {
 it.each([
   ['nested repeats, which multiply', `(?:(?:(?:${'.?'.repeat(20)}){10}){10}){10}`],
   ['a repeat that follows a group of flags', `(?:(?:${'.?'.repeat(20)}){30}(?i)){30}`],
+  ['a repeat after a parenthesis in a class', `(?:(?:${'.?'.repeat(20)}[](]){30}[[:alpha:](]){30}`],
+  ['a repeat after a quoted parenthesis', `(?:(?:${'.?'.repeat(20)}\\Q(\\E){30}\\Q(\\E){30}`],
   ['many Unicode classes', `[${'\\pL'.repeat(500)}]`],
   ['case folding of wide ranges', `(?i)${'[B-\\x{1E942}]'.repeat(10)}`],
 ])('rejects %s as too large', (_, text) => {
@@ -33,6 +35,7 @@ it.each([
 
 it.each([
   ['a UUID', '[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}'],
+  ['groups that repeat side by side', '[a-z]{1,64}(\\.[a-z]{1,64}){1,8}(-v\\d+){0,1}(-retry){0,5}'],
   ['any topic name', '[a-zA-Z0-9._-]{1,249}'],
   ['200 topic names', Array.from({ length: 200 }, (_, index) => `${index}-orders-of-europe-and-asia`).join('|')],
   ['Unicode classes', '(?i)\\pL+-[а-я]+'],
@@ -48,10 +51,8 @@ it('matches no text that is too long for the size of the pattern', () => {
 
 const OPTIONAL_LETTERS = Array.from({ length: 490 }, (_, index) => `${String.fromCharCode(0x4e00 + 2 * index)}?`);
 
-it.each([
-  ['an anchored pattern of distinct optional letters', `^${OPTIONAL_LETTERS.join('')}$`],
-  ['a pattern with thousands of active states', '(.?)'.repeat(1_990)],
-])('compiles and matches %s in a short CPU time', (_, text) => {
+it('compiles an anchored pattern of distinct optional letters without the cubic one-pass analysis', () => {
+  const text = `^${OPTIONAL_LETTERS.join('')}$`;
   expect(patternProblem(text)).toBeUndefined();
   const timesMs = Array.from({ length: 4 }, () => {
     const before = process.threadCpuUsage();

@@ -62,22 +62,29 @@ function compileCost(text: string): number {
   return expandedSize(text) + count(/\\[pP]/g) * UNICODE_CLASS_COST + foldedRanges * FOLDED_RANGE_COST;
 }
 
-/**
- * The size of a pattern with its counted repeats (`x{3,7}`) written out. The count of a group multiplies all that precedes
- * it. That overestimates, but needs no parser whose view of parentheses could be made to differ from RE2's.
- */
+/** A counted repeat, a group of flags, a class without nested brackets, an escape, or any other character. */
+const TOKEN = /\{(\d+)(?:,(\d*))?\}|\(\?[a-zA-Z-]*\)|\[(?!\^\])(?:[^[\]\\]|\\[^Q])+\]|\\x\{[\da-fA-F]+\}|\\.|./gs;
+
+/** An upper bound for the size of a pattern with its counted repeats (`x{3,7}`) written out. */
 function expandedSize(text: string): number {
-  // One character or class, and the branch that makes it optional. A class may be as long as the pattern.
-  const atomSize = 2 + text.length / 100;
+  const tokens = [...text.matchAll(TOKEN)];
+  // In quoted text or a nested class, RE2 may see other parentheses. Every repeat then multiplies all that precedes it.
+  const isAmbiguous = tokens.some(([token]) => token === '[' || token === '\\Q');
+  const groupStarts: number[] = [];
   let size = 0;
-  let position = 0;
-  for (const { 1: least = '', 2: most = '', index } of text.matchAll(/\{(\d+)(?:,(\d*))?\}/g)) {
-    const times = Math.max(1, Number(least), Number(most));
-    size += index - position;
-    position = index;
-    // An empty `\Q\E` may stand between a group and its count.
-    const mayFollowGroup = text.endsWith(')', index) || text.endsWith('\\E', index);
-    size = mayFollowGroup ? size * times : size + atomSize * times;
+  let operandStart = 0;
+  for (const [token, least, most = ''] of tokens) {
+    if (least !== undefined) {
+      const start = isAmbiguous ? 0 : operandStart;
+      // Each copy of the operand has a branch that makes it optional.
+      size = start + (size - start + 1) * Math.max(1, Number(least), Number(most));
+      continue;
+    }
+    if (token === '(') groupStarts.push(size);
+    else if (token === ')') operandStart = groupStarts.pop() ?? 0;
+    // Flags and other repeats leave the operand of the next repeat as it is.
+    else if (!/^[(*+?]/.test(token)) operandStart = size;
+    size += isAmbiguous ? token.length : 1 + token.length / 100;
   }
-  return size + text.length - position;
+  return size;
 }
