@@ -3,6 +3,7 @@ import { endpointText, type Endpoint } from '@milena/model';
 import { salted } from '../src/commands/security/credentials';
 import { setUser } from '../src/commands/security/user-commands';
 import { connectToBroker, type KafkaClient } from '../src/kafka/kafka-client';
+import { commandOutcome } from './command-outcome';
 import { InProcessCluster } from './in-process-cluster';
 
 jest.setTimeout(60_000);
@@ -24,12 +25,10 @@ afterAll(async () => {
 
 /** Runs `milena user set`, and returns the mechanisms that the user has afterwards. */
 async function set(name: string, options: Partial<Parameters<typeof setUser>[1]> = {}) {
-  const muted = [process.stdout, process.stderr].map((stream) => jest.spyOn(stream, 'write').mockReturnValue(true));
-  try {
-    await setUser(name, { bootstrapServer: endpointText(broker), output: 'table', ...options });
-  } finally {
-    for (const spy of muted) spy.mockRestore();
-  }
+  const { message } = await commandOutcome(() =>
+    setUser(name, { bootstrapServer: endpointText(broker), output: 'table', ...options }),
+  );
+  if (message !== '') throw new Error(message);
   const { results } = await client.request(describeUserScramCredentials, { users: [{ name }] });
   return results.flatMap(({ credentialInfos }) => credentialInfos);
 }

@@ -1,6 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { loadConfig } from '@milena/config';
 import { silentLogger, type Channel } from '@milena/platform';
 import { createGrpcConnector, createGrpcServer } from '@milena/rpc';
@@ -26,7 +27,6 @@ beforeAll(async () => {
   await Promise.all([issue('controller'), issue('broker')]);
 });
 afterEach(async () => {
-  jest.restoreAllMocks();
   for (const close of opened.splice(0).reverse()) await close();
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -147,8 +147,8 @@ describe('the certificate of a node', () => {
     const controller = node('controller', 'renewed');
     const { channel } = await connect(controller, controller, 'CONTROLLER');
     writeFileSync(pem('renewed'), `${readFileSync(pem('broker'), 'utf8')}\n`);
-    const now = performance.now.bind(performance);
-    jest.spyOn(performance, 'now').mockImplementation(() => now() + 2_000);
+    // A keystore's file is checked at most once a second.
+    await delay(1_100);
     expect(await call(channel, VOTE)).toBe('ok');
   });
 });

@@ -8,20 +8,20 @@ const hashOf = (line: string) => createHash('sha256').update(line).digest('hex')
 
 it('audit verify fails when records are missing, unless an earlier verification covered them', () => {
   const folder = mkdtempSync(join(tmpdir(), 'milena-audit-'));
-  const output = jest.spyOn(process.stdout, 'write').mockReturnValue(true);
+  const written: string[] = [];
+  const output = { write: (text: string) => written.push(text) };
   try {
     const [older, newer] = [join(folder, 'audit.1'), join(folder, 'audit')];
-    const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) });
-    const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) });
+    const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) }, output);
+    const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) }, output);
     writeFileSync(older, `${first}\n`);
     writeFileSync(newer, `${second}\n`);
-    expect(() => verifyAuditCommand([newer], {})).toThrow('older records were rotated away or removed');
-    expect(() => verifyAuditCommand([older], { since: hashOf(second) })).toThrow('does not contain the hash');
-    for (const line of [first, second]) verifyAuditCommand([newer], { since: hashOf(line) });
-    verifyAuditCommand([older, newer], {});
-    expect(output).toHaveBeenLastCalledWith('7 events were counted but not recorded\n');
+    expect(() => verifyAuditCommand([newer], {}, output)).toThrow('older records were rotated away or removed');
+    expect(() => verifyAuditCommand([older], { since: hashOf(second) }, output)).toThrow('does not contain the hash');
+    for (const line of [first, second]) verifyAuditCommand([newer], { since: hashOf(line) }, output);
+    verifyAuditCommand([older, newer], {}, output);
+    expect(written.at(-1)).toBe('7 events were counted but not recorded\n');
   } finally {
-    output.mockRestore();
     rmSync(folder, { recursive: true });
   }
 });

@@ -3,7 +3,11 @@ import { verifyAuditLog } from '@milena/node-security';
 import { CommandFailure } from '../../command-failure';
 
 /** `milena audit verify`. Fails unless the chain begins with the first record, or continues from the hash `since`. */
-export function verifyAuditCommand(files: readonly string[], { since }: { readonly since?: string }): void {
+export function verifyAuditCommand(
+  files: readonly string[],
+  { since }: { readonly since?: string },
+  output: { write(text: string): unknown } = process.stdout,
+): void {
   const missing = files.find((file) => !existsSync(file));
   if (missing !== undefined) throw new CommandFailure(3, `${missing}: no such file`);
   const chain = verifyAuditLog(files, since);
@@ -12,8 +16,8 @@ export function verifyAuditCommand(files: readonly string[], { since }: { readon
     chain.missingUpTo === undefined
       ? 'from the first that was written'
       : 'after older lines that are not in these files';
-  process.stdout.write(`${chain.lines} lines in one chain, ${start}; the last has the hash ${chain.head}\n`);
-  if (chain.unrecorded > 0) process.stdout.write(`${chain.unrecorded} events were counted but not recorded\n`);
+  output.write(`${chain.lines} lines in one chain, ${start}; the last has the hash ${chain.head}\n`);
+  if (chain.unrecorded > 0) output.write(`${chain.unrecorded} events were counted but not recorded\n`);
   if (since !== undefined && !chain.continuesSince)
     throw new CommandFailure(1, `the chain does not contain the hash ${since}: records were rotated away or removed`);
   if (since === undefined && chain.missingUpTo !== undefined)

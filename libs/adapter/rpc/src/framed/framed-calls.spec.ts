@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { ConnectionAdmission } from '@milena/connection-admission';
+import { ConnectionAdmission, DEFAULT_ADMISSION_LIMITS } from '@milena/connection-admission';
 import { failure, success, type Result } from '@milena/model';
-import { callIdInSeries, type CallContext, type CallOptions } from '@milena/platform';
+import { callIdInSeries, silentLogger, noMeter, type CallContext, type CallOptions } from '@milena/platform';
 import { createGrpcConnector } from '../grpc-connector';
 import { createGrpcServer, type GrpcServerOptions } from '../grpc-server';
 import { waitUntil } from '../testing/wait-until';
@@ -88,12 +88,19 @@ describe('calls that are many', () => {
   });
 
   it('stay with gRPC, after one try, where callers log in', async () => {
-    const admit = jest.spyOn(ConnectionAdmission.prototype, 'admit');
+    let connections = 0;
+    const ipThrottleMs = () => ((connections += 1), 0);
+    const outputs = { logger: silentLogger, meter: noMeter };
+    const admission = new ConnectionAdmission({
+      listener: 'GRPC',
+      limits: DEFAULT_ADMISSION_LIMITS,
+      ipThrottleMs,
+      ...outputs,
+    });
     const identify = () => Promise.resolve(success('User:alice'));
-    const { endpoint, contexts, ask } = await scene({ identify });
+    const { endpoint, contexts, ask } = await scene({ identify, admission });
     for (let count = 0; count < 50; count += 1) expect(await ask('a')).toMatchObject({ ok: true });
-    expect(admit).toHaveBeenCalledTimes(2);
-    admit.mockRestore();
+    expect(connections).toBe(2);
     await closed(connect(endpoint).end(Buffer.concat([OPENING, framed(encodeCall(Buffer.from('a'), {}))])));
     expect(new Set(contexts.map(({ principal }) => principal))).toEqual(new Set(['User:alice']));
   });

@@ -44,6 +44,10 @@ type ServeUnary = <Request extends RaftRequest, Response extends RaftResponse>(
   isResponse: (response: RaftResponse) => response is Response,
 ) => void;
 
+function asObserver(request: RaftRequest): RaftRequest {
+  return request.type === 'fetch' || request.type === 'fetchSnapshot' ? { ...request, isObserverOnly: true } : request;
+}
+
 /** Registers the methods of RaftService at `host`. */
 export function createRaftService(host: ServiceHost, handlers: RaftServiceHandlers): RaftService {
   const waiting = new Map<number, Answer>();
@@ -58,11 +62,7 @@ export function createRaftService(host: ServiceHost, handlers: RaftServiceHandle
       if (response?.error === 'CLUSTER_AUTHORIZATION_FAILED') voterAccess?.onDenied(method, caller);
       answer(response);
     });
-    const isFetch = request.type === 'fetch' || request.type === 'fetchSnapshot';
-    handlers.onRequest(
-      requestId,
-      isFetch && voterAccess?.allows(caller) === false ? { ...request, isObserverOnly: true } : request,
-    );
+    handlers.onRequest(requestId, voterAccess?.allows(caller) === false ? asObserver(request) : request);
   }
 
   const serveUnary: ServeUnary = (rpc, isResponse) => {
