@@ -1,4 +1,4 @@
-import { groupPartition } from './index';
+import { groupPartition } from './group-partition';
 
 describe('groupPartition', () => {
   it.each([

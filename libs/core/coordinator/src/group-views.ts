@@ -1,4 +1,5 @@
 import type { ErrorName } from '@milena/model';
+import type { StreamsGroupState } from './streams-groups/streams-group';
 
 /**
  * State of a group, spelt as Kafka's answers spell it. A group that nobody knows is Dead.
@@ -7,15 +8,6 @@ import type { ErrorName } from '@milena/model';
  * leader's assignment. Stable: every member has its assignment or can ask for it.
  */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
-
-/**
- * State of a group of the KIP-848 protocol. Assigning: partitions have to be shared anew. Reconciling: members have not all
- * followed yet.
- */
-export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
-
-/** State of a group of Kafka Streams. NotReady: topics that the application needs are missing, or have too many or too few partitions. */
-export type StreamsGroupState = ConsumerGroupState | 'NotReady';
 
 /** A member as administrators see it. */
 export interface DescribedMember {

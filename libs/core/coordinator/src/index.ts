@@ -1,5 +1,4 @@
 export type {
-  GroupProtocol,
   HeartbeatRequest,
   HeartbeatResponse,
   JoinedMember,
@@ -13,6 +12,7 @@ export type {
   SyncGroupRequest,
   SyncGroupResponse,
 } from './membership-requests';
+export type { GroupProtocol } from './consumer-groups/consumer-group';
 export type {
   CommitOffsetsRequest,
   CommitOffsetsResponse,
@@ -26,10 +26,9 @@ export type {
   OffsetToCommit,
   PartitionOutcome,
   TopicOutcomes,
-  TopicPartitions,
 } from './offset-requests';
+export type { TopicPartitions } from './topic-partitions';
 export type {
-  ConsumerGroupState,
   DeletedGroup,
   DescribedMember,
   GroupDescription,
@@ -38,6 +37,7 @@ export type {
   ListGroupsRequest,
   ListGroupsResponse,
 } from './group-views';
+export type { ConsumerGroupState } from './consumer-groups/consumer-group';
 export type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from './consumer-groups/consumer-heartbeat';
 export { refusedHeartbeat } from './consumer-groups/consumer-heartbeat';
 export type { Partitions } from './consumer-groups/partitions';
@@ -62,14 +62,8 @@ export type { StreamsStatusCode } from './streams-groups/streams-status';
 export type { Tasks } from './streams-groups/tasks';
 export type { InternalTopic, KeyValue } from './streams-groups/topology';
 export { groupPartition } from './group-partition';
-export type {
-  CommittedOffset,
-  CoordinatorRecord,
-  KeyedBytes,
-  LogEntry,
-  PersistedGroup,
-  TransactionEnd,
-} from './records/coordinator-record';
+export type { CommittedOffset, CoordinatorRecord, PersistedGroup } from './records/coordinator-record';
+export type { KeyedBytes, LogEntry, TransactionEnd } from './log-entry';
 export { decodeTasks, encodeTasks } from './records/task-values';
 export { decodeCoordinatorRecord, encodeCoordinatorRecord } from './records/coordinator-record-codec';
 export { GroupsImage, type GroupImage } from './image/groups-image';

@@ -1,11 +1,5 @@
 import type { ErrorName } from '@milena/model';
-
-/** One way of sharing partitions that a member offers, in order of preference. */
-export interface GroupProtocol {
-  readonly name: string;
-  /** What the member tells the group's leader; opaque here, and kept as it is. For consumers a ConsumerProtocolSubscription. */
-  readonly metadata: Buffer;
-}
+import type { GroupProtocol } from './consumer-groups/consumer-group';
 
 /** A client wants to be a member of the group's next generation (JoinGroup). */
 export interface JoinGroupRequest {

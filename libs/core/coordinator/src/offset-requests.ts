@@ -1,5 +1,6 @@
 import type { ErrorName, Int64 } from '@milena/model';
 import type { ProducerIdentity } from './producer-identity';
+import type { TopicPartitions } from './topic-partitions';
 
 /** An offset to commit. */
 export interface OffsetToCommit {
@@ -52,12 +53,6 @@ export interface TopicOutcomes {
  */
 export interface CommitOffsetsResponse {
   readonly topics: readonly TopicOutcomes[];
-}
-
-/** Partitions of one topic. */
-export interface TopicPartitions {
-  readonly topic: string;
-  readonly partitions: readonly number[];
 }
 
 /** Asks how far a group has read (OffsetFetch). */

@@ -1,6 +1,6 @@
 import type { Deadline } from '../deadlines';
 import type { GroupState } from '../group-views';
-import type { GroupProtocol } from '../membership-requests';
+import type { GroupProtocol } from '../consumer-groups/consumer-group';
 import type { GroupMember } from './group-member';
 import { subscribedTopics } from './subscribed-topics';
 

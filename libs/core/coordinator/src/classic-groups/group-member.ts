@@ -1,5 +1,6 @@
 import type { Deadline } from '../deadlines';
-import type { GroupProtocol, JoinGroupResponse, SyncGroupResponse } from '../membership-requests';
+import type { JoinGroupResponse, SyncGroupResponse } from '../membership-requests';
+import type { GroupProtocol } from '../consumer-groups/consumer-group';
 import type { Respond } from '../outbox';
 
 const NOTHING = Buffer.alloc(0);

@@ -1,8 +1,19 @@
 import { Map } from 'immutable';
 import type { Uuid } from '@milena/model';
-import type { GroupProtocol } from '../membership-requests';
-import type { ConsumerGroupState } from '../group-views';
 import { NO_PARTITIONS, type HeldPartitions, type Partitions } from './partitions';
+
+/**
+ * State of a group of the KIP-848 protocol. Assigning: partitions have to be shared anew. Reconciling: members have not all
+ * followed yet.
+ */
+export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
+
+/** One way of sharing partitions that a member offers, in order of preference. */
+export interface GroupProtocol {
+  readonly name: string;
+  /** What the member tells the group's leader; opaque here, and kept as it is. For consumers a ConsumerProtocolSubscription. */
+  readonly metadata: Buffer;
+}
 
 /** What a member speaks the classic protocol with. */
 export interface ClassicTraits {

@@ -1,8 +1,7 @@
 import type { ErrorName } from '@milena/model';
-import type { ConsumerGroupState } from '../group-views';
+import { type ConsumerGroupState, NEW_POSITION, stateOf, type ConsumerMember } from './consumer-group';
 import type { AssignorName } from '../group-settings';
 import type { GroupsImage } from '../image/groups-image';
-import { NEW_POSITION, stateOf, type ConsumerMember } from './consumer-group';
 import { NO_PARTITIONS, PartitionsEdit, type Partitions } from './partitions';
 import { assignorOf } from './share-partitions';
 

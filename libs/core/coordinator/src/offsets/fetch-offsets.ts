@@ -1,6 +1,7 @@
 import { NO_EPOCH, type ErrorName } from '@milena/model';
 import type { GroupImage, GroupsImage } from '../image/groups-image';
-import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse, TopicPartitions } from '../offset-requests';
+import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '../offset-requests';
+import type { TopicPartitions } from '../topic-partitions';
 import type { CommittedOffset } from '../records/coordinator-record';
 import { groupMembership } from './group-membership';
 

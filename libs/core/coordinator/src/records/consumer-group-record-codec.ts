@@ -12,7 +12,7 @@ import {
 } from '@milena/kafka-protocol';
 import { unreachable } from '@milena/model';
 import type { ConsumerGroupRecord } from './consumer-group-record';
-import type { KeyedBytes } from './coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import {
   decodeMember,
   decodePartitions,

@@ -1,5 +1,6 @@
 import { MalformedInput } from '@milena/bytes';
-import type { CoordinatorRecord, KeyedBytes } from './coordinator-record';
+import type { CoordinatorRecord } from './coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import { decodeCoordinatorRecord, encodeCoordinatorRecord } from './coordinator-record-codec';
 
 const OFFSET = { offset: 42, leaderEpoch: 3, metadata: 'm', commitTimestamp: 1000 };

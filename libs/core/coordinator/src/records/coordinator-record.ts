@@ -3,6 +3,7 @@ import type { ProducerIdentity } from '../producer-identity';
 import type { ConsumerGroupRecord } from './consumer-group-record';
 import type { ShareGroupRecord } from './share-group-record';
 import type { StreamsGroupRecord } from './streams-group-record';
+import type { TransactionEnd } from '../log-entry';
 
 /** How far a group has read one partition. */
 export interface CommittedOffset {
@@ -42,14 +43,6 @@ export interface PersistedGroup {
   readonly members: readonly PersistedMember[];
 }
 
-/** A transaction that ended: what it committed of offsets counts from now on, or never. */
-export interface TransactionEnd extends ProducerIdentity {
-  readonly type: 'TransactionEnd';
-  readonly outcome: 'commit' | 'abort';
-  /** Leader epoch of the transaction's coordinator. */
-  readonly coordinatorEpoch: number;
-}
-
 /** What `__consumer_offsets` holds. Without a value the record removes what it names. */
 export type CoordinatorRecord =
   | {
@@ -68,13 +61,3 @@ export type CoordinatorRecord =
   | StreamsGroupRecord
   /** A kind of record this version knows nothing of: it stays in the log and means nothing here. */
   | { readonly type: 'Unknown'; readonly keyVersion: number };
-
-/** A record as it stands in the log. */
-export interface KeyedBytes {
-  readonly key: Buffer;
-  /** Null removes what the key names. */
-  readonly value: Buffer | null;
-}
-
-/** What one record or marker in the log is, or is to be. */
-export type LogEntry = (KeyedBytes & { readonly transaction?: ProducerIdentity }) | TransactionEnd;

@@ -14,7 +14,7 @@ import {
 } from '@milena/kafka-protocol';
 import { unreachable, type Uuid } from '@milena/model';
 import type { NamedPartitions, ShareMember, SharePosition, StatePartitions } from '../share-groups/share-group';
-import type { KeyedBytes } from './coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import { decodePartitions, encodePartitions } from './member-values';
 import type { ShareGroupChange, ShareGroupRecord } from './share-group-record';
 

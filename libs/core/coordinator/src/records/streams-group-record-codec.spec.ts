@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { MalformedInput } from '@milena/bytes';
 import { GroupsImage } from '../image/groups-image';
 import { NO_TASKS } from '../streams-groups/tasks';
-import type { KeyedBytes } from './coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import type { StreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsGroupRecord, encodeStreamsGroupRecord } from './streams-group-record-codec';
 

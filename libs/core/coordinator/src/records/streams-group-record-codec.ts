@@ -12,7 +12,7 @@ import {
 } from '@milena/kafka-protocol';
 import { unreachable } from '@milena/model';
 import type { StreamsEpoch, StreamsMember } from '../streams-groups/streams-group';
-import type { KeyedBytes } from './coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import type { StreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsPosition, decodeTarget, encodeStreamsPosition, encodeTarget } from './task-values';
 

@@ -1,7 +1,7 @@
 import { ByteReader } from '@milena/bytes';
 import { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from '@milena/kafka-protocol';
 import { invariant } from '@milena/model';
-import type { KeyedBytes } from '../records/coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import { stateBatchesFromWire, stateBatchesToWire } from './state-batches-wire';
 import type { ShareStateRecord } from './share-state-record';
 

@@ -1,11 +1,10 @@
 import type { ErrorName } from '@milena/model';
-import type { StreamsGroupState } from '../group-views';
+import { type StreamsGroupState, NEW_STREAMS_POSITION, streamsStateOf, type StreamsMember } from './streams-group';
 import type { GroupsImage } from '../image/groups-image';
 import type { TopicsView } from '../topics-view';
 import { configureTopology } from './configured-topology';
 import { readBy } from './endpoints';
 import type { GroupNotes } from './group-notes';
-import { NEW_STREAMS_POSITION, streamsStateOf, type StreamsMember } from './streams-group';
 import { NO_TASKS, tasksOf, type Tasks } from './tasks';
 import type { InternalTopic, Topology } from './topology';
 import type { ReadPartitions, TaskOffsets } from './streams-heartbeat';

@@ -1,8 +1,10 @@
 import { Map } from 'immutable';
-import type { MemberState } from '../consumer-groups/consumer-group';
-import type { StreamsGroupState } from '../group-views';
+import type { ConsumerGroupState, MemberState } from '../consumer-groups/consumer-group';
 import { NO_TASKS, type HeldTasks, type TaskRole, type Tasks } from './tasks';
 import type { KeyValue, Topology } from './topology';
+
+/** State of a group of Kafka Streams. NotReady: topics that the application needs are missing, or have too many or too few partitions. */
+export type StreamsGroupState = ConsumerGroupState | 'NotReady';
 
 /** Where an instance of an application answers interactive queries. */
 export interface Endpoint {

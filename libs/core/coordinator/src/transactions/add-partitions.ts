@@ -1,6 +1,6 @@
 import type { ErrorName } from '@milena/model';
 import type { ProducerIdentity } from '../producer-identity';
-import type { TopicPartitions } from '../offset-requests';
+import type { TopicPartitions } from '../topic-partitions';
 import { changed, unchanged, type Transaction, type TransactionDecision } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 import { addToSet } from '../add-to-set';

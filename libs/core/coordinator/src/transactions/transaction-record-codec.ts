@@ -1,7 +1,7 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
 import { transactionLogKey, transactionLogValue } from '@milena/kafka-protocol';
 import { invariant, NO_EPOCH, type ProducerId } from '@milena/model';
-import type { KeyedBytes } from '../records/coordinator-record';
+import type { KeyedBytes } from '../log-entry';
 import type { Transaction, TransactionRecord, TransactionStatus } from './transaction';
 
 const KEY_VERSION = 0;

@@ -1,5 +1,5 @@
 import type { ProducerId } from '@milena/model';
-import type { TopicPartitions } from '../offset-requests';
+import type { TopicPartitions } from '../topic-partitions';
 
 /** Where a transactional id stands; the names are Kafka's. */
 export type TransactionStatus =

@@ -1,8 +1,8 @@
 import { MalformedInput } from '@milena/bytes';
 import type { Rpc } from '@milena/cluster-protocol';
 import { failure, success, type Result } from '@milena/model';
-import type { ChannelFailure, TraceContext } from '@milena/platform';
-import type { BrokerContext } from '../broker-context';
+import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
+import type { ActiveControllerChannel } from '@milena/raft-driver';
 
 /** Longest time one request may keep its connection waiting for the controller, milliseconds. */
 const CONTROLLER_WAIT_MAX_MS = 60_000;
@@ -18,7 +18,12 @@ export interface MetadataChange {
 }
 
 /** What calls to the controller need of a broker. */
-export type ControllerCaller = Pick<BrokerContext, 'controllerChannel' | 'platform' | 'waitForMetadata'>;
+export interface ControllerCaller {
+  readonly platform: Platform;
+  readonly controllerChannel: ActiveControllerChannel;
+  /** Resolves to true once this node has applied `offset` of the metadata log, or to false after the timeout. */
+  waitForMetadata(offset: number, timeoutMs: number): Promise<boolean>;
+}
 
 /**
  * Has the active controller make a change, then waits until this broker's own image shows it, so that the client finds

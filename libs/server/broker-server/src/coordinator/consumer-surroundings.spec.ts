@@ -1,12 +1,11 @@
-import { createDelta, type MetadataRecord } from '@milena/metadata';
+import { createDelta, emptyImage, type MetadataRecord } from '@milena/metadata';
 import { offset } from '@milena/model';
-import { FakeBroker } from '../api/testing/fake-broker';
+import type { BrokerConfig } from '../broker-config';
 import { ConsumerSurroundings } from './consumer-surroundings';
 
 it('has regular expressions resolved again after a change of ACLs, but not after other changes', () => {
-  const { context } = new FakeBroker();
-  let image = context.image();
-  const surroundings = new ConsumerSurroundings(context.config, () => image);
+  let image = emptyImage;
+  const surroundings = new ConsumerSurroundings({} as BrokerConfig, () => image);
   const isRelevant = (record: MetadataRecord): boolean => {
     const at = offset(surroundings.topics().version + 1);
     const delta = createDelta(image);

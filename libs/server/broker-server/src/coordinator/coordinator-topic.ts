@@ -10,7 +10,12 @@ import {
 import { failure, NO_NODE, success, type Result } from '@milena/model';
 import { changeMetadata, type ControllerCaller } from '../api/controller-call';
 import type { BrokerConfig } from '../broker-config';
-import type { CoordinatorLocation } from './group-coordinators';
+
+/** Where a group is coordinated. */
+export interface CoordinatorLocation {
+  /** Broker that leads the group's partition of `__consumer_offsets`. */
+  readonly nodeId: number;
+}
 
 /** How long somebody who looks for a coordinator waits for the topic to come into being; what takes longer clients ask for again. */
 const CREATION_WAIT_MS = 5_000;

@@ -55,10 +55,10 @@ import { ActiveCoordinator, type Ask, type CoordinatorParts } from './active-coo
 import { ConsumerSurroundings } from './consumer-surroundings';
 import type { Coordination } from './coordination';
 import { registerCoordinatorMetrics } from './coordinator-metrics';
-import type { CoordinatorLocation, GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
+import type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
+import { type CoordinatorLocation, CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic';
 import { groupSettingsOf } from './group-settings-of';
 import { CoordinatorPartitions } from './coordinator-partitions';
-import { CoordinatorTopic, type CoordinatorTopicOptions } from './coordinator-topic';
 import { decodeEntries } from './decode-entries';
 
 /** What the coordinators of a broker are made from. */

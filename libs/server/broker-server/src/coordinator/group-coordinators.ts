@@ -31,12 +31,7 @@ import type {
 } from '@milena/coordinator';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
 import type { OfferedMarker } from '@milena/replication';
-
-/** Where a group is coordinated. */
-export interface CoordinatorLocation {
-  /** Broker that leads the group's partition of `__consumer_offsets`. */
-  readonly nodeId: number;
-}
+import type { CoordinatorLocation } from './coordinator-topic';
 
 /** Offsets that are committed in a transaction. */
 export type TransactionOffsetsRequest = CommitOffsetsRequest & { readonly transaction: ProducerIdentity };

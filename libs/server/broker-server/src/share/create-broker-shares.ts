@@ -1,6 +1,6 @@
 import type { MetadataDelta } from '@milena/metadata';
 import { GroupConfigs } from '../coordinator/group-configs';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerReplicas } from '../create-replica-manager';
 import { observers, type PartitionObserver } from '../partition/partition-observer';
 import { BrokerPeers } from '../cluster/broker-peers';
@@ -17,7 +17,7 @@ import { SharedPartitions } from './shared-partitions';
 
 /** What share groups are made from. */
 export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'> {
-  readonly groups: GroupCoordinators;
+  readonly groups: ShareGroupCoordinator;
   readonly replicas: () => Pick<BrokerReplicas, 'append' | 'appendForBroker' | 'listOffsets'>;
 }
 

@@ -3,9 +3,12 @@ import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
 import { CoordinatorPartitions } from '../coordinator/coordinator-partitions';
-import { CoordinatorTopic, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
+import {
+  CoordinatorTopic,
+  type CoordinatorTopicOptions,
+  type CoordinatorLocation,
+} from '../coordinator/coordinator-topic';
 import { decodeEntries } from '../coordinator/decode-entries';
-import type { CoordinatorLocation } from '../coordinator/group-coordinators';
 import type { BrokerReplicas } from '../create-replica-manager';
 import type { PartitionObserver } from '../partition/partition-observer';
 import type { PlantedBugs } from '../planted-bugs';

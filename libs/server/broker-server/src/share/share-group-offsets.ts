@@ -1,7 +1,7 @@
 import { offsetForLeaderEpochRpc, type SharedPartition, type SharedState } from '@milena/cluster-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { BrokerPeers } from '../cluster/broker-peers';
 import type { ShareStateKeeper } from './share-states';
 
@@ -24,7 +24,7 @@ export interface ShareGroupOffsetsOptions {
   readonly nodeId: number;
   readonly clusterId: Uuid;
   readonly image: () => MetadataImage;
-  readonly groups: GroupCoordinators;
+  readonly groups: ShareGroupCoordinator;
   readonly states: ShareStateKeeper;
   readonly peers: Pick<BrokerPeers, 'ask'>;
 }

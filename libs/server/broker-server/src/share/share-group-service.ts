@@ -7,7 +7,7 @@ import type {
 } from '@milena/coordinator';
 import type { SharedPartition } from '@milena/cluster-protocol';
 import type { ErrorName, Uuid } from '@milena/model';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { ShareStateKeeper } from './share-states';
 
 /** States that are begun or forgotten at a time. */
@@ -23,7 +23,7 @@ export class ShareGroupService {
   readonly #beginning = new Map<string, Promise<boolean>>();
 
   constructor(
-    private readonly groups: GroupCoordinators,
+    private readonly groups: ShareGroupCoordinator,
     private readonly states: ShareStateKeeper,
   ) {}
 

@@ -6,7 +6,7 @@ import type {
   WriteShareState,
 } from '@milena/cluster-protocol';
 import type { ErrorName, Result } from '@milena/model';
-import type { CoordinatorLocation } from '../coordinator/group-coordinators';
+import type { CoordinatorLocation } from '../coordinator/coordinator-topic';
 
 /** Keeps what becomes of the records that groups share (KIP-932). Answers once everything it tells is committed. */
 export interface ShareStateKeeper {

@@ -18,9 +18,12 @@ import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result
 import type { Connector, Timer } from '@milena/platform';
 import type { ProducerIds } from '../cluster/producer-ids';
 import { CoordinatorPartitions } from '../coordinator/coordinator-partitions';
-import { CoordinatorTopic, type CoordinatorTopicOptions } from '../coordinator/coordinator-topic';
+import {
+  CoordinatorTopic,
+  type CoordinatorTopicOptions,
+  type CoordinatorLocation,
+} from '../coordinator/coordinator-topic';
 import { decodeEntries } from '../coordinator/decode-entries';
-import type { CoordinatorLocation, GroupCoordinators } from '../coordinator/group-coordinators';
 import type { BrokerReplicas } from '../create-replica-manager';
 import type { PartitionObserver } from '../partition/partition-observer';
 import type { PlantedBugs } from '../planted-bugs';
@@ -28,7 +31,7 @@ import { ActiveTransactions, type Decide, type TransactionParts } from './active
 import { BrokerPeers } from '../cluster/broker-peers';
 import { MarkerWriter } from './marker-writer';
 import type { ListedTransactions, TransactionCoordinators } from './transaction-coordinators';
-import { writeTransactionEnds } from './write-transaction-ends';
+import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
 import { WrittenDecisions } from './written-decisions';
 
 /** How long a coordinator on another broker may take. */
@@ -41,7 +44,7 @@ export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions 
   readonly logDirectoryPath: string;
   /** Asked when the first partition is led here, not before. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'writeMarkers'>;
-  readonly groups: Pick<GroupCoordinators, 'endTransaction'>;
+  readonly groups: OffsetsMarkerWriter;
   readonly producerIds: ProducerIds;
   readonly plantedBugs?: PlantedBugs;
 }

@@ -7,7 +7,7 @@ import type {
   Transaction,
 } from '@milena/coordinator';
 import type { ErrorName, Result } from '@milena/model';
-import type { CoordinatorLocation } from '../coordinator/group-coordinators';
+import type { CoordinatorLocation } from '../coordinator/coordinator-topic';
 
 /** A transactional id and what is kept of it. */
 export interface NamedTransaction {

@@ -1,15 +1,20 @@
 import type { TransactionEnd } from '@milena/cluster-protocol';
 import { OFFSETS_TOPIC } from '@milena/metadata';
 import type { ErrorName } from '@milena/model';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
 import type { MarkerEntry } from '../produce/write-markers';
 import type { ReplicaManager } from '../replica-manager';
 import type { WrittenDecisions } from './written-decisions';
 
+/** The part of the group coordinator that the transaction coordinator needs. */
+export interface OffsetsMarkerWriter {
+  /** Writes a transaction marker to a partition of `__consumer_offsets`; resolves once the marker is committed. */
+  endTransaction(partition: number, marker: MarkerEntry['marker'], timeoutMs: number): Promise<ErrorName>;
+}
+
 /** Where markers are written. */
 export interface TransactionEndsTarget {
   readonly replicas: Pick<ReplicaManager, 'writeMarkers'>;
-  readonly groups: Pick<GroupCoordinators, 'endTransaction'>;
+  readonly groups: OffsetsMarkerWriter;
   readonly written: WrittenDecisions;
 }
 
