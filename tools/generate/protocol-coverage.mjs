@@ -9,7 +9,7 @@ import { loadSource, root } from './load-source.mjs';
 const coveragePage = join(root, 'docs', 'protocol-coverage.md');
 const packagePage = join(root, 'apps', 'milena-kafka', 'published', 'README.md');
 
-const apis = 'libs/server/broker-server/src/api';
+const apis = 'libs/server/kafka-apis/src';
 const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt';
 const [begin, end] = ['<!-- APIs:', '<!-- end of APIs -->'];
 

@@ -11,15 +11,15 @@ export const RULES = [
 
 /** Rules of transactions, `read_committed` and groups: what `--simulation` mutates. */
 export const SIMULATED_RULES = [
-  'libs/core/coordinator/src/transactions/{add-partitions,end-transaction,fence-transaction,init-producer-id}.ts',
-  'libs/core/coordinator/src/offsets/{commit-offsets,fetch-offsets,validate-offset-commit}.ts',
-  'libs/core/coordinator/src/image/pending-offsets.ts',
-  'libs/core/coordinator/src/classic-groups/{heartbeat,member-checks,rebalance,sync-group}.ts',
-  'libs/core/coordinator/src/consumer-groups/{follow-group,offset-checks,reconcile}.ts',
+  'libs/core/transactions/src/{add-partitions,end-transaction,fence-transaction,init-producer-id}.ts',
+  'libs/core/groups/src/offsets/{commit-offsets,fetch-offsets,validate-offset-commit}.ts',
+  'libs/core/group-metadata/src/image/pending-offsets.ts',
+  'libs/core/groups/src/classic-groups/{heartbeat,member-checks,rebalance,sync-group}.ts',
+  'libs/core/groups/src/consumer-groups/{follow-group,offset-checks,reconcile}.ts',
   'libs/core/replication/src/{open-transactions,producer-state}.ts',
   'libs/engine/log-store/src/segments/transaction-index.ts',
-  'libs/server/broker-server/src/{fetch/read-for-client,partition/transaction-guard,produce/admit-transaction}.ts',
-  'libs/server/broker-server/src/transactions/{marker-writer,written-decisions}.ts',
+  'libs/server/replica-manager/src/{fetch/read-for-client,partition/transaction-guard,produce/admit-transaction}.ts',
+  'libs/server/transaction-coordinator/src/{marker-writer,written-decisions}.ts',
 ];
 
 export const SPECS = ['libs/{core/replication,core/controller,engine/log-store}/src/**/*.spec.ts'];

@@ -12,7 +12,7 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/core/controller/src/partitions/', 'libs/server/broker-server/src/replication/'];
+export const covers = ['libs/core/controller/src/partitions/', 'libs/server/replica-manager/src/replication/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'moving';

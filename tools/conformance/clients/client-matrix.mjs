@@ -11,11 +11,7 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
 export const tier = 'core';
 export const timeoutMs = 360_000;
-export const covers = [
-  'libs/server/broker-server/src/api/',
-  'tools/conformance/harness/client-matrix/',
-  'docs/clients.md',
-];
+export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/client-matrix/', 'docs/clients.md'];
 
 const backWithinMs = 60_000;
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];

@@ -12,7 +12,7 @@ export const tier = 'rotation';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/server/controller-server/',
-  'libs/server/broker-server/src/cluster/',
+  'libs/server/broker-lifecycle/src/',
   'libs/server/metadata-follower/',
 ];
 

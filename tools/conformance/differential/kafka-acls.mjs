@@ -11,7 +11,7 @@ export const tier = 'core';
 export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
-  'libs/server/broker-server/src/api/permissions/',
+  'libs/server/kafka-apis/src/permissions/',
   'tools/conformance/harness/same-permissions/',
 ];
 

@@ -8,7 +8,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/server/broker-server/src/api/', 'tools/conformance/harness/same-output/'];
+export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/same-output/'];
 
 const set = { 'group.initial.rebalance.delay.ms': '0', 'offsets.topic.replication.factor': '1' };
 

@@ -9,7 +9,7 @@ export const needs = ['kcat', 'kafkaTools', 'rawClient'];
 export const tier = 'core';
 export const timeoutMs = 180_000;
 export const covers = [
-  'libs/server/broker-server/src/api/',
+  'libs/server/kafka-apis/src/',
   'libs/format/kafka-protocol/',
   'tools/conformance/harness/same-answers/',
 ];

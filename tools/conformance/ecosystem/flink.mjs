@@ -8,7 +8,7 @@ export const title = 'Apache Flink copies a topic exactly once while its job and
 export const needs = ['kcat', 'flink'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
-export const covers = ['libs/core/coordinator/src/transactions/', 'libs/server/broker-server/src/transactions/'];
+export const covers = ['libs/core/transactions/src/', 'libs/server/transaction-coordinator/src/'];
 
 const linesPerRound = 5_000;
 const copiedWithinMs = 90_000;

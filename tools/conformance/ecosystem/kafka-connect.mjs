@@ -11,9 +11,9 @@ export const needs = ['kcat', 'connect'];
 export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = [
-  'libs/core/coordinator/src/classic-groups/',
-  'libs/core/coordinator/src/transactions/',
-  'libs/server/broker-server/src/transactions/',
+  'libs/core/groups/src/classic-groups/',
+  'libs/core/transactions/src/',
+  'libs/server/transaction-coordinator/src/',
 ];
 
 const topic = 'lines';

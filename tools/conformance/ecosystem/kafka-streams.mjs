@@ -10,9 +10,10 @@ export const needs = ['kcat', 'kafkaStreams', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 420_000;
 export const covers = [
-  'libs/core/coordinator/src/streams-groups/',
-  'libs/core/coordinator/src/transactions/',
-  'libs/server/broker-server/src/transactions/',
+  'libs/core/groups/src/streams-groups/',
+  'libs/core/group-metadata/src/streams-groups/',
+  'libs/core/transactions/src/',
+  'libs/server/transaction-coordinator/src/',
 ];
 
 const partitions = 2;

@@ -14,9 +14,10 @@ export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 540_000;
 export const covers = [
-  'libs/core/coordinator/src/classic-groups/',
-  'libs/core/coordinator/src/offsets/',
-  'libs/server/broker-server/src/coordinator/',
+  'libs/core/groups/src/classic-groups/',
+  'libs/core/groups/src/offsets/',
+  'libs/server/coordinator-runtime/',
+  'libs/server/group-coordinator/',
 ];
 export const clusterKinds = ANY_KIND;
 export const gateClusterKinds = ['quorum', 'milena-zookeeper'];

@@ -11,7 +11,12 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 300_000;
-export const covers = ['libs/core/coordinator/src/consumer-groups/', 'libs/server/broker-server/src/coordinator/'];
+export const covers = [
+  'libs/core/groups/src/consumer-groups/',
+  'libs/core/group-metadata/src/consumer-groups/',
+  'libs/server/coordinator-runtime/',
+  'libs/server/group-coordinator/',
+];
 
 const partitions = 6;
 const settleMs = 120_000;

@@ -9,10 +9,10 @@ export const needs = ['python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [
-  'libs/core/coordinator/src/share-groups/',
-  'libs/core/coordinator/src/share-partitions/',
-  'libs/core/coordinator/src/share-state/',
-  'libs/server/broker-server/src/share/',
+  'libs/core/groups/src/share-groups/',
+  'libs/core/group-metadata/src/share-groups/',
+  'libs/core/share-partitions/src/',
+  'libs/server/share-coordinator/src/',
 ];
 
 const partitions = 2;

@@ -13,7 +13,7 @@ export const title =
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/kafka-listener/', 'libs/server/broker-server/src/fetch/'];
+export const covers = ['libs/adapter/kafka-listener/', 'libs/server/replica-manager/src/fetch/'];
 export const clusterKinds = ANY_KIND;
 
 const topic = 'large';

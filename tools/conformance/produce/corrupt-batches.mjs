@@ -10,7 +10,7 @@ export const title =
 export const needs = ['kcat', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/format/record-batch/', 'libs/server/broker-server/src/produce/'];
+export const covers = ['libs/format/record-batch/', 'libs/server/replica-manager/src/produce/'];
 
 const topic = 'damaged';
 const batches = 5000;

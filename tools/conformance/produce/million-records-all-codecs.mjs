@@ -10,8 +10,8 @@ export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
   'libs/format/record-batch/',
-  'libs/server/broker-server/src/produce/',
-  'libs/server/broker-server/src/fetch/',
+  'libs/server/replica-manager/src/produce/',
+  'libs/server/replica-manager/src/fetch/',
 ];
 export const clusterKinds = ANY_KIND;
 

@@ -9,7 +9,7 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 600_000;
-export const covers = ['libs/server/broker-server/src/cluster/', 'libs/server/metadata-follower/'];
+export const covers = ['libs/server/broker-lifecycle/src/', 'libs/server/metadata-follower/'];
 export const isQuiet = true;
 
 const topic = 'orphaned';

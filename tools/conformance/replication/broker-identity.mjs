@@ -9,7 +9,7 @@ export const title = 'a duplicate broker id is rejected; a broker with an empty 
 export const needs = ['kcat'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/broker-server/src/cluster/', 'libs/core/controller/src/cluster/'];
+export const covers = ['libs/server/broker-lifecycle/src/', 'libs/core/controller/src/cluster/'];
 
 const topic = 'identity';
 const records = 50_000;

@@ -8,8 +8,8 @@ export const tier = 'core';
 export const timeoutMs = 180_000;
 export const covers = [
   'libs/core/replication/',
-  'libs/server/broker-server/src/replication/',
-  'libs/server/broker-server/src/partition/',
+  'libs/server/replica-manager/src/replication/',
+  'libs/server/replica-manager/src/partition/',
   'libs/core/controller/src/partitions/',
 ];
 

@@ -13,7 +13,7 @@ export const tier = 'rotation';
 export const timeoutMs = 600_000;
 export const covers = [
   'libs/core/controller/src/partitions/',
-  'libs/server/broker-server/src/cluster/',
+  'libs/server/broker-lifecycle/src/',
   'libs/core/controller/src/cluster/',
 ];
 export const clusterKinds = ANY_KIND;

@@ -12,7 +12,7 @@ export const tier = 'rotation';
 export const timeoutMs = 240_000;
 export const covers = [
   'libs/core/controller/src/partitions/',
-  'libs/server/broker-server/src/cluster/',
+  'libs/server/broker-lifecycle/src/',
   'libs/engine/log-store/',
 ];
 

@@ -12,7 +12,7 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/engine/log-store/src/compaction/', 'libs/server/broker-server/src/compaction/'];
+export const covers = ['libs/engine/log-store/src/compaction/', 'libs/server/replica-manager/src/compaction/'];
 
 const topic = 'table';
 const producers = 8;

@@ -17,7 +17,7 @@ export const tier = 'rotation';
 export const timeoutMs = 180_000;
 export const covers = [
   'libs/engine/log-store/',
-  'libs/server/broker-server/src/disk/',
+  'libs/server/replica-manager/src/log-dirs/',
   'libs/adapter/platform-node/',
   'tools/conformance/harness/failing-disk/',
 ];

@@ -13,7 +13,7 @@ export const title =
 export const needs = ['kcat', 'python', 'mount'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/server/broker-server/src/disk/', 'libs/engine/log-store/'];
+export const covers = ['libs/server/replica-manager/src/log-dirs/', 'libs/engine/log-store/'];
 export const isQuiet = true;
 
 const topic = 'filling';

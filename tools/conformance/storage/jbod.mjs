@@ -12,7 +12,7 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools', 'failingDisk'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/server/broker-server/src/directories/', 'libs/engine/log-store/src/directory/'];
+export const covers = ['libs/server/replica-manager/src/log-dirs/', 'libs/engine/log-store/src/directory/'];
 
 const topic = 'spread';
 const partitions = 6;

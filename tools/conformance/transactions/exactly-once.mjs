@@ -10,7 +10,7 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools'];
 export const tier = 'core';
 export const timeoutMs = 240_000;
-export const covers = ['libs/core/coordinator/src/transactions/', 'libs/server/broker-server/src/transactions/'];
+export const covers = ['libs/core/transactions/src/', 'libs/server/transaction-coordinator/src/'];
 
 const partitions = 4;
 const recordsPerRound = 2_000;

@@ -1,4 +1,4 @@
-import { createControllerApiHandler } from '@milena/broker-server/controller-apis';
+import { createControllerApiHandler } from '@milena/kafka-apis/controller-apis';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import type { ControllerServer } from '@milena/controller-server';

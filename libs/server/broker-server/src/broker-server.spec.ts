@@ -1,5 +1,5 @@
+import { testUuid } from '@milena/kafka-apis/testing';
 import { success } from '@milena/model';
-import { testUuid } from './api/testing/fake-broker';
 import { BrokerScene } from './testing/broker-scene';
 
 describe('start', () => {

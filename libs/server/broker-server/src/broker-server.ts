@@ -1,4 +1,17 @@
+import {
+  BrokerLifecycle,
+  BrokerRegistrar,
+  isServerConfigChanged,
+  LostBrokers,
+  ProducerIdBlocks,
+  serverConfigLayers,
+  type BrokerConfig,
+  type BrokerStartFailure,
+  type Registrar,
+} from '@milena/broker-lifecycle';
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { createGroupCoordinators, type HostedCoordinators } from '@milena/group-coordinator';
+import type { BrokerContext, RequestHandler, RequestHandlerFactory } from '@milena/kafka-apis';
 import { SUPPORTED_FEATURES, type MetadataDelta, type MetadataImage, type MetadataRecord } from '@milena/metadata';
 import { MetadataFollower } from '@milena/metadata-follower';
 import { randomUuid, type Endpoint, type Uuid } from '@milena/model';
@@ -9,29 +22,23 @@ import {
   type ActiveControllerChannel,
   type MetadataLog,
 } from '@milena/raft-driver';
+import {
+  createReplicaManager,
+  formerLivesOf,
+  observers,
+  type BrokerDirectory,
+  type BrokerReplicas,
+  type OpenedDirectory,
+  type PlantedBugs,
+} from '@milena/replica-manager';
+import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
+import {
+  askCoordinator,
+  createTransactionCoordinators,
+  serveTransactions,
+  type HostedTransactions,
+} from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
-import type { BrokerConfig } from './broker-config';
-import type { BrokerContext } from './broker-context';
-import { BrokerLifecycle } from './cluster/broker-lifecycle';
-import { BrokerRegistrar } from './cluster/broker-registrar';
-import type { BrokerStartFailure } from './cluster/broker-start-failure';
-import { LostBrokers } from './cluster/lost-brokers';
-import { createGroupCoordinators, type HostedCoordinators } from './coordinator/create-group-coordinators';
-import type { BrokerDirectory, OpenedDirectory } from './disk/broker-directory';
-import { formerLivesOf } from './disk/former-lives';
-import { createReplicaManager, type BrokerReplicas } from './create-replica-manager';
-import { observers } from './partition/partition-observer';
-import type { PlantedBugs } from './planted-bugs';
-import { ProducerIdBlocks } from './cluster/producer-id-blocks';
-import type { Registrar } from './cluster/registrar';
-import type { RequestHandler, RequestHandlerFactory } from './request-handler';
-import { isServerConfigChanged, serverConfigLayers } from './cluster/server-config-layers';
-import { createBrokerShares, type HostedShares } from './share/create-broker-shares';
-import { serveDeadLetters } from './share/dead-letters/write-letters-here';
-import { serveShareStates } from './share/serve-share-states';
-import { askCoordinator } from './transactions/ask-coordinator';
-import { createTransactionCoordinators, type HostedTransactions } from './transactions/create-transaction-coordinators';
-import { serveTransactions } from './transactions/serve-transactions';
 
 /** Everything a broker is made from. */
 export interface BrokerServerOptions {

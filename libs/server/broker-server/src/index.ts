@@ -1,20 +1,11 @@
-export { createConnectionQuota } from './client-quotas/connection-quota';
-export type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './produce/append-request';
-export type { CurrentLeader } from './partition/current-leader';
-export type { Isolation } from './partition/isolation';
-export type { AbortedTransactionRange, FetchEntry, FetchOutcome, FetchRequest } from './fetch/fetch-request';
-export type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery, OffsetSpec } from './partition/offset-query';
-export type { ReplicaManager } from './replica-manager';
-export type { ClientConnection } from './client-connection';
-export type { ProducerIds } from './cluster/producer-ids';
-export type { GroupCoordinators } from './coordinator/group-coordinators';
-export type { CoordinatorLocation } from './coordinator/coordinator-topic';
-export type { BrokerContext } from './broker-context';
-export { DEFAULT_BROKER_LIMITS, type BrokerConfig, type BrokerLimits } from './broker-config';
-export type { RequestHandler, RequestHandlerFactory } from './request-handler';
-export type { ApiPorts, DeriveScramKeys } from './api/api-ports';
-export { createApiHandler } from './api/create-api-handler';
+export { DEFAULT_BROKER_LIMITS, type Registrar } from '@milena/broker-lifecycle';
+export type { GroupCoordinators } from '@milena/group-coordinator';
+export {
+  createApiHandler,
+  createConnectionQuota,
+  type ApiPorts,
+  type BrokerContext,
+  type RequestHandler,
+} from '@milena/kafka-apis';
+export type { AppendOutcome, PlantedBugs } from '@milena/replica-manager';
 export { createBrokerServer, type BrokerServer, type BrokerServerOptions } from './broker-server';
-export { BrokerStartFailure } from './cluster/broker-start-failure';
-export type { PlantedBugs } from './planted-bugs';
-export type { Registrar } from './cluster/registrar';

@@ -8,7 +8,8 @@ import type {
   BrokerListGroupsRequest,
   BrokerListGroupsResponse,
 } from '@milena/cluster-protocol';
-import type { CommitOffsetsResponse } from '@milena/coordinator';
+import type { GroupCoordinators } from '@milena/group-coordinator';
+import type { CommitOffsetsResponse } from '@milena/groups';
 import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
 import type { MetadataImage } from '@milena/metadata';
 import {
@@ -21,8 +22,7 @@ import {
   type Result,
   type Uuid,
 } from '@milena/model';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
-import { compare } from './replica-logs';
+import { compare } from '@milena/replica-manager';
 
 /** Lists groups coordinated here by id, behind the one that was named. */
 export async function listGroups(

@@ -12,13 +12,18 @@ import {
   listTopicConfigsRpc,
   type Rpc,
 } from '@milena/cluster-protocol';
-import type { DescribedMember, FetchedOffset, ListedGroup } from '@milena/coordinator';
-import { missingConsumerGroup, missingStreamsGroup } from '@milena/coordinator';
+import type { GroupCoordinators } from '@milena/group-coordinator';
+import {
+  missingConsumerGroup,
+  missingStreamsGroup,
+  type DescribedMember,
+  type FetchedOffset,
+  type ListedGroup,
+} from '@milena/groups';
+import { fakeGroups } from '@milena/kafka-apis/testing';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import { addOffset, NO_EPOCH, ZERO_OFFSET, type ErrorName, type Result } from '@milena/model';
 import type { ServiceHost, UnaryHandler } from '@milena/platform';
-import { fakeGroups } from '../api/testing/fake-groups';
-import type { GroupCoordinators } from '../coordinator/group-coordinators';
 import { BrokerScene, TOPIC } from '../testing/broker-scene';
 import { serveBrokerAdmin } from './broker-admin-service';
 

@@ -13,9 +13,10 @@ import {
   type Rpc,
 } from '@milena/cluster-protocol';
 import { replicationConfig } from '@milena/config-schema';
+import type { BrokerContext } from '@milena/kafka-apis';
 import { failure, success, type Result } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
-import type { BrokerContext } from '../broker-context';
+import type { ReplicaLogs } from '@milena/replica-manager';
 import {
   commitGroupOffsets,
   deleteGroup,
@@ -25,7 +26,6 @@ import {
   listGroups,
 } from './admin-groups';
 import { findOffsets } from './find-offsets';
-import type { ReplicaLogs } from './replica-logs';
 import { topicConfigs } from './topic-configs';
 
 /** Items of one answer, whatever was asked for. */

@@ -1,7 +1,7 @@
 import type { FindOffsetsRequest, FindOffsetsResponse } from '@milena/cluster-protocol';
+import type { BrokerContext } from '@milena/kafka-apis';
 import { errorInfo, failure, NO_EPOCH, offset, success, topicPartitionName, type Result } from '@milena/model';
-import type { BrokerContext } from '../broker-context';
-import type { OffsetAnswer, OffsetSpec } from '../partition/offset-query';
+import type { OffsetAnswer, OffsetSpec } from '@milena/replica-manager';
 
 /** Where partitions that are led here stood at a time. */
 export async function findOffsets(

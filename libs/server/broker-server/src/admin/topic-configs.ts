@@ -1,8 +1,8 @@
+import { serverConfigLayers } from '@milena/broker-lifecycle';
 import type { BrokerListTopicConfigsResponse } from '@milena/cluster-protocol';
 import { CONFIG_SOURCES, topicConfigLines } from '@milena/config-schema';
+import type { BrokerContext } from '@milena/kafka-apis';
 import { failure, success, type Result } from '@milena/model';
-import type { BrokerContext } from '../broker-context';
-import { serverConfigLayers } from '../cluster/server-config-layers';
 
 /** Every key of a topic with the value in force at this broker, by key. */
 export function topicConfigs(

@@ -1,3 +1,4 @@
+import { DEFAULT_BROKER_LIMITS } from '@milena/broker-lifecycle';
 import { bytesNow } from '@milena/bytes';
 import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
 import { DEFAULT_LOG_CONFIG, openLogDirectory } from '@milena/log-store';
@@ -19,13 +20,15 @@ import {
   memoryCompressor,
 } from '@milena/platform/testing';
 import { decodeRecords, encodeBatch, batchesOf } from '@milena/record-batch';
-import type { AppendOutcome, RequiredAcks } from '../produce/append-request';
-import { DEFAULT_BROKER_LIMITS } from '../broker-config';
+import type {
+  AppendOutcome,
+  FetchOutcome,
+  OffsetAnswer,
+  OpenedDirectory,
+  PlantedBugs,
+  RequiredAcks,
+} from '@milena/replica-manager';
 import { createBrokerServer } from '../broker-server';
-import type { OpenedDirectory } from '../disk/broker-directory';
-import type { FetchOutcome } from '../fetch/fetch-request';
-import type { OffsetAnswer } from '../partition/offset-query';
-import type { PlantedBugs } from '../planted-bugs';
 import type { SceneBroker } from './scene-broker';
 import { ScriptedController } from './scripted-controller';
 import { ScriptedMetadataLog } from './scripted-metadata-log';

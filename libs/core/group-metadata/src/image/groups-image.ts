@@ -1,0 +1,186 @@
+import { Map, Set } from 'immutable';
+import type { TransactionEnd } from '@milena/coordinator';
+import type { ProducerId } from '@milena/model';
+import { NEW_GROUP, type ConsumerGroup } from '../consumer-groups/consumer-group';
+import { isForgotten, replayConsumerGroup } from '../consumer-groups/replay-consumer-group';
+import type { ConsumerGroupRecord } from '../records/consumer-group-record';
+import type { CommittedOffset, CoordinatorRecord, PersistedGroup } from '../records/coordinator-record';
+import { NEW_SHARE_GROUP, type ShareGroup } from '../share-groups/share-group';
+import { isShareGroupForgotten, replayShareGroup } from '../share-groups/replay-share-group';
+import { isStreamsGroupRecord, type StreamsGroupRecord } from '../records/streams-group-record';
+import { isStreamsForgotten, replayStreamsGroup } from '../streams-groups/replay-streams-group';
+import { NEW_STREAMS_GROUP, type StreamsGroup } from '../streams-groups/streams-group';
+import {
+  abortPending,
+  commitPending,
+  hasPending,
+  NOTHING_PENDING,
+  withoutOlder,
+  withPending,
+  type PendingOffsets,
+} from './pending-offsets';
+
+/** Committed offsets of one topic by partition. */
+export type TopicOffsets = Map<number, CommittedOffset>;
+
+/** What is kept of one group. */
+export interface GroupImage {
+  /** Set for a classic group, unless it has only offsets. */
+  readonly metadata: PersistedGroup | undefined;
+  /** Set for a group of the KIP-848 protocol. */
+  readonly consumer: ConsumerGroup | undefined;
+  /** Set for a share group. */
+  readonly share: ShareGroup | undefined;
+  /** Set for a group of Kafka Streams (KIP-1071). */
+  readonly streams: StreamsGroup | undefined;
+  /** By topic; no topic without offsets. */
+  readonly offsets: Map<string, TopicOffsets>;
+  /** Of transactions that have not ended. */
+  readonly pending: PendingOffsets;
+}
+
+type Offsets = GroupImage['offsets'];
+
+const NOTHING: GroupImage = {
+  metadata: undefined,
+  consumer: undefined,
+  share: undefined,
+  streams: undefined,
+  offsets: Map(),
+  pending: NOTHING_PENDING,
+};
+
+/** What replaying changes. */
+interface Replayed {
+  readonly groups: Map<string, GroupImage>;
+  /** Groups with pending offsets, by producer. */
+  readonly open: Map<ProducerId, Set<string>>;
+}
+
+/**
+ * The groups of one partition of `__consumer_offsets`: its records replayed in order. Persistent: every state that was
+ * can be returned to by assignment.
+ */
+export class GroupsImage {
+  static readonly empty = new GroupsImage(Map(), Map());
+
+  private constructor(
+    private readonly groups: Map<string, GroupImage>,
+    private readonly open: Replayed['open'],
+  ) {}
+
+  get size(): number {
+    return this.groups.size;
+  }
+
+  /** Undefined for a group of which nothing is kept. */
+  group(groupId: string): GroupImage | undefined {
+    return this.groups.get(groupId);
+  }
+
+  /** Every group with its id; in the same order wherever the same records were replayed. */
+  entries(): Iterable<[string, GroupImage]> {
+    return this.groups.entries();
+  }
+
+  /** The committed offset of one partition. */
+  offset(groupId: string, topic: string, partition: number): CommittedOffset | undefined {
+    return this.groups.get(groupId)?.offsets.get(topic)?.get(partition);
+  }
+
+  /** Whether an offset is pending that may replace the committed one. */
+  isPending(groupId: string, topic: string, partition: number): boolean {
+    const pending = this.groups.get(groupId)?.pending ?? NOTHING_PENDING;
+    return hasPending(pending, topic, partition);
+  }
+
+  /** The image with the records taken in. */
+  replay(records: Iterable<CoordinatorRecord>): GroupsImage {
+    let { open } = this;
+    const groups = this.groups.withMutations((changedGroups) => {
+      open = this.open.withMutations((changedOpen) => {
+        for (const record of records) replayRecord({ groups: changedGroups, open: changedOpen }, record);
+      });
+    });
+    return groups === this.groups && open === this.open ? this : new GroupsImage(groups, open);
+  }
+}
+
+function replayRecord(changed: Replayed, record: CoordinatorRecord): void {
+  const { groups } = changed;
+  switch (record.type) {
+    case 'OffsetCommit':
+      return replayOffset(changed, record);
+    case 'GroupMetadata':
+      keep(groups, record.groupId, { ...(groups.get(record.groupId) ?? NOTHING), metadata: record.value });
+      return;
+    case 'TransactionEnd':
+      return replayEnd(changed, record);
+    case 'ShareGroup': {
+      const group = groups.get(record.groupId) ?? NOTHING;
+      const share = replayShareGroup(group.share ?? NEW_SHARE_GROUP, record.change);
+      keep(groups, record.groupId, { ...group, share: isShareGroupForgotten(share) ? undefined : share });
+      return;
+    }
+    case 'Unknown':
+      return;
+    default:
+      return isStreamsGroupRecord(record) ? replayStreams(groups, record) : replayConsumer(groups, record);
+  }
+}
+
+function replayConsumer(groups: Replayed['groups'], record: ConsumerGroupRecord): void {
+  const group = groups.get(record.groupId) ?? NOTHING;
+  const consumer = replayConsumerGroup(group.consumer ?? NEW_GROUP, record);
+  keep(groups, record.groupId, { ...group, consumer: isForgotten(consumer) ? undefined : consumer });
+}
+
+function replayStreams(groups: Replayed['groups'], record: StreamsGroupRecord): void {
+  const group = groups.get(record.groupId) ?? NOTHING;
+  const streams = replayStreamsGroup(group.streams ?? NEW_STREAMS_GROUP, record);
+  keep(groups, record.groupId, { ...group, streams: isStreamsForgotten(streams) ? undefined : streams });
+}
+
+function replayOffset(
+  { groups, open }: Replayed,
+  { groupId, topic, partition, value, transaction }: Extract<CoordinatorRecord, { readonly type: 'OffsetCommit' }>,
+): void {
+  const group = groups.get(groupId) ?? NOTHING;
+  if (transaction !== undefined && value !== undefined) {
+    const { producerId } = transaction;
+    keep(groups, groupId, { ...group, pending: withPending(group.pending, { producerId, topic, partition, value }) });
+    open.set(producerId, (open.get(producerId) ?? Set<string>()).add(groupId));
+    return;
+  }
+  const offsets = withOffset(group.offsets, topic, partition, value);
+  keep(groups, groupId, { ...group, offsets, pending: withoutOlder(group.pending, topic, partition) });
+}
+
+function replayEnd({ groups, open }: Replayed, { producerId, outcome }: TransactionEnd): void {
+  for (const groupId of open.get(producerId) ?? []) {
+    const group = groups.get(groupId);
+    if (group === undefined) continue;
+    const { committed, pending } = commitPending(group.pending, producerId);
+    if (outcome === 'abort') {
+      keep(groups, groupId, { ...group, pending: abortPending(group.pending, producerId) });
+      continue;
+    }
+    let { offsets } = group;
+    for (const { topic, partition, value } of committed) offsets = withOffset(offsets, topic, partition, value);
+    keep(groups, groupId, { ...group, offsets, pending });
+  }
+  open.delete(producerId);
+}
+
+function withOffset(offsets: Offsets, topic: string, partition: number, value: CommittedOffset | undefined): Offsets {
+  const before = offsets.get(topic) ?? (Map() as TopicOffsets);
+  const after = value === undefined ? before.delete(partition) : before.set(partition, value);
+  return after.isEmpty() ? offsets.delete(topic) : offsets.set(topic, after);
+}
+
+function keep(groups: Map<string, GroupImage>, groupId: string, group: GroupImage): void {
+  const { metadata, consumer, share, streams, offsets, pending } = group;
+  const isGone = [metadata, consumer, share, streams].every((part) => part === undefined);
+  if (isGone && offsets.isEmpty() && pending.isEmpty()) groups.delete(groupId);
+  else groups.set(groupId, group);
+}

@@ -1,0 +1,112 @@
+import type { KeyedBytes } from '@milena/coordinator';
+import {
+  consumerGroupCurrentMemberKey,
+  consumerGroupMemberKey,
+  consumerGroupMetadataKey,
+  consumerGroupMetadataValue,
+  consumerGroupRegularExpressionKey,
+  consumerGroupRegularExpressionValue,
+  consumerGroupTargetMemberKey,
+  consumerGroupTargetMemberValue,
+  consumerGroupTargetMetadataKey,
+  consumerGroupTargetMetadataValue,
+} from '@milena/kafka-protocol';
+import { unreachable } from '@milena/model';
+import type { ConsumerGroupRecord } from './consumer-group-record';
+import {
+  decodeMember,
+  decodePartitions,
+  decodePosition,
+  encodeMember,
+  encodePartitions,
+  encodePosition,
+} from './member-values';
+
+/** The only version of the values. */
+const VALUE = 0;
+
+/** The bytes of a record about a group of the KIP-848 protocol, laid out as Kafka lays them out (keys 3 and 5 to 8, and 16). */
+export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyedBytes {
+  const { groupId } = record;
+  const valueOf = <T>(value: T | undefined, encode: (value: T) => Buffer): Buffer | null =>
+    value === undefined ? null : encode(value);
+  switch (record.type) {
+    case 'ConsumerGroupMetadata': {
+      const value = valueOf(record.value, ({ epoch, topicsHash }) =>
+        consumerGroupMetadataValue.encode(VALUE, { epoch, metadataHash: topicsHash }),
+      );
+      return { key: consumerGroupMetadataKey.encode(3, { groupId }), value };
+    }
+    case 'ConsumerGroupMember': {
+      const key = consumerGroupMemberKey.encode(5, { groupId, memberId: record.memberId });
+      return { key, value: valueOf(record.value, encodeMember) };
+    }
+    case 'ConsumerGroupTargetMetadata': {
+      const value = valueOf(record.value, ({ assignmentEpoch, assignedAtMs }) =>
+        consumerGroupTargetMetadataValue.encode(VALUE, { assignmentEpoch, assignmentTimestamp: assignedAtMs }),
+      );
+      return { key: consumerGroupTargetMetadataKey.encode(6, { groupId }), value };
+    }
+    case 'ConsumerGroupTargetMember': {
+      const value = valueOf(record.value, (target) =>
+        consumerGroupTargetMemberValue.encode(VALUE, { topicPartitions: encodePartitions(target) }),
+      );
+      return { key: consumerGroupTargetMemberKey.encode(7, { groupId, memberId: record.memberId }), value };
+    }
+    case 'ConsumerGroupCurrentMember': {
+      const key = consumerGroupCurrentMemberKey.encode(8, { groupId, memberId: record.memberId });
+      return { key, value: valueOf(record.value, encodePosition) };
+    }
+    case 'ConsumerGroupPattern': {
+      const key = consumerGroupRegularExpressionKey.encode(16, { groupId, regularExpression: record.pattern });
+      const value = valueOf(record.value, (resolved) => consumerGroupRegularExpressionValue.encode(VALUE, resolved));
+      return { key, value };
+    }
+    default:
+      return unreachable(record);
+  }
+}
+
+/** Reads such a record; undefined when the key is of another kind, MalformedInput when the bytes make no sense. */
+export function decodeConsumerGroupRecord(
+  keyVersion: number,
+  key: Buffer,
+  value: Buffer | null,
+): ConsumerGroupRecord | undefined {
+  const valueOf = <T>(decode: (value: Buffer) => T): T | undefined => (value === null ? undefined : decode(value));
+  switch (keyVersion) {
+    case 3: {
+      const decoded = valueOf(consumerGroupMetadataValue.decode);
+      const metadata = decoded && { epoch: decoded.epoch, topicsHash: decoded.metadataHash };
+      return { type: 'ConsumerGroupMetadata', ...consumerGroupMetadataKey.decode(key), value: metadata };
+    }
+    case 5:
+      return { type: 'ConsumerGroupMember', ...consumerGroupMemberKey.decode(key), value: valueOf(decodeMember) };
+    case 6: {
+      const decoded = valueOf(consumerGroupTargetMetadataValue.decode);
+      const { assignmentEpoch = 0, assignmentTimestamp: assignedAtMs = 0 } = decoded ?? {};
+      const metadata = decoded && { assignmentEpoch, assignedAtMs };
+      return { type: 'ConsumerGroupTargetMetadata', ...consumerGroupTargetMetadataKey.decode(key), value: metadata };
+    }
+    case 7: {
+      const decoded = valueOf(consumerGroupTargetMemberValue.decode);
+      const target = decoded && decodePartitions(decoded.topicPartitions);
+      return { type: 'ConsumerGroupTargetMember', ...consumerGroupTargetMemberKey.decode(key), value: target };
+    }
+    case 8: {
+      const names = consumerGroupCurrentMemberKey.decode(key);
+      return { type: 'ConsumerGroupCurrentMember', ...names, value: valueOf(decodePosition) };
+    }
+    case 16: {
+      const { groupId, regularExpression: pattern } = consumerGroupRegularExpressionKey.decode(key);
+      return {
+        type: 'ConsumerGroupPattern',
+        groupId,
+        pattern,
+        value: valueOf(consumerGroupRegularExpressionValue.decode),
+      };
+    }
+    default:
+      return undefined;
+  }
+}

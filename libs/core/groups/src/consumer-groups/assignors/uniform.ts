@@ -1,0 +1,188 @@
+import type { Partitions } from '@milena/group-metadata';
+import type { Uuid } from '@milena/model';
+import { readersByTopic, type Assignment, type AssignorInput } from './assignor';
+
+/** Rounds of levelling: with overlapping subscriptions each may make room for another. */
+const ROUNDS_MAX = 100;
+
+/** What a member gets. */
+interface Share {
+  readonly memberId: string;
+  /** What it had before. */
+  readonly kept: Map<Uuid, Set<number>>;
+  /** What is new to it; it goes first when somebody else needs it more, because nobody has begun to read it. */
+  readonly given: Map<Uuid, Set<number>>;
+  load: number;
+}
+
+/** Topics that the same members read: their partitions may go to any of them. */
+interface Pool {
+  readonly topicIds: readonly Uuid[];
+  readonly readers: readonly Share[];
+}
+
+/**
+ * Shares all partitions evenly: no member has two more than another that could take one of them. Members keep what they have as
+ * far as that allows. Racks are not looked at.
+ */
+export function uniformAssignment(input: AssignorInput): Assignment {
+  const shares = input.members.map(({ memberId }): Share => ({ memberId, kept: new Map(), given: new Map(), load: 0 }));
+  const taken = keepShares(input, shares);
+  const pools = poolsOf(input, shares);
+  for (const pool of pools) giveFree(pool, input, taken);
+  for (let round = 0; round < ROUNDS_MAX; round += 1) {
+    let hasMoved = false;
+    for (const pool of pools) hasMoved = level(pool) || hasMoved;
+    if (!hasMoved) break;
+  }
+  return new Map(shares.map((share) => [share.memberId, partitionsOf(share)]));
+}
+
+function partitionsOf({ kept, given }: Share): Partitions {
+  const all = new Map<Uuid, ReadonlySet<number>>(kept);
+  for (const [topicId, partitions] of given) {
+    all.set(topicId, new Set([...(kept.get(topicId) ?? []), ...partitions]));
+  }
+  return all;
+}
+
+/** Gives everybody what it has and still reads; returns what is taken thereby. */
+function keepShares({ members, partitionCount }: AssignorInput, shares: readonly Share[]): Map<Uuid, Set<number>> {
+  const taken = new Map<Uuid, Set<number>>();
+  for (const [index, { before, topicIds }] of members.entries()) {
+    for (const [topicId, partitions] of before) {
+      if (!topicIds.has(topicId)) continue;
+      const ofTopic = taken.get(topicId) ?? new Set();
+      taken.set(topicId, ofTopic);
+      // The highest come first, because who has to give begins with the first.
+      for (const partition of [...partitions].sort((left, right) => right - left)) {
+        const share = shares[index];
+        if (share === undefined || partition >= partitionCount(topicId) || ofTopic.has(partition)) continue;
+        ofTopic.add(partition);
+        put(share, 'kept', topicId, partition);
+      }
+    }
+  }
+  return taken;
+}
+
+/** Pools in order of how few members may read them: who has a choice is asked last. */
+function poolsOf(input: AssignorInput, shares: readonly Share[]): readonly Pool[] {
+  const byMember = new Map(shares.map((share) => [share.memberId, share]));
+  const pools = new Map<string, { readonly topicIds: Uuid[]; readonly readers: readonly Share[] }>();
+  const sameForAll = haveAllTheSame(input);
+  for (const [topicId, members] of readersByTopic(input)) {
+    const key = sameForAll ? '' : members.map(({ memberId }) => memberId).join('\n');
+    const pool = pools.get(key);
+    if (pool !== undefined) pool.topicIds.push(topicId);
+    else pools.set(key, { topicIds: [topicId], readers: members.flatMap((each) => byMember.get(each.memberId) ?? []) });
+  }
+  return [...pools.values()].sort((left, right) => left.readers.length - right.readers.length);
+}
+
+function haveAllTheSame({ members: [first, ...others] }: AssignorInput): boolean {
+  if (first === undefined) return true;
+  const { topicIds } = first;
+  return others.every(
+    (each) => each.topicIds.size === topicIds.size && [...each.topicIds].every((id) => topicIds.has(id)),
+  );
+}
+
+function giveFree({ topicIds, readers }: Pool, { partitionCount }: AssignorInput, taken: Map<Uuid, Set<number>>): void {
+  const takers = new ByLoad(readers);
+  for (const topicId of topicIds) {
+    for (let partition = 0; partition < partitionCount(topicId); partition += 1) {
+      if (taken.get(topicId)?.has(partition) === true) continue;
+      const taker = takers.takeLeast();
+      if (taker === undefined) return;
+      put(taker, 'given', topicId, partition);
+      takers.add(taker);
+    }
+  }
+}
+
+/** Moves partitions from who has most to who has least, until that would change nothing. True when any moved. */
+function level({ topicIds, readers }: Pool): boolean {
+  const takers = new ByLoad(readers);
+  const givers = new ByLoad(readers);
+  let hasMoved = false;
+  for (;;) {
+    const giver = givers.takeMost();
+    const taker = takers.takeLeast();
+    if (giver === undefined || taker === undefined || giver.load - taker.load < 2) return hasMoved;
+    const place = takeAny(giver, topicIds);
+    if (place === undefined) {
+      // All it has is of topics that others read: somebody else has to give.
+      takers.add(taker);
+      continue;
+    }
+    put(taker, 'given', ...place);
+    hasMoved = true;
+    givers.add(giver);
+    takers.add(taker);
+  }
+}
+
+function takeAny(share: Share, topicIds: readonly Uuid[]): readonly [Uuid, number] | undefined {
+  for (const part of [share.given, share.kept]) {
+    for (const topicId of topicIds) {
+      const partitions = part.get(topicId);
+      const [partition] = partitions ?? [];
+      if (partitions === undefined || partition === undefined) continue;
+      partitions.delete(partition);
+      if (partitions.size === 0) part.delete(topicId);
+      share.load -= 1;
+      return [topicId, partition];
+    }
+  }
+  return undefined;
+}
+
+function put(share: Share, part: 'kept' | 'given', topicId: Uuid, partition: number): void {
+  const partitions = share[part].get(topicId);
+  if (partitions === undefined) share[part].set(topicId, new Set([partition]));
+  else partitions.add(partition);
+  share.load += 1;
+}
+
+/** Shares by how much they have. One whose load changed meanwhile is put where it belongs when its turn comes. */
+class ByLoad {
+  readonly #levels: Share[][] = [];
+  #least = 0;
+
+  constructor(shares: readonly Share[]) {
+    for (const share of shares) this.add(share);
+  }
+
+  add(share: Share): void {
+    while (this.#levels.length <= share.load) this.#levels.push([]);
+    this.#levels[share.load]?.push(share);
+    this.#least = Math.min(this.#least, share.load);
+  }
+
+  takeLeast(): Share | undefined {
+    for (; this.#least < this.#levels.length; this.#least += 1) {
+      const share = this.#takeAt(this.#least);
+      if (share !== undefined) return share;
+    }
+    return undefined;
+  }
+
+  takeMost(): Share | undefined {
+    while (this.#levels.length > 0) {
+      const share = this.#takeAt(this.#levels.length - 1);
+      if (share !== undefined) return share;
+      if (this.#levels.at(-1)?.length === 0) this.#levels.pop();
+    }
+    return undefined;
+  }
+
+  #takeAt(load: number): Share | undefined {
+    const level = this.#levels[load] ?? [];
+    for (let share = level.shift(); share !== undefined; share = level.shift()) {
+      if (share.load === load) return share;
+      this.add(share);
+    }
+    return undefined;
+  }
+}

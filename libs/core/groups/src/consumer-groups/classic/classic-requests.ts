@@ -1,0 +1,113 @@
+import type { ConsumerGroup } from '@milena/group-metadata';
+import { failure, success, type Result } from '@milena/model';
+import { failedJoin, failedSync } from '../../classic-groups/membership';
+import type { GroupContext } from '../../group-context';
+import type {
+  HeartbeatRequest,
+  HeartbeatResponse,
+  JoinGroupRequest,
+  JoinGroupResponse,
+  LeaveGroupRequest,
+  LeaveGroupResponse,
+  LeavingMember,
+  LeftMember,
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from '../../membership-requests';
+import type { Respond } from '../../outbox';
+import type { ConsumerGroups } from '../consumer-groups';
+import type { GroupEdit } from '../group-edit';
+import { classicMember, hasToRejoin, syncConsumerGroup } from './classic-member';
+import { joinConsumerGroup, subscriptionOf } from './join-group';
+
+/** Requests of the classic protocol to groups of the KIP-848 protocol: during an upgrade both kinds of members share partitions. */
+export class ClassicRequests {
+  constructor(
+    private readonly context: GroupContext,
+    private readonly groups: ConsumerGroups,
+  ) {}
+
+  joinGroup(edit: GroupEdit, request: JoinGroupRequest, respond: Respond<JoinGroupResponse>): void {
+    const { outbox, newMemberId } = this.context;
+    const { groupId, groupInstanceId, clientId, requiresKnownMemberId, rebalanceTimeoutMs, sessionTimeoutMs } = request;
+    const memberId = request.memberId === '' ? newMemberId(groupInstanceId ?? clientId) : request.memberId;
+    if (subscriptionOf(edit.group, memberId, request) === undefined) {
+      return outbox.answer(respond, failedJoin(request.memberId, 'INCONSISTENT_GROUP_PROTOCOL'));
+    }
+    if (request.memberId === '' && groupInstanceId === undefined && requiresKnownMemberId) {
+      return outbox.answer(respond, failedJoin(memberId, 'MEMBER_ID_REQUIRED'));
+    }
+    const joined = joinConsumerGroup(edit, request, memberId);
+    if (!joined.ok) return outbox.answer(respond, failedJoin(request.memberId, joined.error.code));
+    const { deadlines } = this.groups;
+    deadlines.isAlive(groupId, memberId, sessionTimeoutMs);
+    deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });
+    this.groups.answerWhenKept(edit, respond, {
+      operation: 'classic member joins',
+      response: joined.value,
+      refuse: (error) => failedJoin(request.memberId, error),
+    });
+  }
+
+  syncGroup(edit: GroupEdit, request: SyncGroupRequest, respond: Respond<SyncGroupResponse>): void {
+    const { groupId, memberId } = request;
+    const synced = syncConsumerGroup(edit, request);
+    if (!synced.ok) return this.context.outbox.answer(respond, failedSync(synced.error.code));
+    const classic = edit.group.members.get(memberId)?.classic;
+    if (classic !== undefined) this.groups.deadlines.isAlive(groupId, memberId, classic.sessionTimeoutMs);
+    this.groups.deadlines.hasMoved(groupId, memberId);
+    this.groups.answerWhenKept(edit, respond, {
+      operation: 'classic member syncs',
+      response: synced.value,
+      refuse: failedSync,
+    });
+  }
+
+  heartbeat(edit: GroupEdit, request: HeartbeatRequest, respond: Respond<HeartbeatResponse>): void {
+    const { groupId, memberId } = request;
+    const found = classicMember(edit.group, request);
+    if (!found.ok) return this.context.outbox.answer(respond, { error: found.error.code });
+    const { classic, rebalanceTimeoutMs } = found.value.member;
+    this.groups.deadlines.isAlive(groupId, memberId, classic.sessionTimeoutMs);
+    const mustRejoin = hasToRejoin(edit, memberId);
+    if (mustRejoin) {
+      this.groups.deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: false });
+    }
+    this.groups.answerWhenKept(edit, respond, {
+      operation: 'classic heartbeat',
+      response: { error: mustRejoin ? 'REBALANCE_IN_PROGRESS' : 'NONE' },
+      refuse: (error) => ({ error }),
+    });
+  }
+
+  /** Members of either protocol: administrators take out both so. */
+  leaveGroup(edit: GroupEdit, { members }: LeaveGroupRequest, respond: Respond<LeaveGroupResponse>): void {
+    const gone = new Set<string>();
+    const left = members.map((leaving): LeftMember => {
+      const { groupInstanceId } = leaving;
+      const instance = groupInstanceId === undefined ? {} : { groupInstanceId };
+      const found = leavingId(edit.group, leaving);
+      if (!found.ok) return { memberId: leaving.memberId, ...instance, error: found.error.code };
+      const memberId = found.value;
+      const error = gone.has(memberId) ? 'UNKNOWN_MEMBER_ID' : 'NONE';
+      gone.add(memberId);
+      return { memberId, ...instance, error };
+    });
+    if (gone.size > 0) this.groups.remove(edit, [...gone]);
+    this.groups.answerWhenKept<LeaveGroupResponse>(edit, respond, {
+      operation: 'members leave',
+      response: { error: 'NONE', members: left },
+      refuse: (error) => ({ error, members: [] }),
+    });
+  }
+}
+
+function leavingId(
+  { members, staticMembers }: ConsumerGroup,
+  { memberId, groupInstanceId }: LeavingMember,
+): Result<string> {
+  const holder = groupInstanceId === undefined ? memberId : staticMembers.get(groupInstanceId);
+  if (holder === undefined || !members.has(holder)) return failure('UNKNOWN_MEMBER_ID', 'there is no such member');
+  const isMeant = memberId === '' || memberId === holder;
+  return isMeant ? success(holder) : failure('FENCED_INSTANCE_ID', 'another member has the instance id');
+}

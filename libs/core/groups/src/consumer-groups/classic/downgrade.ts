@@ -1,0 +1,58 @@
+import type { ConsumerGroup, PersistedGroup, PersistedMember } from '@milena/group-metadata';
+import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
+import type { GroupEdit } from '../group-edit';
+import { forgettingOf } from '../forget-group';
+import { assignmentBytes } from './assignment-bytes';
+
+/** Whether nobody of a group speaks the KIP-848 protocol any more, and it may be a classic one. */
+export function isClassicAgain(
+  { members }: ConsumerGroup,
+  { canDowngrade, membersMax }: { readonly canDowngrade: boolean; readonly membersMax: number },
+): boolean {
+  if (!canDowngrade || members.isEmpty() || members.size > membersMax) return false;
+  return members.every(({ classic }) => classic !== undefined);
+}
+
+/** Makes a group whose members all speak the classic protocol a classic group, with the same members and partitions. They have to rebalance. */
+export function downgradeGroup(edit: GroupEdit): void {
+  const { groupId, around, group } = edit;
+  const value = persistedGroup(edit);
+  for (const change of forgettingOf(group)) edit.write(change);
+  around.hashes.forget(groupId);
+  edit.records.push({ type: 'GroupMetadata', groupId, value: { ...value, generation: group.epoch } });
+}
+
+function persistedGroup({ group, around }: GroupEdit): Omit<PersistedGroup, 'generation'> {
+  const protocol = commonProtocol(group) ?? '';
+  const members = [...group.members].flatMap(([memberId, member]): readonly PersistedMember[] => {
+    const { instanceId, clientId, clientHost, rebalanceTimeoutMs, classic } = member;
+    if (classic === undefined) return [];
+    const subscription = classic.protocols.find(({ name }) => name === protocol)?.metadata ?? Buffer.alloc(0);
+    return [
+      {
+        memberId,
+        ...(instanceId === undefined ? {} : { groupInstanceId: instanceId }),
+        ...{ clientId, clientHost, rebalanceTimeoutMs, subscription },
+        sessionTimeoutMs: classic.sessionTimeoutMs,
+        assignment: assignmentBytes(group.positions.get(memberId), subscription, around.topics),
+      },
+    ];
+  });
+  const [leader] = members;
+  return {
+    protocolType: CONSUMER_PROTOCOL_TYPE,
+    protocol,
+    ...(leader === undefined ? {} : { leader: leader.memberId }),
+    stateTimestamp: around.nowMs,
+    members,
+  };
+}
+
+/** The protocol that all classic members offer, the first of them by the order of the first member. */
+export function commonProtocol({ members }: Pick<ConsumerGroup, 'members'>): string | undefined {
+  const offers = [...members.values()].flatMap(({ classic }) => classic?.protocols ?? []);
+  const counts = new Map<string, number>();
+  for (const { name } of offers) counts.set(name, (counts.get(name) ?? 0) + 1);
+  const speakers = members.count(({ classic }) => classic !== undefined);
+  return [...counts].find(([, count]) => count === speakers)?.[0];
+}

@@ -1,0 +1,100 @@
+import { MalformedInput } from '@milena/bytes';
+import { addToSet } from '@milena/coordinator';
+import { PartitionsEdit, type ConsumerMember, type HeldPartitions, type Partitions } from '@milena/group-metadata';
+import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol';
+import { failure, success, type Result } from '@milena/model';
+import type { ClassicGroup } from '../../classic-groups/classic-group';
+import type { GroupMember } from '../../classic-groups/group-member';
+import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
+import type { TopicsView } from '../../topics-view';
+import type { GroupEdit } from '../group-edit';
+
+/** Partitions of topics by name, as consumers list them. */
+type NamedPartitions = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+
+/**
+ * Makes a classic group one of the KIP-848 protocol, with the same members and partitions; they go on by the classic protocol.
+ * `edit` is of a new group. GROUP_ID_NOT_FOUND when that may not be or the members are no consumers.
+ */
+export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<void> {
+  const { members, protocolType, generationId } = classic;
+  const { canUpgrade, membersMax } = edit.around.settings;
+  if (!canUpgrade || protocolType !== CONSUMER_PROTOCOL_TYPE || members.size > membersMax) {
+    return failure('GROUP_ID_NOT_FOUND', `${classic.groupId} is no consumer group`);
+  }
+  const protocolName = classic.protocolName ?? classic.selectProtocol();
+  const taken = new Set<string>();
+  try {
+    const kept = [...members.values()].map((member) => keptMember(member, protocolName, edit.around.topics));
+    edit.write({ type: 'ConsumerGroupMetadata', value: { epoch: generationId, topicsHash: 0 } });
+    for (const { memberId, member, partitions } of kept) {
+      const assigned = new PartitionsEdit<number>();
+      for (const [topicId, ofTopic] of partitions) {
+        for (const partition of ofTopic) {
+          // Members of a group that rebalances may say the same of what one of them has lost.
+          if (taken.has(`${topicId}${partition}`)) continue;
+          taken.add(`${topicId}${partition}`);
+          assigned.set(topicId, partition, generationId);
+        }
+      }
+      writeMember(edit, { memberId, member, assigned: assigned.finish(), epoch: generationId });
+    }
+  } catch (error) {
+    if (!(error instanceof MalformedInput)) throw error;
+    return failure('GROUP_ID_NOT_FOUND', `${classic.groupId} has members that are no consumers`);
+  }
+  const value = { assignmentEpoch: generationId, assignedAtMs: 0 };
+  edit.write({ type: 'ConsumerGroupTargetMetadata', value });
+  return success(undefined);
+}
+
+function writeMember(
+  edit: GroupEdit,
+  kept: {
+    readonly memberId: string;
+    readonly member: ConsumerMember;
+    readonly assigned: HeldPartitions;
+    readonly epoch: number;
+  },
+): void {
+  const { memberId, member, assigned, epoch } = kept;
+  const target = new Map([...assigned].map(([topicId, ofTopic]) => [topicId, new Set(ofTopic.keys())]));
+  edit.writeMember(memberId, member);
+  edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: target });
+  edit.writePosition(memberId, { epoch, previousEpoch: epoch, state: 'stable', assigned, revoking: new Map() });
+}
+
+function keptMember(member: GroupMember, protocolName: string | undefined, topics: TopicsView) {
+  const { memberId, groupInstanceId, traits, assignment } = member;
+  const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = traits;
+  const subscription = consumerSubscription.decode(member.metadataFor(protocolName));
+  // While a classic group rebalances nothing is assigned, but cooperative members go on with what they had.
+  const named =
+    assignment.length === 0 ? subscription.ownedPartitions : consumerAssignment.decode(assignment).assignedPartitions;
+  return {
+    memberId,
+    partitions: partitionsByName(named, topics),
+    member: {
+      ...(groupInstanceId === undefined ? {} : { instanceId: groupInstanceId }),
+      ...(subscription.rackId === null ? {} : { rackId: subscription.rackId }),
+      clientId,
+      clientHost,
+      rebalanceTimeoutMs,
+      topicNames: subscription.topics,
+      topicPattern: '',
+      classic: { sessionTimeoutMs, protocols },
+    },
+  };
+}
+
+/** Partitions that exist, by the ids of their topics. */
+export function partitionsByName(named: NamedPartitions, topics: TopicsView): Partitions {
+  const known = new Map<string, Set<number>>();
+  for (const { topic: name, partitions } of named) {
+    const topic = topics.byName(name);
+    const existing = partitions.filter((partition) => partition >= 0 && partition < (topic?.partitionCount ?? 0));
+    if (topic === undefined || existing.length === 0) continue;
+    addToSet(known, topic.id, existing);
+  }
+  return known;
+}

@@ -1,0 +1,222 @@
+import { groupWriteError } from '@milena/coordinator';
+import { NEW_GROUP, NEW_POSITION, type ConsumerGroup, type CoordinatorRecord } from '@milena/group-metadata';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
+import type { ClassicGroup } from '../classic-groups/classic-group';
+import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
+import { rebalance } from '../classic-groups/rebalance';
+import type { GroupContext } from '../group-context';
+import type { Respond } from '../outbox';
+import { heartbeatProblem, isLeaving } from './check-heartbeat';
+import { upgradeGroup } from './classic/upgrade';
+import {
+  JOINS,
+  refusedHeartbeat,
+  STEPS_OUT,
+  type ConsumerHeartbeatRequest,
+  type ConsumerHeartbeatResponse,
+} from './consumer-heartbeat';
+import { followGroup } from './follow-group';
+import { GroupEdit, type GroupSurroundings } from './group-edit';
+import { MemberDeadlines } from './member-deadlines';
+import { PatternLookups } from './patterns/pattern-lookups';
+import { forgettingOf } from './forget-group';
+import { leavingMember, removeMembers, stepOut } from './remove-members';
+import { TopicsHashes } from './subscriptions';
+
+/** An answer that waits until what it tells of is committed. */
+export interface Outcome<Response> {
+  readonly operation: string;
+  readonly response: Response;
+  refuse(error: ErrorName): Response;
+}
+
+/**
+ * The groups of the KIP-848 protocol of one coordinator. They are what is kept of them: every request is decided on the latest image, and
+ * answered when its records, and all before them, are committed. Only deadlines and lookups of patterns live here.
+ */
+export class ConsumerGroups {
+  readonly deadlines: MemberDeadlines;
+  readonly #hashes = new TopicsHashes();
+  readonly #lookups: PatternLookups;
+
+  constructor(
+    private readonly context: GroupContext,
+    private readonly classicGroups: Groups,
+  ) {
+    this.deadlines = new MemberDeadlines(context, (groupId, memberId, why) => this.#giveUp(groupId, memberId, why));
+    this.#lookups = new PatternLookups(context, (groupId) => this.edit(groupId));
+  }
+
+  /** Gives the members that a former coordinator kept a whole session to find this one. */
+  load(): void {
+    for (const [groupId, { consumer }] of this.context.image().entries()) {
+      for (const [memberId, { classic, rebalanceTimeoutMs }] of consumer?.members ?? []) {
+        const { state, epoch } = consumer?.positions.get(memberId) ?? NEW_POSITION;
+        const { sessionTimeoutMs } = classic ?? this.context.consumerTimes(groupId);
+        this.deadlines.isAlive(groupId, memberId, sessionTimeoutMs);
+        const hasToMove = state === 'unrevoked' && epoch !== STEPS_OUT && classic === undefined;
+        if (hasToMove) this.deadlines.hasToMove(groupId, memberId, { timeoutMs: rebalanceTimeoutMs, isNewStep: true });
+      }
+    }
+  }
+
+  find(groupId: string): ConsumerGroup | undefined {
+    return this.context.image().group(groupId)?.consumer;
+  }
+
+  /** A group to change; undefined when there is none of this protocol. */
+  edit(groupId: string): GroupEdit | undefined {
+    const group = this.find(groupId);
+    return group === undefined ? undefined : new GroupEdit(groupId, group, this.#around(groupId));
+  }
+
+  heartbeat(request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
+    const problem = heartbeatProblem(request, this.context.settings.consumerGroups.assignors);
+    if (problem !== undefined) return this.context.outbox.answer(respond, refusedHeartbeat(problem));
+    const isNameless = request.memberId === '';
+    this.#takeIn(isNameless ? { ...request, memberId: this.context.newMemberId(request.clientId) } : request, respond);
+  }
+
+  #takeIn(request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
+    const { groupId, memberId, memberEpoch } = request;
+    const found = memberEpoch === JOINS ? this.#findOrMake(groupId) : this.#existing(groupId);
+    if (!found.ok) return this.#refuse(found, respond);
+    const { edit, classic } = found.value;
+    if (isLeaving(request)) return this.#leave(edit, request, respond);
+    const followed = followGroup(edit, request, this.deadlines);
+    if (!followed.ok) return this.#refuse(followed, respond);
+    if (classic !== undefined) this.classicGroups.dissolve(classic);
+    this.#expect(edit, memberId);
+    this.#lookups.beginIfNeeded(edit, request);
+    this.answerWhenKept(edit, respond, {
+      operation: 'consumer heartbeat',
+      response: followed.value,
+      refuse: (error) => refusedHeartbeat({ error }),
+    });
+  }
+
+  /** Takes members out. A group in which nobody speaks the new protocol any more becomes a classic one. */
+  remove(edit: GroupEdit, memberIds: readonly string[]): void {
+    const { consumerGroups, membersMax } = this.context.settings;
+    removeMembers(edit, memberIds, { canDowngrade: consumerGroups.canDowngrade, membersMax });
+  }
+
+  /** Forgets a group without members that becomes another one; its offsets stay. */
+  forgetEmpty(edit: GroupEdit): void {
+    for (const change of forgettingOf(edit.group)) edit.write(change);
+    this.#hashes.forget(edit.groupId);
+    this.write(edit, 'consumer group becomes a classic one', () => undefined);
+    // What follows in this step has to find it gone.
+    this.context.outbox.flush();
+  }
+
+  /** Answers once everything up to here is committed; a step without records may tell of what others wrote. */
+  answerWhenKept<Response>(edit: GroupEdit, respond: Respond<Response>, outcome: Outcome<Response>): void {
+    const { operation, response, refuse } = outcome;
+    this.write(edit, operation, (error) =>
+      this.context.outbox.answer(respond, error === undefined ? response : refuse(groupWriteError(error))),
+    );
+  }
+
+  write({ groupId, records }: GroupEdit, operation: string, settled: (error: ErrorName | undefined) => void): void {
+    const becomesClassic = records.at(-1)?.type === 'GroupMetadata';
+    const isShared = records.some(
+      (record) => record.type === 'ConsumerGroupTargetMetadata' && (record.value?.assignedAtMs ?? 0) > 0,
+    );
+    if (isShared) this.context.outbox.count('completed rebalance');
+    this.context.outbox.write({
+      operation,
+      records,
+      settled: (error) => {
+        if (becomesClassic) this.#rebalanceClassic(groupId);
+        settled(error);
+      },
+    });
+  }
+
+  #around(groupId: string): GroupSurroundings {
+    const { settings, consumerTimes, topics, now } = this.context;
+    const times = consumerTimes(groupId);
+    return { settings: settings.consumerGroups, times, topics: topics(), hashes: this.#hashes, nowMs: now().wallMs };
+  }
+
+  #existing(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
+    const edit = this.edit(groupId);
+    return edit === undefined
+      ? failure('GROUP_ID_NOT_FOUND', `there is no consumer group ${groupId}`)
+      : success({ edit });
+  }
+
+  /** The group that somebody joins: one of this protocol, a new one, or a classic one with its members. */
+  #findOrMake(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
+    const existing = this.edit(groupId);
+    if (existing !== undefined) return success({ edit: existing });
+    if (this.classicGroups.size + this.deadlines.groupCount >= GROUPS_MAX)
+      return failure('COORDINATOR_NOT_AVAILABLE', 'there are too many groups');
+    const kept = this.context.image().group(groupId);
+    const isOther = kept?.share !== undefined || kept?.streams !== undefined;
+    if (isOther) return failure('GROUP_ID_NOT_FOUND', `${groupId} is no consumer group`);
+    const isKept = kept?.metadata !== undefined;
+    const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
+    const edit = new GroupEdit(groupId, NEW_GROUP, this.#around(groupId), gone);
+    const classic = this.classicGroups.find(groupId);
+    if (classic === undefined) return success({ edit });
+    if (classic.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'the group is being deleted');
+    if (classic.members.size === 0) return success({ edit, classic });
+    const upgraded = upgradeGroup(edit, classic);
+    if (!upgraded.ok) return upgraded;
+    for (const { memberId, traits } of classic.members.values()) {
+      this.deadlines.isAlive(groupId, memberId, traits.sessionTimeoutMs);
+    }
+    return success({ edit, classic });
+  }
+
+  #leave(edit: GroupEdit, request: ConsumerHeartbeatRequest, respond: Respond<ConsumerHeartbeatResponse>): void {
+    const { groupId, memberEpoch } = request;
+    const leaving = leavingMember(edit.group, request);
+    if (!leaving.ok) return this.#refuse(leaving, respond);
+    const memberId = leaving.value;
+    if (memberEpoch === STEPS_OUT) stepOut(edit, memberId);
+    else this.remove(edit, [memberId]);
+    this.context.logger.info('member leaves its group', { groupId, memberId, memberEpoch });
+    this.deadlines.hasMoved(groupId, memberId);
+    this.answerWhenKept(edit, respond, {
+      operation: 'consumer leaves',
+      response: { error: 'NONE', memberId, memberEpoch, heartbeatIntervalMs: 0 },
+      refuse: (error) => refusedHeartbeat({ error }),
+    });
+  }
+
+  /** Sets until when the member has to be heard of, and to have let go of what it was told to. */
+  #expect({ groupId, group, around, records }: GroupEdit, memberId: string): void {
+    this.deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
+    if (group.positions.get(memberId)?.state !== 'unrevoked') return this.deadlines.hasMoved(groupId, memberId);
+    const timeoutMs = group.members.get(memberId)?.rebalanceTimeoutMs ?? around.times.sessionTimeoutMs;
+    const isNewStep = records.some((record) => record.type === 'ConsumerGroupCurrentMember');
+    this.deadlines.hasToMove(groupId, memberId, { timeoutMs, isNewStep });
+  }
+
+  #giveUp(groupId: string, memberId: string, why: string): void {
+    // Other members may have been given up in this very step: what that wrote has to be part of the image.
+    this.context.outbox.flush();
+    const edit = this.edit(groupId);
+    const member = edit?.group.members.get(memberId);
+    if (edit === undefined || member === undefined) return this.deadlines.forget(groupId, memberId);
+    this.context.logger.info('member is given up', { groupId, memberId, why });
+    this.remove(edit, [memberId]);
+    this.write(edit, 'consumer given up', () => {
+      const present = this.find(groupId)?.members.get(memberId);
+      this.deadlines.wasGivenUp(groupId, memberId, { member, present });
+    });
+  }
+
+  #rebalanceClassic(groupId: string): void {
+    const classic = this.find(groupId) === undefined ? this.classicGroups.find(groupId) : undefined;
+    if (classic === undefined || classic.members.size === 0) return;
+    rebalance(this.context, classic, 'the last member of the new protocol has gone');
+  }
+
+  #refuse({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<ConsumerHeartbeatResponse>): void {
+    this.context.outbox.answer(respond, refusedHeartbeat({ error: error.code, message: error.message }));
+  }
+}

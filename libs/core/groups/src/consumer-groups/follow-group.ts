@@ -1,0 +1,94 @@
+import {
+  hasSamePartitions,
+  NEW_POSITION,
+  type ConsumerMember,
+  type HeldPartitions,
+  type MemberPosition,
+  type Partitions,
+} from '@milena/group-metadata';
+import { success, type Result } from '@milena/model';
+import { admitMember } from './admit-member';
+import { changeMember } from './change-member';
+import { JOINS, type ConsumerHeartbeatRequest, type ConsumerHeartbeatResponse } from './consumer-heartbeat';
+import type { GroupEdit } from './group-edit';
+import type { MemberDeadlines } from './member-deadlines';
+import { reconcile } from './reconcile';
+import { sharePartitionsIfDue } from './share-partitions';
+
+/** A consumer joins or is alive: the group takes in what it says, and it gets the next step towards what it is to have. */
+export function followGroup(
+  edit: GroupEdit,
+  request: ConsumerHeartbeatRequest,
+  deadlines: MemberDeadlines,
+): Result<ConsumerHeartbeatResponse> {
+  const { memberId, memberEpoch, rebalanceTimeoutMs, topicNames, topicPattern, owned } = request;
+  const hadBefore = (edit.group.positions.get(memberId) ?? NEW_POSITION).assigned;
+  const admitted = admitMember(edit, request);
+  if (!admitted.ok) return admitted;
+  changeMember(edit, memberId, describedMember(edit.group.members.get(memberId), request));
+  sharePartitionsIfDue(edit);
+  const position = advance(edit, memberId, owned);
+  const saysWhatItReads = topicNames !== undefined || topicPattern !== undefined;
+  const isComplete = rebalanceTimeoutMs !== undefined && saysWhatItReads && owned !== undefined;
+  const isNews = memberEpoch === JOINS || isComplete || !hasSamePartitions(hadBefore, position.assigned);
+  const isTold = isNews || deadlines.needsReminder(edit.groupId, memberId, edit.around.times.sessionTimeoutMs);
+  const hasIt = owned !== undefined && hasSamePartitions(owned, position.assigned);
+  deadlines.wasAnswered(edit.groupId, memberId, { isTold, hasIt });
+  return success({
+    error: 'NONE',
+    memberId,
+    memberEpoch: position.epoch,
+    heartbeatIntervalMs: edit.around.times.heartbeatIntervalMs,
+    ...(isTold ? { assigned: visiblePartitions(edit, request, position.assigned) } : {}),
+  });
+}
+
+/** Brings a member one step nearer to its target; its position afterwards. */
+export function advance(edit: GroupEdit, memberId: string, owned: Partitions | undefined): MemberPosition {
+  const before = edit.group.positions.get(memberId);
+  const position = reconcile(edit.group, { memberId, topicIds: edit.topicIdsOf(memberId), owned });
+  if (before === undefined || !isSamePosition(before, position)) edit.writePosition(memberId, position);
+  return position;
+}
+
+function isSamePosition(left: MemberPosition, right: MemberPosition): boolean {
+  if (left === right) return true;
+  const isSameStep =
+    left.epoch === right.epoch && left.previousEpoch === right.previousEpoch && left.state === right.state;
+  return (
+    isSameStep && hasSamePartitions(left.assigned, right.assigned) && hasSamePartitions(left.revoking, right.revoking)
+  );
+}
+
+function describedMember(before: ConsumerMember | undefined, request: ConsumerHeartbeatRequest): ConsumerMember {
+  const instanceId = request.instanceId ?? before?.instanceId;
+  const rackId = request.rackId ?? before?.rackId;
+  const serverAssignor = request.serverAssignor ?? before?.serverAssignor;
+  return {
+    ...(instanceId === undefined ? {} : { instanceId }),
+    ...(rackId === undefined ? {} : { rackId }),
+    clientId: request.clientId,
+    clientHost: request.clientHost,
+    rebalanceTimeoutMs: request.rebalanceTimeoutMs ?? before?.rebalanceTimeoutMs ?? -1,
+    topicNames: request.topicNames ?? before?.topicNames ?? [],
+    topicPattern: request.topicPattern ?? before?.topicPattern ?? '',
+    ...(serverAssignor === undefined ? {} : { serverAssignor }),
+  };
+}
+
+/**
+ * Omits the topics of a regular expression that the member may not describe. A member is assigned those until a change of ACLs
+ * has been noticed, or when the expression was resolved for another principal. The Java consumer would fail on them.
+ */
+function visiblePartitions(
+  { group, around }: GroupEdit,
+  { memberId, mayDescribe }: ConsumerHeartbeatRequest,
+  held: HeldPartitions,
+): Partitions {
+  const named = new Set(group.members.get(memberId)?.topicNames);
+  const visible = [...held].filter(([topicId]) => {
+    const name = around.topics.byId(topicId)?.name;
+    return name === undefined || named.has(name) || mayDescribe?.(name) !== false;
+  });
+  return new Map(visible.map(([topicId, partitions]) => [topicId, new Set(partitions.keys())]));
+}

@@ -1,0 +1,33 @@
+import { NEW_GROUP } from '@milena/group-metadata';
+import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from '../../testing/surroundings';
+import { GroupEdit } from '../group-edit';
+import { TopicsHashes } from '../subscriptions';
+import { needsLookup } from './resolve-patterns';
+
+const FOUND_MS = 1_000_000;
+
+/** Whether a pattern that was looked up has to be again, so much later. */
+function afterMs(
+  ageMs: number,
+  { patternRefreshMs, hasNewTopics = false }: { patternRefreshMs: number; hasNewTopics?: boolean },
+) {
+  const member = { clientId: '', clientHost: '', rebalanceTimeoutMs: 1, topicNames: [], topicPattern: 'a.*' };
+  const resolved = { topics: [], version: 1, timestamp: FOUND_MS };
+  const { members, patterns } = NEW_GROUP;
+  const group = { ...NEW_GROUP, members: members.set('m', member), patterns: patterns.set('a.*', resolved) };
+  const edit = new GroupEdit('g', group, {
+    settings: { ...CONSUMER_GROUPS, patternRefreshMs },
+    times: CONSUMER_TIMES,
+    topics: topicsView(new Map(), hasNewTopics ? 2 : 1),
+    hashes: new TopicsHashes(),
+    nowMs: FOUND_MS + ageMs,
+  });
+  return needsLookup(edit, 'a.*');
+}
+
+test('a pattern is looked up again after the interval, and sooner when there are new topics', () => {
+  expect(afterMs(29_999, { patternRefreshMs: 30_000 })).toBe(false);
+  expect(afterMs(30_000, { patternRefreshMs: 30_000 })).toBe(true);
+  expect(afterMs(30_000, { patternRefreshMs: 60_000 })).toBe(false);
+  expect(afterMs(10_000, { patternRefreshMs: 60_000, hasNewTopics: true })).toBe(true);
+});

@@ -1,0 +1,340 @@
+import type { GroupsImage, Partitions } from '@milena/group-metadata';
+import type { ErrorName } from '@milena/model';
+import type { Logger } from '@milena/platform';
+import type { ClassicGroup } from './classic-groups/classic-group';
+import { describeGroup, unknownGroup } from './classic-groups/describe-group';
+import { Groups, GROUPS_MAX } from './classic-groups/groups';
+import { heartbeat } from './classic-groups/heartbeat';
+import { joinGroup } from './classic-groups/join-group';
+import { leaveGroup, leaveMissingGroup } from './classic-groups/leave-group';
+import { answerJoin, answerSync, failedJoin, failedSync } from './classic-groups/membership';
+import { syncGroup } from './classic-groups/sync-group';
+import { ClassicRequests } from './consumer-groups/classic/classic-requests';
+import { ConsumerGroups } from './consumer-groups/consumer-groups';
+import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from './consumer-groups/consumer-heartbeat';
+import type { GroupEdit } from './consumer-groups/group-edit';
+import { subscribedNames } from './consumer-groups/subscriptions';
+import { Deadline, Deadlines } from './deadlines';
+import type { GroupContext } from './group-context';
+import type { ConsumerGroupTimes, GroupSettings, ShareGroupSettings, StreamsGroupTimes } from './group-settings';
+import type { DeletedGroup, GroupDescription } from './group-views';
+import type {
+  HeartbeatRequest,
+  HeartbeatResponse,
+  JoinGroupRequest,
+  JoinGroupResponse,
+  LeaveGroupRequest,
+  LeaveGroupResponse,
+  SyncGroupRequest,
+  SyncGroupResponse,
+} from './membership-requests';
+import type { Moment } from './moment';
+import type {
+  CommitOffsetsRequest,
+  CommitOffsetsResponse,
+  DeleteOffsetsRequest,
+  DeleteOffsetsResponse,
+} from './offset-requests';
+import { expireOffsets, forgetTopics } from './offsets/cleanup';
+import { commitOffsets, committed, keepOffsets } from './offsets/commit-offsets';
+import { deleteGroup, deleteKeptGroup } from './offsets/delete-group';
+import { deleteOffsets, deletionError } from './offsets/delete-offsets';
+import { groupMembership } from './offsets/group-membership';
+import { validateOffsetCommit } from './offsets/validate-offset-commit';
+import { ShareGroups } from './share-groups/share-groups';
+import type { ShareHeartbeatRequest } from './share-groups/share-heartbeat';
+import { readByStreams } from './streams-groups/offset-checks';
+import type { StreamsGroupDescription } from './streams-groups/describe-streams-group';
+import { StreamsGroups } from './streams-groups/streams-groups';
+import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './streams-groups/streams-heartbeat';
+import type { TopicsView } from './topics-view';
+import { Outbox, type CoordinatorOutputs, type Respond } from './outbox';
+
+/** Between two passes of a cleanup that did not fit into one. */
+const NEXT_PASS_MS = 1_000;
+/** Groups of deleted topics remembered for the next pass. */
+const DELETED_TOPICS_MAX = 10_000;
+
+/** What a coordinator is made from. */
+export interface GroupCoordinatorOptions {
+  readonly settings: GroupSettings;
+  /** Times of a group of the KIP-848 protocol, as they are configured now. */
+  readonly consumerTimes: (groupId: string) => ConsumerGroupTimes;
+  readonly shareSettings: (groupId: string) => ShareGroupSettings;
+  /** The same of a group of Kafka Streams. */
+  readonly streamsTimes: (groupId: string) => StreamsGroupTimes;
+  /** The cluster's topics as this broker knows them now. */
+  readonly topics: () => TopicsView;
+  readonly logger: Logger;
+  readonly outputs: CoordinatorOutputs;
+  /** What is kept, with everything that was written and not refused. Asked anew for every decision. */
+  readonly image: () => GroupsImage;
+  /** A member id nobody has, that begins with what is given. */
+  readonly newMemberId: (prefix: string) => string;
+}
+
+/**
+ * The coordinator of the groups of one partition, while its broker leads it. Synchronous: every input brings the time, may
+ * answer earlier requests beside its own, asks for writes, and moves the time of the next deadline, at which `advance` must
+ * be called. Answers that tell of a change wait for its write. Members, waits and deadlines exist here only; what is kept is
+ * enough for the next coordinator to go on, with members that merely send their next request elsewhere.
+ */
+export class GroupCoordinator {
+  readonly #context: GroupContext;
+  readonly #groups: Groups;
+  readonly #consumerGroups: ConsumerGroups;
+  readonly #classicRequests: ClassicRequests;
+  readonly #shareGroups: ShareGroups;
+  readonly #streamsGroups: StreamsGroups;
+  readonly #deadlines = new Deadlines();
+  readonly #outbox: Outbox;
+  readonly #deletedTopics = new Set<string>();
+  readonly #expiry = new Deadline(() => this.#expire());
+  readonly #topicCleanup = new Deadline(() => this.#forgetTopics());
+  #now: Moment = { monotonicMs: 0, wallMs: 0 };
+
+  constructor(options: GroupCoordinatorOptions) {
+    const { outputs, ...given } = options;
+    this.#outbox = new Outbox(outputs, (now, run) => this.#step(now, run));
+    this.#context = { ...given, now: () => this.#now, deadlines: this.#deadlines, outbox: this.#outbox };
+    this.#groups = new Groups(this.#context);
+    this.#consumerGroups = new ConsumerGroups(this.#context, this.#groups);
+    this.#classicRequests = new ClassicRequests(this.#context, this.#consumerGroups);
+    this.#shareGroups = new ShareGroups(this.#context);
+    this.#streamsGroups = new StreamsGroups(this.#context, this.#groups);
+  }
+
+  /** When `advance` has to be called, on the monotonic clock; undefined for never. Calling it earlier does nothing. */
+  get nextDeadlineMs(): number | undefined {
+    return this.#deadlines.nextMs;
+  }
+
+  /** Classic groups with members, or that had some. */
+  get groups(): Iterable<ClassicGroup> {
+    return this.#groups.known();
+  }
+
+  /** Begins: takes over the groups that are kept. */
+  load(now: Moment): void {
+    this.#step(now, () => {
+      this.#groups.load();
+      this.#consumerGroups.load();
+      this.#shareGroups.load();
+      this.#streamsGroups.load();
+      this.#deadlines.set(this.#expiry, now.monotonicMs + this.#context.settings.retentionCheckMs);
+    });
+  }
+
+  /** Does what is due. */
+  advance(now: Moment): void {
+    this.#step(now, () => this.#deadlines.run(now.monotonicMs));
+  }
+
+  /** Ends: everybody who waits is told to look for the next coordinator. */
+  close(now: Moment): void {
+    this.#step(now, () => {
+      for (const group of this.#groups.known()) {
+        for (const member of group.members.values()) {
+          answerJoin(this.#context, member, failedJoin(member.memberId, 'NOT_COORDINATOR'));
+          answerSync(this.#context, member, failedSync('NOT_COORDINATOR'));
+        }
+      }
+    });
+  }
+
+  /** A member of the KIP-848 protocol joins, is alive or leaves. */
+  consumerHeartbeat(request: ConsumerHeartbeatRequest, now: Moment, respond: Respond<ConsumerHeartbeatResponse>): void {
+    this.#step(now, () => this.#consumerGroups.heartbeat(request, respond));
+  }
+
+  /** A member of a share group joins, is alive or leaves. */
+  shareHeartbeat(request: ShareHeartbeatRequest, now: Moment, respond: Respond<ConsumerHeartbeatResponse>): void {
+    this.#step(now, () => this.#shareGroups.heartbeat(request, respond));
+  }
+
+  /** The share coordinator keeps what becomes of the records of these partitions in a group. */
+  shareStatesKept(groupId: string, partitions: Partitions, now: Moment, respond: Respond<ErrorName>): void {
+    this.#step(now, () => this.#shareGroups.hasStates(groupId, partitions, respond));
+  }
+
+  /** The share coordinator has forgotten what it kept of these topics for a group. */
+  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<string>, now: Moment, respond: Respond<ErrorName>): void {
+    this.#step(now, () => this.#shareGroups.forgetTopics(groupId, topicIds, respond));
+  }
+
+  /** A member of a Kafka Streams application joins, is alive or leaves. */
+  streamsHeartbeat(request: StreamsHeartbeatRequest, now: Moment, respond: Respond<StreamsHeartbeatResponse>): void {
+    this.#step(now, () => this.#streamsGroups.heartbeat(request, respond));
+  }
+
+  joinGroup(request: JoinGroupRequest, now: Moment, respond: Respond<JoinGroupResponse>): void {
+    const { groupId, memberId, sessionTimeoutMs } = request;
+    const { sessionTimeoutMinMs, sessionTimeoutMaxMs } = this.#context.settings;
+    this.#step(now, () => {
+      const refuse = (error: ErrorName): void => this.#outbox.answer(respond, failedJoin(memberId, error));
+      if (groupId === '') return refuse('INVALID_GROUP_ID');
+      if (sessionTimeoutMs < sessionTimeoutMinMs || sessionTimeoutMs > sessionTimeoutMaxMs) {
+        return refuse('INVALID_SESSION_TIMEOUT');
+      }
+      if (this.#shareGroups.find(groupId) !== undefined) return refuse('INCONSISTENT_GROUP_PROTOCOL');
+      const consumers = this.#consumersToJoin(request);
+      if (consumers !== undefined) return this.#classicRequests.joinGroup(consumers, request, respond);
+      const streams = this.#streamsGroups.find(groupId);
+      if (streams?.members.isEmpty() === false)
+        return refuse(memberId === '' ? 'INCONSISTENT_GROUP_PROTOCOL' : 'UNKNOWN_MEMBER_ID');
+      if (streams !== undefined) this.#streamsGroups.forgetEmpty(groupId, streams);
+      const found = this.#groups.find(groupId);
+      if (found === undefined && memberId !== '') return refuse('UNKNOWN_MEMBER_ID');
+      if (found === undefined && this.#groups.size >= GROUPS_MAX) return refuse('COORDINATOR_NOT_AVAILABLE');
+      const group = found ?? this.#groups.create(groupId);
+      joinGroup(this.#context, group, request, respond);
+      this.#groups.releaseIfVacant(group);
+    });
+  }
+
+  syncGroup(request: SyncGroupRequest, now: Moment, respond: Respond<SyncGroupResponse>): void {
+    this.#inGroup(request, now, {
+      consumers: (group) => this.#classicRequests.syncGroup(group, request, respond),
+      missing: (error) => this.#outbox.answer(respond, failedSync(error)),
+      found: (group) => syncGroup(this.#context, group, request, respond),
+    });
+  }
+
+  heartbeat(request: HeartbeatRequest, now: Moment, respond: Respond<HeartbeatResponse>): void {
+    this.#inGroup(request, now, {
+      consumers: (group) => this.#classicRequests.heartbeat(group, request, respond),
+      missing: (error) => this.#outbox.answer(respond, { error }),
+      found: (group) => this.#outbox.answer(respond, { error: heartbeat(this.#context, group, request) }),
+    });
+  }
+
+  leaveGroup(request: LeaveGroupRequest, now: Moment, respond: Respond<LeaveGroupResponse>): void {
+    this.#inGroup(request, now, {
+      consumers: (group) => this.#classicRequests.leaveGroup(group, request, respond),
+      missing: (error) => this.#outbox.answer(respond, leaveMissingGroup(request, error)),
+      found: (group) => this.#outbox.answer(respond, leaveGroup(this.#context, group, request)),
+    });
+  }
+
+  commitOffsets(request: CommitOffsetsRequest, now: Moment, respond: Respond<CommitOffsetsResponse>): void {
+    const { groupId, generationId } = request;
+    this.#step(now, () => {
+      const membership = groupMembership(this.#context.image().group(groupId), this.#context.topics());
+      if (membership !== undefined) {
+        return keepOffsets(this.#context, request, respond, validateOffsetCommit(membership, request));
+      }
+      const found = this.#groups.find(groupId);
+      const isShared = this.#shareGroups.find(groupId) !== undefined;
+      if (isShared || (found === undefined && generationId >= 0)) {
+        return this.#outbox.answer(respond, committed(request, 'GROUP_ID_NOT_FOUND'));
+      }
+      const group = found ?? this.#groups.create(groupId);
+      commitOffsets(this.#context, group, request, respond);
+      this.#groups.releaseIfVacant(group);
+    });
+  }
+
+  deleteOffsets(request: DeleteOffsetsRequest, now: Moment, respond: Respond<DeleteOffsetsResponse>): void {
+    this.#step(now, () => {
+      const consumers = this.#consumerGroups.find(request.groupId);
+      if (consumers !== undefined) {
+        const read = subscribedNames(consumers);
+        return deleteOffsets(this.#context, (topic) => read.has(topic), request, respond);
+      }
+      const streams = this.#streamsGroups.find(request.groupId);
+      if (streams !== undefined) {
+        const read = readByStreams(streams);
+        return deleteOffsets(this.#context, (topic) => read.has(topic), request, respond);
+      }
+      const group = this.#groups.find(request.groupId);
+      const error = group === undefined ? 'GROUP_ID_NOT_FOUND' : deletionError(group);
+      if (group === undefined || error !== undefined) {
+        return this.#outbox.answer(respond, { error: error ?? 'GROUP_ID_NOT_FOUND', topics: [] });
+      }
+      deleteOffsets(this.#context, (topic) => group.isRead(topic), request, respond);
+      this.#groups.releaseIfVacant(group);
+    });
+  }
+
+  deleteGroup(groupId: string, now: Moment, respond: Respond<DeletedGroup>): void {
+    this.#step(now, () => {
+      const kept = this.#context.image().group(groupId);
+      if ((kept?.consumer ?? kept?.share ?? kept?.streams) !== undefined && kept !== undefined) {
+        return deleteKeptGroup(this.#context, groupId, kept, (error) =>
+          this.#outbox.answer(respond, { groupId, error }),
+        );
+      }
+      const group = this.#groups.find(groupId);
+      if (group === undefined) return this.#outbox.answer(respond, { groupId, error: 'GROUP_ID_NOT_FOUND' });
+      deleteGroup(this.#context, group, (error) => {
+        if (error === 'NONE') this.#groups.drop(group);
+        this.#outbox.answer(respond, { groupId, error });
+      });
+    });
+  }
+
+  describeGroup(groupId: string): GroupDescription {
+    const group = this.#groups.find(groupId);
+    if (group === undefined) return unknownGroup(groupId);
+    this.#groups.releaseIfVacant(group);
+    return describeGroup(group);
+  }
+
+  /** A group of Kafka Streams as what is committed has it. */
+  describeStreamsGroup(groupId: string, committed: GroupsImage): StreamsGroupDescription {
+    return this.#streamsGroups.describe(groupId, committed);
+  }
+
+  /** Topics are gone: so is what was committed for them. */
+  topicsDeleted(topics: Iterable<string>, now: Moment): void {
+    this.#step(now, () => {
+      for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
+      this.#forgetTopics();
+    });
+  }
+
+  /** The group of the KIP-848 protocol that a classic member joins; one without members becomes a classic group instead. */
+  #consumersToJoin({ groupId }: JoinGroupRequest): GroupEdit | undefined {
+    const edit = this.#consumerGroups.edit(groupId);
+    if (edit?.group.members.isEmpty() !== true) return edit;
+    this.#consumerGroups.forgetEmpty(edit);
+    return undefined;
+  }
+
+  #inGroup(
+    { groupId }: { readonly groupId: string },
+    now: Moment,
+    then: { missing(error: ErrorName): void; found(group: ClassicGroup): void; consumers(group: GroupEdit): void },
+  ): void {
+    this.#step(now, () => {
+      if (groupId === '') return then.missing('INVALID_GROUP_ID');
+      const consumers = this.#consumerGroups.edit(groupId);
+      if (consumers !== undefined) return then.consumers(consumers);
+      const group = this.#groups.find(groupId);
+      if (group === undefined) return then.missing('UNKNOWN_MEMBER_ID');
+      then.found(group);
+      this.#groups.releaseIfVacant(group);
+    });
+  }
+
+  #expire(): void {
+    this.#groups.releaseAbandoned();
+    const hasMore = expireOffsets(this.#context, this.#groups);
+    const delayMs = hasMore ? NEXT_PASS_MS : this.#context.settings.retentionCheckMs;
+    this.#deadlines.set(this.#expiry, this.#now.monotonicMs + delayMs);
+  }
+
+  #forgetTopics(): void {
+    if (forgetTopics(this.#context, this.#deletedTopics)) {
+      this.#deadlines.set(this.#topicCleanup, this.#now.monotonicMs + NEXT_PASS_MS);
+    } else {
+      this.#deletedTopics.clear();
+    }
+  }
+
+  #step(now: Moment, run: () => void): void {
+    this.#now = now;
+    run();
+    this.#outbox.flush();
+  }
+}

@@ -1,0 +1,43 @@
+import { stateOf, streamsStateOf, type GroupsImage } from '@milena/group-metadata';
+import type { ClassicGroup } from './classic-groups/classic-group';
+import { CONSUMER_PROTOCOL_TYPE } from './classic-groups/subscribed-topics';
+import type { ListedGroup, ListGroupsRequest } from './group-views';
+import { shareGroupState } from './share-groups/describe-share-group';
+
+/** The groups of a coordinator that pass the filters: those with members, and those of which only offsets are kept. */
+export function listGroups(
+  groups: Iterable<ClassicGroup>,
+  image: GroupsImage,
+  { states, types }: ListGroupsRequest,
+): readonly ListedGroup[] {
+  const listed = new Map<string, ListedGroup>();
+  for (const { groupId, protocolType = '', state } of groups) {
+    listed.set(groupId, { groupId, protocolType, state, type: 'classic' });
+  }
+  for (const [groupId, { consumer, share, streams }] of image.entries()) {
+    if (consumer !== undefined) {
+      listed.set(groupId, {
+        groupId,
+        protocolType: CONSUMER_PROTOCOL_TYPE,
+        state: stateOf(consumer),
+        type: 'consumer',
+      });
+    } else if (share !== undefined) {
+      listed.set(groupId, { groupId, protocolType: 'share', state: shareGroupState(share), type: 'share' });
+    } else if (streams !== undefined) {
+      listed.set(groupId, { groupId, protocolType: 'streams', state: streamsStateOf(streams), type: 'streams' });
+    } else if (!listed.has(groupId)) {
+      listed.set(groupId, { groupId, protocolType: '', state: 'Empty', type: 'classic' });
+    }
+  }
+  const [hasState, hasType] = [filterOf(states), filterOf(types)];
+  return [...listed.values()]
+    .filter(({ state, type }) => hasState(state) && hasType(type))
+    .sort((left, right) => (left.groupId < right.groupId ? -1 : 1));
+}
+
+/** No names let all through. */
+function filterOf(names: readonly string[]): (name: string) => boolean {
+  const wanted = new Set(names.map((name) => name.toLowerCase()));
+  return (name) => wanted.size === 0 || wanted.has(name.toLowerCase());
+}

@@ -1,0 +1,115 @@
+import type { CommittedOffset, CoordinatorRecord, GroupImage } from '@milena/group-metadata';
+import type { ClassicGroup } from '../classic-groups/classic-group';
+import type { Groups } from '../classic-groups/groups';
+import { subscribedNames } from '../consumer-groups/subscriptions';
+import type { GroupContext } from '../group-context';
+import { readByStreams } from '../streams-groups/offset-checks';
+import { deleteGroup, deleteKeptGroup } from './delete-group';
+import { offsetTombstone, offsetTombstones } from './delete-offsets';
+import { isConsumerOffsetExpired, isOffsetExpired } from './offset-expiry';
+
+/** Records one pass may write, so that requests get their turn; the rest is done by the next pass. */
+const PASS_RECORDS_MAX = 5_000;
+const BATCH_RECORDS_MAX = 1_000;
+
+/** Forgets offsets whose retention is over, and groups without members of which nothing is left. True when more remains. */
+export function expireOffsets(context: GroupContext, groups: Groups): boolean {
+  const { wallMs } = context.now();
+  const retention = { wallMs, retentionMs: context.settings.offsetsRetentionMs };
+  let budget = PASS_RECORDS_MAX;
+  for (const [groupId, kept] of context.image().entries()) {
+    if (budget <= 0) return true;
+    if (kept.consumer !== undefined || kept.streams !== undefined) {
+      budget -= expireConsumerOffsets(context, groupId, kept);
+      continue;
+    }
+    const group = groups.find(groupId);
+    if (group === undefined || group.state === 'Dead') continue;
+    const { expired, remaining } = findExpired(context, groupId, (topic, committed) =>
+      isOffsetExpired(group, { topic, committed }, retention),
+    );
+    budget -= expired.length;
+    const isUnused = group.state === 'Empty' && group.pendingMembers.size === 0 && kept.pending.isEmpty();
+    const isOver = remaining === 0 && isUnused;
+    if (isOver) {
+      budget -= 1;
+      forgetGroup(context, groups, group);
+    } else {
+      writeTombstones(context, 'offset expiration', expired);
+    }
+    if (expired.length > 0) context.outbox.count('offset expiration', expired.length);
+    groups.releaseIfVacant(group);
+  }
+  return false;
+}
+
+/** The same for one group of the KIP-848 protocol or of Kafka Streams; returns how many records that takes. */
+function expireConsumerOffsets(context: GroupContext, groupId: string, kept: GroupImage): number {
+  const { consumer, streams } = kept;
+  const retention = { wallMs: context.now().wallMs, retentionMs: context.settings.offsetsRetentionMs };
+  const ofStreams = streams === undefined ? new Set<string>() : readByStreams(streams);
+  const subscribed = consumer === undefined ? ofStreams : subscribedNames(consumer);
+  const { expired, remaining } = findExpired(context, groupId, (topic, committed) =>
+    isConsumerOffsetExpired(subscribed, { topic, committed }, retention),
+  );
+  if (expired.length > 0) context.outbox.count('offset expiration', expired.length);
+  const hasMembers = (consumer ?? streams)?.members.isEmpty() === false;
+  if (remaining > 0 || hasMembers || !kept.pending.isEmpty()) {
+    writeTombstones(context, 'offset expiration', expired);
+    return expired.length;
+  }
+  deleteKeptGroup(context, groupId, kept, (error) => {
+    if (error !== 'NONE') context.logger.warn('expired group was not deleted', { groupId, error });
+  });
+  return expired.length + 1;
+}
+
+/** Deletes the committed and pending offsets of deleted topics. True when more remains. */
+export function forgetTopics(context: GroupContext, topics: ReadonlySet<string>): boolean {
+  let budget = PASS_RECORDS_MAX;
+  for (const [groupId, kept] of context.image().entries()) {
+    if (budget <= 0) return true;
+    const tombstones = offsetTombstones(groupId, kept, (topic) => topics.has(topic));
+    budget -= tombstones.length;
+    writeTombstones(context, 'offsets of deleted topics', tombstones);
+    if (tombstones.length > 0) context.outbox.count('offset deletion', tombstones.length);
+  }
+  return false;
+}
+
+/** Tombstones for the expired offsets of a group, and the number of committed offsets that remain. */
+function findExpired(
+  context: GroupContext,
+  groupId: string,
+  isExpired: (topic: string, committed: CommittedOffset) => boolean,
+): { readonly expired: readonly CoordinatorRecord[]; readonly remaining: number } {
+  const image = context.image();
+  const expired: CoordinatorRecord[] = [];
+  let remaining = 0;
+  for (const [topic, partitions] of image.group(groupId)?.offsets ?? []) {
+    for (const [partition, committed] of partitions) {
+      // A tombstone would also delete the pending offset of an open transaction.
+      const expires = isExpired(topic, committed) && !image.isPending(groupId, topic, partition);
+      if (expires) expired.push(offsetTombstone(groupId, topic, partition));
+      else remaining += 1;
+    }
+  }
+  return { expired, remaining };
+}
+
+function forgetGroup(context: GroupContext, groups: Groups, group: ClassicGroup): void {
+  const { groupId } = group;
+  deleteGroup(context, group, (error) => {
+    if (error === 'NONE') groups.drop(group);
+    else context.logger.warn('expired group was not deleted', { groupId, error });
+  });
+}
+
+function writeTombstones(context: GroupContext, operation: string, records: readonly CoordinatorRecord[]): void {
+  const settled = (error: string | undefined): void => {
+    if (error !== undefined) context.logger.warn('offsets were not forgotten', { operation, error });
+  };
+  for (let from = 0; from < records.length; from += BATCH_RECORDS_MAX) {
+    context.outbox.write({ operation, records: records.slice(from, from + BATCH_RECORDS_MAX), settled });
+  }
+}

@@ -1,0 +1,98 @@
+import { offsetWriteError } from '@milena/coordinator';
+import type { CommittedOffset, CoordinatorRecord } from '@milena/group-metadata';
+import type { ErrorName } from '@milena/model';
+import type { ClassicGroup } from '../classic-groups/classic-group';
+import { memberError } from '../classic-groups/member-checks';
+import { keepAlive } from '../classic-groups/membership';
+import type { GroupContext } from '../group-context';
+import type { CommitOffsetsRequest, CommitOffsetsResponse, OffsetToCommit } from '../offset-requests';
+import type { Respond } from '../outbox';
+import { skipsMemberValidation, type CommitPartitionValidator } from './validate-offset-commit';
+
+/** The same outcome for all partitions of a commit. */
+export function committed(request: CommitOffsetsRequest, error: ErrorName): CommitOffsetsResponse {
+  return {
+    topics: request.topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ partition }) => ({ partition, error })),
+    })),
+  };
+}
+
+/** Keeps how far a group has read; answers once that is committed. */
+export function commitOffsets(
+  context: GroupContext,
+  group: ClassicGroup,
+  request: CommitOffsetsRequest,
+  respond: Respond<CommitOffsetsResponse>,
+): void {
+  const error = commitError(group, request);
+  if (error !== undefined) return context.outbox.answer(respond, committed(request, error));
+  const member = group.members.get(request.memberId);
+  if (member !== undefined) keepAlive(context, member);
+  return keepOffsets(context, request, respond, () => undefined);
+}
+
+/** Keeps the offsets that nothing speaks against; answers once that is committed. */
+export function keepOffsets(
+  context: GroupContext,
+  request: CommitOffsetsRequest,
+  respond: Respond<CommitOffsetsResponse>,
+  validate: CommitPartitionValidator,
+): void {
+  const { offsetMetadataMax } = context.settings;
+  const problemOf = (topic: string, { partition, metadata }: OffsetToCommit): ErrorName | undefined =>
+    validate(topic, partition) ?? (metadata.length > offsetMetadataMax ? 'OFFSET_METADATA_TOO_LARGE' : undefined);
+  const records = request.topics.flatMap(({ topic, partitions }) =>
+    partitions
+      .filter((wanted) => problemOf(topic, wanted) === undefined)
+      .map((wanted): CoordinatorRecord => ({
+        type: 'OffsetCommit',
+        groupId: request.groupId,
+        topic,
+        partition: wanted.partition,
+        value: committedOffset(wanted, context.now().wallMs, request.retentionTimeMs),
+        ...(request.transaction === undefined ? {} : { transaction: request.transaction }),
+      })),
+  );
+  const answer = (outcome: ErrorName): CommitOffsetsResponse => ({
+    topics: request.topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((wanted) => ({
+        partition: wanted.partition,
+        error: problemOf(topic, wanted) ?? outcome,
+      })),
+    })),
+  });
+  if (records.length === 0) return context.outbox.answer(respond, answer('NONE'));
+  return context.outbox.write({
+    operation: 'offset commit',
+    records,
+    settled: (failed) => {
+      if (failed === undefined) context.outbox.count('offset commit', records.length);
+      context.outbox.answer(respond, answer(failed === undefined ? 'NONE' : offsetWriteError(failed)));
+    },
+  });
+}
+
+function committedOffset(
+  { offset, leaderEpoch, metadata }: OffsetToCommit,
+  commitTimestamp: number,
+  retentionTimeMs: number | undefined,
+): CommittedOffset {
+  const value = { offset, leaderEpoch, metadata, commitTimestamp };
+  if (retentionTimeMs === undefined) return value;
+  const expireTimestamp = Math.min(Number.MAX_SAFE_INTEGER, commitTimestamp + retentionTimeMs);
+  return { ...value, expireTimestamp };
+}
+
+function commitError(group: ClassicGroup, request: CommitOffsetsRequest): ErrorName | undefined {
+  const { generationId, transaction } = request;
+  if (group.state === 'Dead') return 'COORDINATOR_NOT_AVAILABLE';
+  if (skipsMemberValidation(request, { isEmpty: group.state === 'Empty' })) return undefined;
+  const error = memberError(group, request);
+  if (error !== undefined) return error;
+  if (generationId !== group.generationId) return 'ILLEGAL_GENERATION';
+  // As in Kafka, the group state is not enforced for TxnOffsetCommit: producers do not expect this error.
+  return group.state === 'CompletingRebalance' && transaction === undefined ? 'REBALANCE_IN_PROGRESS' : undefined;
+}

@@ -1,0 +1,51 @@
+import type { TopicPartitions } from '@milena/coordinator';
+import type { CommittedOffset, GroupImage, GroupsImage } from '@milena/group-metadata';
+import { NO_EPOCH, type ErrorName } from '@milena/model';
+import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '../offset-requests';
+import { groupMembership } from './group-membership';
+
+/** How far a group has read. The image must hold committed records only: what is told here may not be taken back. */
+export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): FetchOffsetsResponse {
+  const { groupId, requireStable = false } = request;
+  const group = image.group(groupId);
+  const known = group?.offsets;
+  const error = validateMember(group, request);
+  if (error !== undefined) return { error, topics: [] };
+  const topics = request.topics ?? everything(known);
+  return {
+    error: 'NONE',
+    topics: topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map((partition) => {
+        const isUnstable = requireStable && image.isPending(groupId, topic, partition);
+        return isUnstable ? unstable(partition) : fetched(partition, known?.get(topic)?.get(partition));
+      }),
+    })),
+  };
+}
+
+/** Validates the member that an OffsetFetch names, in a consumer group or a streams group. Other groups validate no member. */
+function validateMember(group: GroupImage | undefined, request: FetchOffsetsRequest): ErrorName | undefined {
+  const membership = groupMembership(group);
+  if (membership === undefined || request.member === undefined) return undefined;
+  const member = membership.member(request.member.memberId);
+  if (member === undefined) return 'UNKNOWN_MEMBER_ID';
+  if (member.memberEpoch === request.member.memberEpoch) return undefined;
+  return member.usesClassicProtocol ? 'ILLEGAL_GENERATION' : 'STALE_MEMBER_EPOCH';
+}
+
+function everything(known: GroupImage['offsets'] | undefined): readonly TopicPartitions[] {
+  return [...(known ?? [])]
+    .map(([topic, offsets]) => ({ topic, partitions: [...offsets.keys()].sort((left, right) => left - right) }))
+    .sort((left, right) => (left.topic < right.topic ? -1 : 1));
+}
+
+function unstable(partition: number): FetchedOffset {
+  return { partition, offset: -1, leaderEpoch: NO_EPOCH, metadata: '', error: 'UNSTABLE_OFFSET_COMMIT' };
+}
+
+function fetched(partition: number, committed: CommittedOffset | undefined): FetchedOffset {
+  if (committed === undefined) return { partition, offset: -1, leaderEpoch: NO_EPOCH, metadata: '', error: 'NONE' };
+  const { offset, leaderEpoch, metadata } = committed;
+  return { partition, offset, leaderEpoch, metadata, error: 'NONE' };
+}

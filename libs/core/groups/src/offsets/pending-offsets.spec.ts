@@ -1,0 +1,45 @@
+import { GroupsImage, type CoordinatorRecord } from '@milena/group-metadata';
+import { producerId } from '@milena/model';
+import { fetchOffsets } from './fetch-offsets';
+
+/** A commit of an offset for partition 0, in the transaction of a producer when one is given. */
+function commit(offset: number, id?: number): CoordinatorRecord {
+  const value = { offset, leaderEpoch: -1, metadata: '', commitTimestamp: 0 };
+  const record = { type: 'OffsetCommit', groupId: 'g', topic: 't', partition: 0, value } as const;
+  return id === undefined ? record : { ...record, transaction: { producerId: producerId(id), producerEpoch: 0 } };
+}
+
+function end(id: number, outcome: 'commit' | 'abort'): CoordinatorRecord {
+  return { type: 'TransactionEnd', producerId: producerId(id), producerEpoch: 0, coordinatorEpoch: 0, outcome };
+}
+
+/** What the group has committed after the records, and whether a careful reader is told. */
+function told(...records: readonly CoordinatorRecord[]): string {
+  const image = GroupsImage.empty.replay(records);
+  const of = (requireStable: boolean) => {
+    const topics = [{ topic: 't', partitions: [0] }];
+    return fetchOffsets(image, { groupId: 'g', topics, requireStable }).topics[0]?.partitions[0];
+  };
+  return `${of(false)?.offset} ${of(true)?.error}`;
+}
+
+describe('offsets committed in a transaction', () => {
+  it('count once the transaction is committed, and never when it is aborted', () => {
+    expect(told(commit(1), commit(5, 7))).toBe('1 UNSTABLE_OFFSET_COMMIT');
+    expect(told(commit(1), commit(5, 7), end(7, 'commit'))).toBe('5 NONE');
+    expect(told(commit(1), commit(5, 7), end(7, 'abort'))).toBe('1 NONE');
+    expect(told(commit(5, 7), end(8, 'commit'))).toBe('-1 UNSTABLE_OFFSET_COMMIT');
+    expect(told(commit(5, 7), commit(6, 7), end(7, 'commit'))).toBe('6 NONE');
+  });
+
+  it('replace only what stands before them in the log', () => {
+    expect(told(commit(5, 7), commit(2), end(7, 'commit'))).toBe('2 NONE');
+    expect(told(commit(5, 7), commit(6, 8), end(8, 'commit'), end(7, 'commit'))).toBe('6 NONE');
+    expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'))).toBe('5 UNSTABLE_OFFSET_COMMIT');
+    expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'), end(8, 'abort'))).toBe('5 NONE');
+  });
+
+  it('leave nothing behind when they were all there was', () => {
+    expect(GroupsImage.empty.replay([commit(5, 7), end(7, 'abort')]).size).toBe(0);
+  });
+});

@@ -1,0 +1,79 @@
+import {
+  hasSamePartitions,
+  NEW_SHARE_POSITION,
+  NO_PARTITIONS,
+  type ShareMember,
+  type SharePosition,
+} from '@milena/group-metadata';
+import { failure, success, type Result } from '@milena/model';
+import { JOINS, type ConsumerHeartbeatResponse } from '../consumer-groups/consumer-heartbeat';
+import { giveOutIfDue } from './give-out-partitions';
+import type { ShareGroupEdit } from './share-group-edit';
+import type { ShareHeartbeatRequest } from './share-heartbeat';
+
+/**
+ * A member joins or is alive: the group takes in what it says, and it learns what to read. Nobody has to let go of anything
+ * first, because partitions are shared. Failures: UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_MAX_SIZE_REACHED.
+ */
+export function followShareGroup(
+  edit: ShareGroupEdit,
+  request: ShareHeartbeatRequest,
+): Result<ConsumerHeartbeatResponse> {
+  const { memberId, memberEpoch, topicNames } = request;
+  const admitted = admit(edit, request);
+  if (!admitted.ok) return admitted;
+  takeIn(edit, request);
+  edit.wantStates();
+  giveOutIfDue(edit);
+  const before = edit.group.positions.get(memberId) ?? NEW_SHARE_POSITION;
+  const position = positionAfter(edit, memberId, before);
+  if (position !== before) edit.write({ kind: 'position', memberId, value: position });
+  // Who is still in the epoch before has not heard the answer that told of this one.
+  const hasMissed = memberEpoch !== before.epoch;
+  const isNews =
+    memberEpoch === JOINS ||
+    hasMissed ||
+    topicNames !== undefined ||
+    !hasSamePartitions(before.assigned, position.assigned);
+  return success({
+    error: 'NONE',
+    memberId,
+    memberEpoch: position.epoch,
+    heartbeatIntervalMs: edit.around.settings.heartbeatIntervalMs,
+    ...(isNews ? { assigned: position.assigned } : {}),
+  });
+}
+
+function admit({ group, around }: ShareGroupEdit, request: ShareHeartbeatRequest): Result<void> {
+  const { membersMax } = around.settings;
+  const { memberId, memberEpoch } = request;
+  const isMember = group.members.has(memberId);
+  if (memberEpoch === JOINS) {
+    if (isMember || group.members.size < membersMax) return success(undefined);
+    return failure('GROUP_MAX_SIZE_REACHED', `the group has ${membersMax} members, which is the most it may have`);
+  }
+  if (!isMember) return failure('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+  const { epoch, previousEpoch } = group.positions.get(memberId) ?? NEW_SHARE_POSITION;
+  // The answer that told of the new epoch may have been lost.
+  if (memberEpoch === epoch || (memberEpoch === previousEpoch && memberEpoch < epoch)) return success(undefined);
+  return failure('FENCED_MEMBER_EPOCH', `${memberId} is in epoch ${epoch}, not ${memberEpoch}: it has to join again`);
+}
+
+function takeIn(edit: ShareGroupEdit, request: ShareHeartbeatRequest): void {
+  const { memberId, clientId, clientHost } = request;
+  const before = edit.group.members.get(memberId);
+  const rackId = request.rackId ?? before?.rackId;
+  const topicNames = [...new Set(request.topicNames ?? before?.topicNames ?? [])].sort();
+  const member: ShareMember = { clientId, clientHost, topicNames, ...(rackId === undefined ? {} : { rackId }) };
+  const readsOthers = before?.topicNames.join() !== topicNames.join();
+  const isSame = !readsOthers && before.rackId === rackId && before.clientId === clientId;
+  if (!isSame || before.clientHost !== clientHost) edit.write({ kind: 'member', memberId, value: member });
+  if (readsOthers || edit.topicsHash() !== edit.group.topicsHash) edit.bumpEpoch();
+}
+
+function positionAfter({ group }: ShareGroupEdit, memberId: string, before: SharePosition): SharePosition {
+  const epoch = group.assignmentEpoch;
+  const assigned = group.targets.get(memberId) ?? NO_PARTITIONS;
+  if (before.epoch === epoch && hasSamePartitions(before.assigned, assigned)) return before;
+  return { epoch, previousEpoch: before.epoch === epoch ? before.previousEpoch : before.epoch, assigned };
+}

@@ -1,0 +1,75 @@
+import { hasSamePartitions, NO_PARTITIONS, type Partitions, type ShareGroup } from '@milena/group-metadata';
+import type { Uuid } from '@milena/model';
+import type { ShareGroupEdit } from './share-group-edit';
+
+interface Sharer {
+  readonly memberId: string;
+  readonly topicIds: ReadonlySet<Uuid>;
+  readonly partitions: Map<Uuid, Set<number>>;
+  count: number;
+}
+
+/** Gives out the partitions for the group's epoch if that has not been done, and the last time is long enough ago (KIP-1263). */
+export function giveOutIfDue(edit: ShareGroupEdit): void {
+  const { epoch, assignmentEpoch, assignedAtMs } = edit.group;
+  const { nowMs, settings } = edit.around;
+  // A clock that was set back must not keep a group waiting.
+  const hasRested = assignedAtMs === 0 || Math.abs(nowMs - assignedAtMs) >= settings.assignmentIntervalMs;
+  if (epoch <= assignmentEpoch || !hasRested) return;
+  const assignment = givenOut(edit);
+  for (const [memberId, value] of assignment) {
+    const before = edit.group.targets.get(memberId);
+    if (before === undefined || !hasSamePartitions(before, value)) edit.write({ kind: 'target', memberId, value });
+  }
+  // The first partitions come a moment after the first member: it need not wait for the next time.
+  const isEmpty = [...assignment.values()].every((partitions) => partitions.size === 0);
+  edit.write({ kind: 'assignment epoch', value: { assignmentEpoch: epoch, assignedAtMs: isEmpty ? 0 : nowMs } });
+}
+
+/**
+ * Every partition goes to the member that reads its topic and has the fewest; members left without any share one with the
+ * fewest others. Sorted by name, so that most keep what they had.
+ */
+function givenOut({ group, around }: ShareGroupEdit): ReadonlyMap<string, Partitions> {
+  const sharers = [...group.members]
+    .sort(([left], [right]) => (left < right ? -1 : 1))
+    .map(([memberId, { topicNames }]): Sharer => {
+      const topicIds = new Set(topicNames.flatMap((name) => around.topics.byName(name)?.id ?? []));
+      return { memberId, topicIds, partitions: new Map(), count: 0 };
+    });
+  const places = placesOf(group.state.initialized).map((place) => ({ ...place, sharers: 0 }));
+  for (const place of places) {
+    const readers = sharers.filter(({ topicIds }) => topicIds.has(place.topicId));
+    const [first, ...others] = readers;
+    if (first === undefined) continue;
+    give(
+      others.reduce((least, each) => (each.count < least.count ? each : least), first),
+      place,
+    );
+  }
+  for (const sharer of sharers) {
+    if (sharer.count > 0) continue;
+    const [first, ...others] = places.filter(({ topicId }) => sharer.topicIds.has(topicId));
+    if (first === undefined) continue;
+    give(
+      sharer,
+      others.reduce((least, each) => (each.sharers < least.sharers ? each : least), first),
+    );
+  }
+  return new Map(
+    sharers.map(({ memberId, partitions }) => [memberId, partitions.size === 0 ? NO_PARTITIONS : partitions]),
+  );
+}
+
+function placesOf(initialized: ShareGroup['state']['initialized']) {
+  return [...initialized].flatMap(([topicId, { partitions }]) =>
+    [...partitions].sort((left, right) => left - right).map((partition) => ({ topicId, partition })),
+  );
+}
+
+function give(sharer: Sharer, place: { readonly topicId: Uuid; readonly partition: number; sharers: number }): void {
+  const ofTopic = sharer.partitions.get(place.topicId) ?? new Set();
+  sharer.partitions.set(place.topicId, ofTopic.add(place.partition));
+  sharer.count += 1;
+  place.sharers += 1;
+}

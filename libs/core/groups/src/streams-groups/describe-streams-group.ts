@@ -1,0 +1,94 @@
+import {
+  NEW_STREAMS_POSITION,
+  NO_TASKS,
+  streamsStateOf,
+  tasksOf,
+  type GroupsImage,
+  type InternalTopic,
+  type StreamsGroupState,
+  type StreamsMember,
+  type Tasks,
+  type Topology,
+} from '@milena/group-metadata';
+import type { ErrorName } from '@milena/model';
+import type { TopicsView } from '../topics-view';
+import { configureTopology } from './configured-topology';
+import { readBy } from './endpoints';
+import type { GroupNotes } from './group-notes';
+import type { ReadPartitions, TaskOffsets } from './streams-heartbeat';
+
+/** A member of a group of Kafka Streams as administrators see it. */
+export interface DescribedStreamsMember extends StreamsMember {
+  readonly memberId: string;
+  readonly epoch: number;
+  readonly assigned: Tasks;
+  readonly target: Tasks;
+  /** Partitions that its active tasks read. */
+  readonly reads: readonly ReadPartitions[];
+  readonly offsets: TaskOffsets;
+  readonly endOffsets: TaskOffsets;
+}
+
+/** A group of Kafka Streams as administrators see it (StreamsGroupDescribe). */
+export interface StreamsGroupDescription {
+  /** GROUP_ID_NOT_FOUND for groups of other kinds too; nothing else is to be relied upon then. */
+  readonly error: ErrorName;
+  readonly groupId: string;
+  readonly state: StreamsGroupState;
+  readonly epoch: number;
+  readonly assignmentEpoch: number;
+  /** Internal topics with all their partitions, as far as those are known. */
+  readonly topology: Topology;
+  readonly members: readonly DescribedStreamsMember[];
+}
+
+const NO_OFFSETS: TaskOffsets = new Map();
+
+/** What is told of a group that is not there, or cannot be looked at. */
+export function missingStreamsGroup(groupId: string, error: ErrorName): StreamsGroupDescription {
+  const topology = { epoch: -1, subtopologies: [] };
+  return { error, groupId, state: 'Empty', epoch: 0, assignmentEpoch: 0, topology, members: [] };
+}
+
+/** A group as an image has it, beside what its coordinator knows of it and the topics that exist. */
+export function describeStreamsGroup(
+  image: GroupsImage,
+  groupId: string,
+  { topics, notes }: { readonly topics: TopicsView; readonly notes: Pick<GroupNotes, 'restored'> | undefined },
+): StreamsGroupDescription {
+  const group = image.group(groupId)?.streams;
+  const topology = group?.topology;
+  if (group === undefined || topology === undefined) return missingStreamsGroup(groupId, 'GROUP_ID_NOT_FOUND');
+  const { epoch, assignmentEpoch, members, positions, targets } = group;
+  return {
+    error: 'NONE',
+    groupId,
+    state: streamsStateOf(group),
+    epoch,
+    assignmentEpoch,
+    topology: countedTopology(topology, topics),
+    members: [...members].map(([memberId, member]) => {
+      const position = positions.get(memberId) ?? NEW_STREAMS_POSITION;
+      const { offsets = NO_OFFSETS, endOffsets = NO_OFFSETS } = notes?.restored.get(memberId) ?? {};
+      const assigned = tasksOf(position.assigned);
+      const target = targets.get(memberId) ?? NO_TASKS;
+      const reads = readBy(assigned.active, topology, topics);
+      return { ...member, memberId, epoch: position.epoch, assigned, target, reads, offsets, endOffsets };
+    }),
+  };
+}
+
+function countedTopology(topology: Topology, topics: TopicsView): Topology {
+  const configured = configureTopology(topology, topics);
+  if (!configured.ok || configured.value.problem !== undefined) return topology;
+  const counted = (internal: readonly InternalTopic[]): readonly InternalTopic[] =>
+    internal.map((topic) => ({ ...topic, partitions: topics.byName(topic.name)?.partitionCount ?? topic.partitions }));
+  return {
+    ...topology,
+    subtopologies: topology.subtopologies.map((subtopology) => ({
+      ...subtopology,
+      stateChangelogTopics: counted(subtopology.stateChangelogTopics),
+      repartitionSourceTopics: counted(subtopology.repartitionSourceTopics),
+    })),
+  };
+}

@@ -1,0 +1,84 @@
+import {
+  eachTask,
+  hasSameTasks,
+  haveTaskInCommon,
+  isNoTask,
+  NEW_STREAMS_POSITION,
+  NO_TASKS,
+  taskKey,
+  TasksEdit,
+  type StreamsGroup,
+  type StreamsPosition,
+  type TaskRole,
+  type Tasks,
+} from '@milena/group-metadata';
+import { inEpoch } from '../consumer-groups/reconcile';
+
+/** A task of a member, with the epoch in which it was given. */
+type HeldTask = readonly [role: TaskRole, subtopologyId: string, partition: number, since: number];
+
+/**
+ * The next step of a member towards the tasks it is to have. First it lets go, in its old epoch; only when it says that it has, it goes
+ * on to the epoch of the assignment and gets what is free. Who is to process a task goes on with its copy of the stores until then, and
+ * who processed it may keep one at once. Returns the present position when there is nothing to do.
+ */
+export function reconcileTasks(group: StreamsGroup, memberId: string, owned: Tasks | undefined): StreamsPosition {
+  const position = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+  const { state, epoch, revoking } = position;
+  const stillHas = (tasks: StreamsPosition['revoking']): boolean =>
+    !isNoTask(tasks) && (owned === undefined || haveTaskInCommon(owned, tasks));
+  const hasFollowed = state === 'stable' && epoch === group.assignmentEpoch;
+  if (hasFollowed || (state === 'unrevoked' && stillHas(revoking))) return position;
+  const target = group.targets.get(memberId) ?? NO_TASKS;
+  const { kept, unwanted } = sort(position, target);
+  if (stillHas(unwanted)) {
+    return { ...inEpoch(position, epoch), state: 'unrevoked', assigned: gathered(kept.values()), revoking: unwanted };
+  }
+  let awaitsOthers = false;
+  for (const [role, ...task] of eachTask(target)) {
+    const key = taskKey(...task);
+    if (kept.get(key)?.[0] === role) continue;
+    if (isFree(group, { key, role, memberId })) kept.set(key, [role, ...task, group.assignmentEpoch]);
+    else awaitsOthers = true;
+  }
+  const next = awaitsOthers ? 'unreleased' : 'stable';
+  const now = gathered(kept.values());
+  if (next === state && epoch === group.assignmentEpoch && hasSameTasks(now, position.assigned)) return position;
+  return { ...inEpoch(position, group.assignmentEpoch), state: next, assigned: now, revoking: NO_TASKS };
+}
+
+/** What a member goes on with of its tasks, and what it has to let go. */
+function sort({ assigned }: StreamsPosition, target: Tasks) {
+  const wanted = new Map([...eachTask(target)].map(([role, ...task]) => [taskKey(...task), role]));
+  const kept = new Map<string, HeldTask>();
+  const unwanted: HeldTask[] = [];
+  for (const [role, ...task] of eachTask(assigned)) {
+    const [subtopologyId, partition] = task;
+    const since = assigned[role].get(subtopologyId)?.get(partition) ?? 0;
+    const next = wanted.get(taskKey(...task));
+    const stopsProcessing = role === 'active' && next !== 'active';
+    if (next === undefined || stopsProcessing) unwanted.push([role, ...task, since]);
+    if (next !== undefined) kept.set(taskKey(...task), [next === 'active' ? role : next, ...task, since]);
+  }
+  return { kept, unwanted: gathered(unwanted) };
+}
+
+function gathered(held: Iterable<HeldTask>): StreamsPosition['assigned'] {
+  const tasks = new TasksEdit();
+  for (const task of held) tasks.add(...task);
+  return tasks.finish();
+}
+
+/** Nobody else may process the task, and no other thread of the same process have it at all: they share their folder. */
+function isFree(
+  { holders, members }: StreamsGroup,
+  { key, role, memberId }: { readonly key: string; readonly role: TaskRole; readonly memberId: string },
+): boolean {
+  const processId = members.get(memberId)?.processId;
+  for (const [holder, as] of holders.get(key) ?? []) {
+    if (holder === memberId) continue;
+    if (role === 'active' && as === 'active') return false;
+    if (members.get(holder)?.processId === processId) return false;
+  }
+  return true;
+}

@@ -1,0 +1,46 @@
+import { hasSameTasks, NEW_STREAMS_POSITION, NO_TASKS, tasksOf } from '@milena/group-metadata';
+import { stickyAssignment } from './assignor/sticky';
+import type { ConfiguredTopology } from './configured-topology';
+import type { GroupNotes } from './group-notes';
+import type { StreamsEdit } from './streams-edit';
+import type { TaskOffsets } from './streams-heartbeat';
+
+const NOTHING_RESTORED: TaskOffsets = new Map();
+
+/** What tasks are shared by besides the group. */
+export interface TaskSharing {
+  readonly configured: ConfiguredTopology;
+  /** How far members have restored their stores. */
+  readonly notes: Pick<GroupNotes, 'restored'>;
+}
+
+/** Whether the group's tasks have to be shared anew, and the last time is long enough ago. */
+export function isSharingDue({ group, around }: StreamsEdit): boolean {
+  const { epoch, assignmentEpoch, assignedAtMs } = group;
+  // A clock that was set back must not keep a group waiting.
+  const hasRested = assignedAtMs === 0 || Math.abs(around.nowMs - assignedAtMs) >= around.times.assignmentIntervalMs;
+  return epoch > assignmentEpoch && hasRested;
+}
+
+/** Shares the tasks for the group's epoch; there are none as long as topics are missing. */
+export function shareTasks(edit: StreamsEdit, { configured, notes }: TaskSharing): void {
+  const { group, around } = edit;
+  const memberIds = [...group.members.keys()].sort();
+  const shared = stickyAssignment({
+    members: memberIds.map((memberId) => ({
+      memberId,
+      processId: group.members.get(memberId)?.processId ?? '',
+      before: tasksOf((group.positions.get(memberId) ?? NEW_STREAMS_POSITION).assigned),
+      restored: notes.restored.get(memberId)?.offsets ?? NOTHING_RESTORED,
+    })),
+    subtopologies: configured.problem === undefined ? configured.subtopologies : new Map(),
+    standbyReplicas: around.times.standbyReplicas,
+  });
+  for (const memberId of memberIds) {
+    const value = shared.get(memberId) ?? NO_TASKS;
+    const before = group.targets.get(memberId);
+    if (before === undefined || !hasSameTasks(before, value)) edit.writeTarget(memberId, value);
+  }
+  const value = { assignmentEpoch: group.epoch, assignedAtMs: around.nowMs };
+  edit.write({ type: 'StreamsGroupTargetMetadata', value });
+}

@@ -1,0 +1,54 @@
+import {
+  replayStreamsGroup,
+  type CoordinatorRecord,
+  type StreamsGroup,
+  type StreamsGroupChange,
+  type StreamsMember,
+  type StreamsPosition,
+  type Tasks,
+} from '@milena/group-metadata';
+import type { StreamsGroupSettings, StreamsGroupTimes } from '../group-settings';
+import type { TopicsView } from '../topics-view';
+import type { ConfiguredTopologies } from './configured-topology';
+
+/** What decisions about a group look at besides the group. */
+export interface StreamsSurroundings {
+  readonly settings: StreamsGroupSettings;
+  readonly times: StreamsGroupTimes;
+  readonly topics: TopicsView;
+  readonly topologies: ConfiguredTopologies;
+  /** Wall clock, milliseconds. */
+  readonly nowMs: number;
+}
+
+/** A decision in the making: the records it writes, and the group with all of them. */
+export class StreamsEdit {
+  readonly records: CoordinatorRecord[];
+
+  constructor(
+    readonly groupId: string,
+    public group: StreamsGroup,
+    readonly around: StreamsSurroundings,
+    /** Records that come first. */
+    before: readonly CoordinatorRecord[] = [],
+  ) {
+    this.records = [...before];
+  }
+
+  write(change: StreamsGroupChange): void {
+    this.records.push({ ...change, groupId: this.groupId });
+    this.group = replayStreamsGroup(this.group, change);
+  }
+
+  writeMember(memberId: string, value: StreamsMember | undefined): void {
+    this.write({ type: 'StreamsGroupMember', memberId, value });
+  }
+
+  writePosition(memberId: string, value: StreamsPosition | undefined): void {
+    this.write({ type: 'StreamsGroupCurrentMember', memberId, value });
+  }
+
+  writeTarget(memberId: string, value: Tasks | undefined): void {
+    this.write({ type: 'StreamsGroupTargetMember', memberId, value });
+  }
+}

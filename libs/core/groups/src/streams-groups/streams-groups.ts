@@ -1,0 +1,214 @@
+import { groupWriteError } from '@milena/coordinator';
+import {
+  NEW_STREAMS_GROUP,
+  NEW_STREAMS_POSITION,
+  type CoordinatorRecord,
+  type GroupsImage,
+  type StreamsGroup,
+} from '@milena/group-metadata';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
+import type { ClassicGroup } from '../classic-groups/classic-group';
+import { GROUPS_MAX, type Groups } from '../classic-groups/groups';
+import { JOINS, LEAVES, STEPS_OUT } from '../consumer-groups/consumer-heartbeat';
+import { MemberDeadlines } from '../consumer-groups/member-deadlines';
+import type { GroupContext } from '../group-context';
+import type { Respond } from '../outbox';
+import { stepOutOfStreams } from './admit-streams-member';
+import { streamsHeartbeatProblem } from './check-streams-heartbeat';
+import { ConfiguredTopologies } from './configured-topology';
+import { describeStreamsGroup, type StreamsGroupDescription } from './describe-streams-group';
+import { followStreamsGroup } from './follow-streams-group';
+import { NotesOnGroups } from './group-notes';
+import { forgettingStreams, leavingStreamsMember, removeStreamsMember } from './leave-streams-group';
+import { shareTasks } from './share-tasks';
+import { StreamsEdit } from './streams-edit';
+import {
+  refusedStreamsHeartbeat,
+  type StreamsHeartbeatRequest,
+  type StreamsHeartbeatResponse,
+} from './streams-heartbeat';
+
+/** A group that somebody joins, and the classic one without members that it replaces. */
+interface Joined {
+  readonly edit: StreamsEdit;
+  readonly classic?: ClassicGroup;
+}
+
+/**
+ * The groups of Kafka Streams (KIP-1071) of one coordinator. Like those of consumers they are what is kept of them: every request is decided
+ * on the latest image, and answered when its records, and all before them, are committed.
+ */
+export class StreamsGroups {
+  readonly #deadlines: MemberDeadlines;
+  readonly #notes: NotesOnGroups;
+  readonly #topologies = new ConfiguredTopologies();
+
+  constructor(
+    private readonly context: GroupContext,
+    private readonly classicGroups: Groups,
+  ) {
+    this.#deadlines = new MemberDeadlines(context, (groupId, memberId, why) => this.#giveUp(groupId, memberId, why));
+    this.#notes = new NotesOnGroups(context, (groupId) => this.#shareFirst(groupId));
+  }
+
+  /** Gives the members that a former coordinator kept a whole session to find this one. */
+  load(): void {
+    for (const [groupId, { streams }] of this.context.image().entries()) {
+      if (streams === undefined) continue;
+      const edit = new StreamsEdit(groupId, streams, this.#around(groupId));
+      for (const memberId of streams.members.keys()) this.#expect(edit, memberId, true);
+    }
+  }
+
+  find(groupId: string): StreamsGroup | undefined {
+    return this.context.image().group(groupId)?.streams;
+  }
+
+  heartbeat(request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
+    const problem = streamsHeartbeatProblem(request);
+    if (problem !== undefined) return this.context.outbox.answer(respond, refusedStreamsHeartbeat(problem));
+    const { groupId, memberId, memberEpoch } = request;
+    const found = memberEpoch === JOINS ? this.#findOrMake(groupId) : this.#existing(groupId);
+    if (!found.ok) return this.#refuse(found, respond);
+    const { edit, classic } = found.value;
+    if (memberEpoch === LEAVES || memberEpoch === STEPS_OUT) return this.#leave(edit, request, respond);
+    const isFirst = edit.group.members.isEmpty();
+    const { initialRebalanceDelayMs } = edit.around.times;
+    if (isFirst && initialRebalanceDelayMs > 0) this.#notes.delayFirstSharing(groupId, initialRebalanceDelayMs);
+    const followed = followStreamsGroup(edit, request, { notes: this.#notes.of(groupId), deadlines: this.#deadlines });
+    if (!followed.ok) {
+      if (isFirst) this.#forget(groupId);
+      return this.#refuse(followed, respond);
+    }
+    if (classic !== undefined) this.classicGroups.dissolve(classic);
+    const hasMoved = edit.records.some((record) => record.type === 'StreamsGroupCurrentMember');
+    this.#expect(edit, memberId, hasMoved);
+    this.#answerWhenKept(edit, respond, followed.value);
+  }
+
+  /** Forgets a group without members that becomes a classic one; its offsets stay. */
+  forgetEmpty(groupId: string, group: StreamsGroup): void {
+    const edit = new StreamsEdit(groupId, group, this.#around(groupId));
+    for (const change of forgettingStreams(group)) edit.write(change);
+    this.#write(edit, 'streams group becomes a classic one', () => undefined);
+    // What follows in this step has to find it gone.
+    this.context.outbox.flush();
+  }
+
+  /** A group as administrators see it, by what is committed. */
+  describe(groupId: string, committed: GroupsImage): StreamsGroupDescription {
+    return describeStreamsGroup(committed, groupId, {
+      topics: this.context.topics(),
+      notes: this.#notes.find(groupId),
+    });
+  }
+
+  #around(groupId: string): StreamsEdit['around'] {
+    const { settings, streamsTimes, topics, now } = this.context;
+    const { streamsGroups } = settings;
+    const view = { times: streamsTimes(groupId), topics: topics(), topologies: this.#topologies };
+    return { settings: streamsGroups, ...view, nowMs: now().wallMs };
+  }
+
+  #existing(groupId: string): Result<Joined> {
+    const group = this.find(groupId);
+    if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `there is no streams group ${groupId}`);
+    return success({ edit: new StreamsEdit(groupId, group, this.#around(groupId)) });
+  }
+
+  /** The group that somebody joins: one of this protocol, or a new one, also in place of a classic one without members. */
+  #findOrMake(groupId: string): Result<Joined> {
+    const kept = this.context.image().group(groupId);
+    if (kept?.streams !== undefined) return this.#existing(groupId);
+    const classic = this.classicGroups.find(groupId);
+    const isOther = kept?.consumer !== undefined || (classic !== undefined && classic.members.size > 0);
+    if (isOther) return failure('GROUP_ID_NOT_FOUND', `${groupId} is no streams group`);
+    if (classic?.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'the group is being deleted');
+    if (this.classicGroups.size + this.#deadlines.groupCount >= GROUPS_MAX)
+      return failure('COORDINATOR_NOT_AVAILABLE', 'there are too many groups');
+    const isKept = kept?.metadata !== undefined;
+    const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
+    const edit = new StreamsEdit(groupId, NEW_STREAMS_GROUP, this.#around(groupId), gone);
+    return success(classic === undefined ? { edit } : { edit, classic });
+  }
+
+  #leave(edit: StreamsEdit, request: StreamsHeartbeatRequest, respond: Respond<StreamsHeartbeatResponse>): void {
+    const { groupId, memberEpoch } = request;
+    const leaving = leavingStreamsMember(edit.group, request);
+    if (!leaving.ok) return this.#refuse(leaving, respond);
+    const memberId = leaving.value;
+    if (request.shutsDown) this.#notes.of(groupId).stoppedBy ??= memberId;
+    if (memberEpoch === STEPS_OUT) stepOutOfStreams(edit, memberId);
+    else removeStreamsMember(edit, memberId);
+    this.context.logger.info('member leaves its group', { groupId, memberId, memberEpoch });
+    this.#deadlines.hasMoved(groupId, memberId);
+    this.#answerWhenKept(edit, respond, { ...refusedStreamsHeartbeat({ error: 'NONE' }), memberId, memberEpoch });
+  }
+
+  /** Sets until when the member has to be heard of, and to have let go of what it was told to. */
+  #expect({ groupId, group, around }: StreamsEdit, memberId: string, isNewStep: boolean): void {
+    this.#deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
+    const { state, epoch } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
+    if (state !== 'unrevoked' || epoch === STEPS_OUT) return this.#deadlines.hasMoved(groupId, memberId);
+    const timeoutMs = group.members.get(memberId)?.rebalanceTimeoutMs ?? around.times.sessionTimeoutMs;
+    this.#deadlines.hasToMove(groupId, memberId, { timeoutMs, isNewStep });
+  }
+
+  #giveUp(groupId: string, memberId: string, why: string): void {
+    // Other members may have been given up in this very step: what that wrote has to be part of the image.
+    this.context.outbox.flush();
+    const found = this.#existing(groupId);
+    const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
+    if (!found.ok || member === undefined) return this.#deadlines.forget(groupId, memberId);
+    this.context.logger.info('member is given up', { groupId, memberId, why });
+    removeStreamsMember(found.value.edit, memberId);
+    this.#write(found.value.edit, 'streams member given up', () => {
+      const present = this.find(groupId)?.members.get(memberId);
+      this.#deadlines.wasGivenUp(groupId, memberId, { member, present });
+    });
+  }
+
+  /** The first member has waited for others long enough. */
+  #shareFirst(groupId: string): void {
+    this.context.outbox.flush();
+    const found = this.#existing(groupId);
+    const topology = found.ok ? found.value.edit.group.topology : undefined;
+    if (!found.ok || topology === undefined || found.value.edit.group.members.isEmpty()) return;
+    const { edit } = found.value;
+    const configured = this.#topologies.configured(groupId, topology, edit.around.topics);
+    if (!configured.ok || edit.group.epoch <= edit.group.assignmentEpoch) return;
+    shareTasks(edit, { configured: configured.value, notes: this.#notes.of(groupId) });
+    // When this fails the next heartbeat shares them.
+    this.#write(edit, 'first assignment of a streams group', () => undefined);
+  }
+
+  #answerWhenKept(
+    edit: StreamsEdit,
+    respond: Respond<StreamsHeartbeatResponse>,
+    response: StreamsHeartbeatResponse,
+  ): void {
+    this.#write(edit, 'streams heartbeat', (error) => {
+      const refused = error === undefined ? undefined : refusedStreamsHeartbeat({ error: groupWriteError(error) });
+      this.context.outbox.answer(respond, refused ?? response);
+    });
+  }
+
+  #write({ groupId, group, records }: StreamsEdit, operation: string, settled: (error?: ErrorName) => void): void {
+    const isShared = records.some(
+      (record) => record.type === 'StreamsGroupTargetMetadata' && (record.value?.assignedAtMs ?? 0) > 0,
+    );
+    if (isShared) this.context.outbox.count('completed rebalance');
+    if (group.members.isEmpty()) this.#forget(groupId);
+    else this.#notes.keep(groupId, group.members);
+    this.context.outbox.write({ operation, records, settled: (error) => settled(error) });
+  }
+
+  #forget(groupId: string): void {
+    this.#notes.forget(groupId);
+    this.#topologies.forget(groupId);
+  }
+
+  #refuse({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<StreamsHeartbeatResponse>): void {
+    this.context.outbox.answer(respond, refusedStreamsHeartbeat({ error: error.code, message: error.message }));
+  }
+}

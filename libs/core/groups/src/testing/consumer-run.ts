@@ -1,0 +1,208 @@
+import type { ErrorName } from '@milena/model';
+import type { Random } from '@milena/platform';
+import { describeConsumerGroup } from '../consumer-groups/describe-consumer-group';
+import { CONSUMER_GROUPS, CONSUMER_TIMES, topicsView } from './surroundings';
+import { TriedCoordinator } from './tried-coordinator';
+
+const GROUP = 'g';
+const TOPICS = ['t', 'u'];
+/** A client that has not been answered for so long stops by itself, before anybody else gets what it has. */
+const GIVES_UP_MS = CONSUMER_TIMES.sessionTimeoutMs - 1_000;
+
+/** What a client believes, and what it reads. */
+interface Client {
+  readonly memberId: string;
+  readonly instanceId?: string;
+  epoch: number;
+  /** Partitions it reads, as `topicId-partition`. */
+  reads: ReadonlySet<string>;
+  /** What it said last that it has is not what it has. */
+  hasNews: boolean;
+  topicNames: readonly string[];
+  isWaiting: boolean;
+  answeredMs: number;
+}
+
+/**
+ * One group of the KIP-848 protocol with clients that do what clients do, on a coordinator that fails over at any time with any part of its
+ * writes. No partition is ever read by two clients, and once everybody is left alone each is read by one, evenly, and nothing moves
+ * any more.
+ */
+export class ConsumerRun {
+  readonly violations: string[] = [];
+  readonly marks = new Set<string>();
+  readonly #clients: readonly Client[];
+  #counts = new Map([
+    ['t', 4],
+    ['u', 3],
+  ]);
+  #topics = topicsView(this.#counts, 1);
+  readonly #tried: TriedCoordinator;
+
+  constructor(private readonly random: Random) {
+    this.#clients = ['a', 'b', 'c', 'd'].map((memberId, index) => ({
+      memberId,
+      ...(index === 3 ? { instanceId: 'static' } : {}),
+      ...{ epoch: 0, reads: new Set(), hasNews: true, topicNames: TOPICS, isWaiting: false, answeredMs: 0 },
+    }));
+    this.#tried = new TriedCoordinator(random, () => this.#topics);
+  }
+
+  step(): void {
+    const client = this.#clients[this.random.below(this.#clients.length)];
+    const dice = this.random.below(100);
+    if (client === undefined) return;
+    if (dice < 55) this.#beat(client);
+    else if (dice < 75) this.#tried.commitSome();
+    else if (dice < 89) this.#pass(this.random.below(1_000));
+    else if (dice < 90) this.#fallSilent();
+    else if (dice < 92) this.#leave(client);
+    else if (dice < 94) this.#readOthers(client);
+    else if (dice < 95) this.#addPartition();
+    else if (dice < 97) this.#die(client);
+    else this.#failover();
+  }
+
+  /** Lets everything heal, then looks whether it is whole and stays as it is. */
+  finish(): void {
+    for (const client of this.#clients) client.topicNames = TOPICS;
+    for (const client of this.#clients) client.hasNews = true;
+    for (let round = 0; round < 200; round += 1) this.#everybody();
+    const { state } = describeConsumerGroup(this.#tried.committed, GROUP, CONSUMER_GROUPS.assignors);
+    if (state !== 'Stable') this.violations.push(`the group is ${state} at the end`);
+    const partitions = [...this.#counts.values()].reduce((sum, count) => sum + count, 0);
+    const loads = this.#clients.map(({ reads }) => reads.size);
+    const total = loads.reduce((sum, load) => sum + load, 0);
+    if (total !== partitions) this.violations.push(`${total} of ${partitions} partitions are read at the end`);
+    if (Math.max(...loads) - Math.min(...loads) > 1) this.violations.push(`shared unevenly: ${loads.join()}`);
+    const before = this.#clients.map(({ reads }) => reads);
+    for (let round = 0; round < 20; round += 1) this.#everybody();
+    if (this.#clients.some(({ reads }, index) => reads !== before[index]))
+      this.violations.push('partitions still move');
+  }
+
+  #everybody(): void {
+    for (const client of this.#clients) this.#beat(client);
+    for (let count = 0; count < 5; count += 1) this.#tried.commitSome();
+    this.#pass(100);
+  }
+
+  #beat(client: Client): void {
+    if (client.isWaiting) return;
+    const { memberId, epoch, instanceId, hasNews, topicNames } = client;
+    const isComplete = epoch === 0 || hasNews;
+    const owned = new Map<string, Set<number>>();
+    for (const place of client.reads) {
+      const [topicId = '', partition] = place.split('|');
+      owned.set(topicId, (owned.get(topicId) ?? new Set()).add(Number(partition)));
+    }
+    const said = isComplete ? { rebalanceTimeoutMs: 8_000, topicNames, owned } : {};
+    const instance = instanceId === undefined ? {} : { instanceId };
+    const request = {
+      groupId: GROUP,
+      memberId,
+      memberEpoch: epoch,
+      ...instance,
+      ...said,
+      clientId: memberId,
+      clientHost: '/',
+    };
+    client.isWaiting = true;
+    client.hasNews = false;
+    this.#tried.groups.consumerHeartbeat(request, this.#tried.now, ({ error, memberEpoch, assigned }) => {
+      client.isWaiting = false;
+      if (error !== 'NONE') return this.#refused(client, error);
+      client.answeredMs = this.#tried.nowMs;
+      client.epoch = memberEpoch;
+      if (assigned === undefined) return;
+      const places = [...assigned].flatMap(([topicId, partitions]) =>
+        [...partitions].map((each) => `${topicId}|${each}`),
+      );
+      client.hasNews = places.length !== client.reads.size || places.some((place) => !client.reads.has(place));
+      if (client.hasNews) client.reads = new Set(places);
+      this.#checkReaders();
+    });
+  }
+
+  #refused(client: Client, error: ErrorName): void {
+    this.marks.add(error);
+    if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') {
+      // It does not know what the coordinator heard of it: it says everything again.
+      client.hasNews = true;
+      return;
+    }
+    this.#stopReading(client);
+  }
+
+  #checkReaders(): void {
+    const readers = new Map<string, string>();
+    for (const { memberId, reads } of this.#clients) {
+      for (const place of reads) {
+        const other = readers.get(place);
+        if (other !== undefined) this.violations.push(`${place} is read by ${other} and ${memberId}`);
+        readers.set(place, memberId);
+      }
+    }
+  }
+
+  #stopReading(client: Client): void {
+    client.epoch = 0;
+    client.reads = new Set();
+    client.hasNews = true;
+  }
+
+  #leave(client: Client): void {
+    if (client.isWaiting || client.epoch === 0) return;
+    const { memberId, instanceId } = client;
+    this.#stopReading(client);
+    const isAway = instanceId !== undefined && this.random.below(2) === 0;
+    const instance = instanceId === undefined ? {} : { instanceId };
+    const leaving = {
+      groupId: GROUP,
+      memberId,
+      ...instance,
+      memberEpoch: isAway ? -2 : -1,
+      clientId: '',
+      clientHost: '/',
+    };
+    this.#tried.groups.consumerHeartbeat(leaving, this.#tried.now, ({ error }) => this.marks.add(`left ${error}`));
+  }
+
+  #readOthers(client: Client): void {
+    client.topicNames = [['t'], ['u'], TOPICS][this.random.below(3)] ?? TOPICS;
+    client.hasNews = true;
+  }
+
+  #addPartition(): void {
+    const count = this.#counts.get('t') ?? 0;
+    if (count >= 8) return;
+    this.#counts = new Map(this.#counts).set('t', count + 1);
+    this.#topics = topicsView(this.#counts, this.#topics.version + 1);
+  }
+
+  /** The client's process ends, and begins anew under the same name. */
+  #die(client: Client): void {
+    if (!client.isWaiting) this.#stopReading(client);
+  }
+
+  /** Nobody is heard of for longer than a session lasts. Writes do not take that long: whoever waits is told so before. */
+  #fallSilent(): void {
+    this.#tried.commitAll();
+    this.#pass(CONSUMER_TIMES.sessionTimeoutMs + 1_000);
+  }
+
+  #pass(ms: number): void {
+    this.#tried.nowMs += ms;
+    for (const client of this.#clients) {
+      if (this.#tried.nowMs - client.answeredMs > GIVES_UP_MS && client.reads.size > 0) this.#stopReading(client);
+    }
+    this.#tried.advance();
+  }
+
+  #failover(): void {
+    this.marks.add(
+      `failover while ${describeConsumerGroup(this.#tried.latest, GROUP, CONSUMER_GROUPS.assignors).state}`,
+    );
+    this.#tried.failover();
+  }
+}

@@ -1,0 +1,18 @@
+export { acknowledgementsOf, type Acknowledgement, type AcknowledgementBatch } from './acknowledgement';
+export type { AcquiredRange, ReadBatch } from './acquire-records';
+export { SharePartition, type GivenUpRecords, type SharePartitionLimits } from './share-partition';
+export { shareKey, type ShareState } from './share-state/share-state';
+export {
+  deleteShareState,
+  initializeShareState,
+  readShareState,
+  shareStateTombstones,
+  snapshotsOf,
+  writeShareState,
+  type ShareStateDecision,
+  type ShareStateMoment,
+} from './share-state/share-state-decisions';
+export type { ShareStateRecord } from './share-state/share-state-record';
+export { decodeShareStateRecord, encodeShareStateRecord } from './share-state/share-state-record-codec';
+export { ShareStatesImage } from './share-state/share-states-image';
+export { stateBatchesFromWire, stateBatchesToWire } from './share-state/state-batches-wire';

@@ -1,0 +1,45 @@
+import { ByteReader } from '@milena/bytes';
+import type { KeyedBytes } from '@milena/coordinator';
+import { shareSnapshotKey, shareSnapshotValue, shareUpdateKey, shareUpdateValue } from '@milena/kafka-protocol';
+import { invariant } from '@milena/model';
+import { stateBatchesFromWire, stateBatchesToWire } from './state-batches-wire';
+import type { ShareStateRecord } from './share-state-record';
+
+const SNAPSHOT = 0;
+const UPDATE = 1;
+/** The only version of the values. */
+const VALUE = 0;
+
+/** The bytes of a record, laid out as Kafka lays them out. */
+export function encodeShareStateRecord(record: ShareStateRecord): KeyedBytes {
+  invariant(record.type !== 'Unknown', 'records nobody knows are not written');
+  if (record.type === 'ShareUpdate') {
+    const key = shareUpdateKey.encode(UPDATE, record.key);
+    if (record.value === undefined) return { key, value: null };
+    const { batches, ...value } = record.value;
+    return { key, value: shareUpdateValue.encode(VALUE, { ...value, stateBatches: stateBatchesToWire(batches) }) };
+  }
+  const key = shareSnapshotKey.encode(SNAPSHOT, record.key);
+  if (record.value === undefined) return { key, value: null };
+  const { batches, createdMs: createTimestamp, writtenMs: writeTimestamp, ...value } = record.value;
+  const wire = { ...value, createTimestamp, writeTimestamp, stateBatches: stateBatchesToWire(batches) };
+  return { key, value: shareSnapshotValue.encode(VALUE, wire) };
+}
+
+/** Reads a record; MalformedInput when a key or value of a known kind makes no sense. */
+export function decodeShareStateRecord({ key, value }: KeyedBytes): ShareStateRecord {
+  const keyVersion = new ByteReader(key).int16();
+  if (keyVersion === UPDATE) {
+    const name = shareUpdateKey.decode(key);
+    if (value === null) return { type: 'ShareUpdate', key: name, value: undefined };
+    const { stateBatches, ...update } = shareUpdateValue.decode(value);
+    return { type: 'ShareUpdate', key: name, value: { ...update, batches: stateBatchesFromWire(stateBatches) } };
+  }
+  if (keyVersion !== SNAPSHOT) return { type: 'Unknown', keyVersion };
+  const name = shareSnapshotKey.decode(key);
+  if (value === null) return { type: 'ShareSnapshot', key: name, value: undefined };
+  const decoded = shareSnapshotValue.decode(value);
+  const { stateBatches, createTimestamp: createdMs, writeTimestamp: writtenMs, ...snapshot } = decoded;
+  const batches = stateBatchesFromWire(stateBatches);
+  return { type: 'ShareSnapshot', key: name, value: { ...snapshot, createdMs, writtenMs, batches } };
+}

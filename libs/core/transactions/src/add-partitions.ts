@@ -1,0 +1,70 @@
+import { addToSet, type ProducerIdentity, type TopicPartitions } from '@milena/coordinator';
+import type { ErrorName } from '@milena/model';
+import { changed, unchanged, type Transaction, type TransactionDecision } from './transaction';
+import type { TransactionsImage } from './transactions-image';
+
+/** Partitions that a transaction is about to write to, or has to have. */
+export interface TransactionPartitions extends ProducerIdentity {
+  readonly transactionalId: string;
+  readonly partitions: readonly TopicPartitions[];
+}
+
+/** Why a producer may write nothing under its transactional id at present. */
+function refusal(known: Transaction | undefined, producer: ProducerIdentity): ErrorName | undefined {
+  if (known?.producerId !== producer.producerId) return 'INVALID_PRODUCER_ID_MAPPING';
+  if (known.producerEpoch !== producer.producerEpoch) return 'PRODUCER_FENCED';
+  const isEnding = known.status === 'PrepareCommit' || known.status === 'PrepareAbort';
+  return isEnding ? 'CONCURRENT_TRANSACTIONS' : undefined;
+}
+
+/**
+ * Adds partitions to the open transaction, or begins one with them. Failures: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED,
+ * CONCURRENT_TRANSACTIONS while the one before is still ending.
+ */
+export function addPartitions(
+  image: TransactionsImage,
+  request: TransactionPartitions,
+  wallMs: number,
+): TransactionDecision<ErrorName> {
+  const known = image.find(request.transactionalId);
+  const error = refusal(known, request);
+  if (error !== undefined || known === undefined) return unchanged(error ?? 'INVALID_PRODUCER_ID_MAPPING');
+  const isOpen = known.status === 'Ongoing';
+  if (isOpen && missing(known, request).length === 0) return unchanged('NONE');
+  const value: Transaction = {
+    ...known,
+    status: 'Ongoing',
+    partitions: merged(isOpen ? known.partitions : [], request.partitions),
+    updatedMs: wallMs,
+    startedMs: isOpen ? known.startedMs : wallMs,
+  };
+  return changed(request.transactionalId, value, 'NONE');
+}
+
+/**
+ * Whether the open transaction has the partitions, asked on behalf of older clients, which add them beforehand (KIP-890).
+ * TRANSACTION_ABORTABLE when one is missing.
+ */
+export function verifyPartitions(image: TransactionsImage, request: TransactionPartitions): ErrorName {
+  const known = image.find(request.transactionalId);
+  const error = refusal(known, request);
+  if (error !== undefined || known === undefined) return error ?? 'INVALID_PRODUCER_ID_MAPPING';
+  return known.status === 'Ongoing' && missing(known, request).length === 0 ? 'NONE' : 'TRANSACTION_ABORTABLE';
+}
+
+function missing(known: Transaction, { partitions }: TransactionPartitions): readonly number[] {
+  const present = byTopic(known.partitions);
+  return partitions.flatMap(({ topic, partitions: wanted }) =>
+    wanted.filter((partition) => present.get(topic)?.has(partition) !== true),
+  );
+}
+
+function merged(before: readonly TopicPartitions[], added: readonly TopicPartitions[]): readonly TopicPartitions[] {
+  return [...byTopic([...before, ...added])].map(([topic, partitions]) => ({ topic, partitions: [...partitions] }));
+}
+
+function byTopic(topics: readonly TopicPartitions[]): ReadonlyMap<string, ReadonlySet<number>> {
+  const sets = new Map<string, Set<number>>();
+  for (const { topic, partitions } of topics) addToSet(sets, topic, partitions);
+  return sets;
+}

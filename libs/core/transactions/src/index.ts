@@ -1,0 +1,19 @@
+export { addPartitions, verifyPartitions } from './add-partitions';
+export {
+  completeTransaction,
+  endTransaction,
+  type EndTransactionRequest,
+  type EndTransactionResponse,
+} from './end-transaction';
+export { abortTimedOut, forgetUnused } from './expiry';
+export { initProducerId, type InitProducerRequest, type InitProducerResponse } from './init-producer-id';
+export {
+  NEEDS_PRODUCER_ID,
+  type Transaction,
+  type TransactionDecision,
+  type TransactionMoment,
+  type TransactionRecord,
+  type TransactionStatus,
+} from './transaction';
+export { decodeTransactionRecord, encodeTransactionRecord } from './transaction-record-codec';
+export { TransactionsImage } from './transactions-image';

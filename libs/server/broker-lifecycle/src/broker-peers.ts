@@ -1,0 +1,56 @@
+import { MalformedInput } from '@milena/bytes';
+import type { Rpc } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { Connector } from '@milena/platform';
+import { createChannelCache, type ChannelCache } from '@milena/raft-driver';
+import type { BrokerConfig } from './broker-config';
+
+const CONNECTIONS_MAX = 256;
+
+/** What calls to other brokers are made with. */
+export interface BrokerPeersOptions {
+  readonly connector: Connector;
+  readonly config: BrokerConfig;
+  readonly image: () => MetadataImage;
+}
+
+/** Calls to other brokers for one purpose, on connections of their own: bulk data must not delay the end of a transaction. */
+export class BrokerPeers {
+  readonly #channels: ChannelCache;
+
+  constructor(
+    private readonly options: BrokerPeersOptions,
+    purpose: 'transactions' | 'share groups',
+  ) {
+    const { connector } = options;
+    this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });
+  }
+
+  /** NETWORK_EXCEPTION without an answer that makes sense: what was asked for may have been done. */
+  async ask<Request, Response>(
+    nodeId: number,
+    rpc: Rpc<Request, Response>,
+    request: Request,
+    timeoutMs: number,
+  ): Promise<Result<Response>> {
+    const { config, image } = this.options;
+    const listener = image()
+      .broker(nodeId)
+      ?.listeners.find(({ name }) => name === config.interBrokerListenerName);
+    if (listener === undefined) return failure('NETWORK_EXCEPTION', `broker ${nodeId} has no address`);
+    const { host, port } = listener;
+    const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), { timeoutMs });
+    if (!outcome.ok) return failure('NETWORK_EXCEPTION', outcome.error.message);
+    try {
+      return success(rpc.decodeResponse(outcome.value));
+    } catch (error) {
+      if (error instanceof MalformedInput) return failure('NETWORK_EXCEPTION', error.message);
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#channels.close();
+  }
+}

@@ -1,0 +1,12 @@
+export { DEFAULT_BROKER_LIMITS, type BrokerConfig } from './broker-config';
+export { BrokerLifecycle } from './broker-lifecycle';
+export { BrokerPeers } from './broker-peers';
+export { BrokerRegistrar } from './broker-registrar';
+export { BrokerStartFailure } from './broker-start-failure';
+export { callController } from './call-controller';
+export { changeMetadata, type ControllerCaller } from './controller-call';
+export { LostBrokers } from './lost-brokers';
+export { ProducerIdBlocks } from './producer-id-blocks';
+export type { ProducerIds } from './producer-ids';
+export type { Registrar } from './registrar';
+export { isServerConfigChanged, serverConfigLayers } from './server-config-layers';

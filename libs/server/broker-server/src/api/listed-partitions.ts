@@ -1,9 +1,0 @@
-import type { Partitions } from '@milena/coordinator';
-
-/** Partitions as answers to members list them, in order. */
-export function listedPartitions(partitions: Partitions) {
-  return [...partitions].map(([topicId, ofTopic]) => ({
-    topicId,
-    partitions: [...ofTopic].sort((left, right) => left - right),
-  }));
-}

@@ -1,1 +1,0 @@
-export { createControllerApiHandler } from '../api/create-controller-api-handler';

@@ -1,0 +1,140 @@
+import { BrokerScene } from '../../testing/broker-scene';
+
+const LOOK_MS = 1_000;
+const RESERVE = 10_000;
+
+async function scene(brokers: readonly number[], topicConfig: Record<string, string> = {}): Promise<BrokerScene> {
+  const made = new BrokerScene({ config: { 'log.dir.reserve.bytes': `${RESERVE}` } });
+  await made.start(...brokers);
+  made.createTopic(brokers, {}, topicConfig);
+  await made.time.advance(100);
+  expect((await made.produced(brokers[0] ?? 0, ['before'])).error).toBe('NONE');
+  return made;
+}
+
+/** Leaves so much room on a broker's disk. */
+function leave(scene: BrokerScene, id: number, freeBytes: number): void {
+  const disk = scene.disk(id);
+  disk.setCapacity(disk.usedBytes() + freeBytes);
+}
+
+describe('a broker whose disk fills up', () => {
+  it('refuses producers at the reserve, serves readers, and takes records again when there is room', async () => {
+    const full = await scene([1]);
+    leave(full, 1, RESERVE - 1);
+    await full.time.advance(LOOK_MS);
+    expect(await full.produced(1, ['refused'])).toMatchObject({
+      error: 'KAFKA_STORAGE_ERROR',
+      message: 'the disk is full',
+    });
+    const { server, fatal } = full.broker(1);
+    expect([server.ready, server.takesRecords]).toEqual([true, false]);
+    expect(full.readable(1)).toEqual(['before']);
+    leave(full, 1, 2 * RESERVE);
+    await full.time.advance(LOOK_MS);
+    expect((await full.produced(1, ['after'])).error).toBe('NONE');
+    expect(full.readable(1)).toEqual(['before', 'after']);
+    expect([server.takesRecords, fatal]).toEqual([true, []]);
+  });
+
+  it('stays, and keeps its logs whole, when a write finds no room at all', async () => {
+    const full = await scene([1]);
+    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
+    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(full.readable(1)).toEqual(['before']);
+    await full.time.advance(LOOK_MS);
+    expect((await full.produced(1, ['after'])).error).toBe('NONE');
+    expect(full.readable(1)).toEqual(['before', 'after']);
+    expect(full.broker(1).fatal).toEqual([]);
+  });
+
+  it('ends for what has broken its log, not for want of room, when a write cannot be taken back', async () => {
+    const full = await scene([1], { 'index.interval.bytes': '1' });
+    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.index', times: 1 });
+    full.disk(1).fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 });
+    expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'EIO' })]);
+  });
+
+  it('acknowledges what must be synced as soon as there is room for all that belongs to it', async () => {
+    const full = await scene([1], { 'flush.messages': '1' });
+    full.changePartition({ leader: 1 });
+    await full.time.advance(100);
+    full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: 'leader-epoch-checkpoint' });
+    const answer = full.produce(1, ['waits']);
+    await full.time.advance(3 * LOOK_MS);
+    expect(answer.outcome).toBeUndefined();
+    full.disk(1).clearFaults();
+    await full.time.advance(LOOK_MS);
+    expect(answer.outcome?.error).toBe('NONE');
+    expect(full.broker(1).fatal).toEqual([]);
+  });
+
+  it('follows no further, leaves the in-sync set, and comes back with all records', async () => {
+    const full = await scene([1, 2]);
+    leave(full, 2, 100);
+    await full.time.advance(LOOK_MS);
+    const answer = full.produce(1, ['more'], { timeoutMs: 60_000 });
+    await full.time.advance(1_000);
+    expect(answer.outcome).toBeUndefined();
+    await full.time.runUntil(() => answer.outcome !== undefined, 60_000);
+    expect([answer.outcome?.error, full.partition.isr]).toEqual(['NONE', [1]]);
+    leave(full, 2, 2 * RESERVE);
+    await full.time.runUntil(() => full.partition.isr.length === 2, 10_000);
+    full.changePartition({ leader: 2 });
+    await full.time.advance(100);
+    expect(full.readable(2)).toEqual(['before', 'more']);
+    expect(full.broker(2).fatal).toEqual([]);
+  });
+
+  it('deletes the records that the leader has deleted, although it cannot append as a follower', async () => {
+    const full = await scene([1, 2], { 'segment.ms': '1000' });
+    await full.time.advance(2_000);
+    expect((await full.produced(1, ['in the second segment'])).error).toBe('NONE');
+    const segments = () =>
+      full
+        .disk(2)
+        .list('/data/events-0')
+        .filter((name) => name.endsWith('.log'));
+    expect(segments()).toHaveLength(2);
+    leave(full, 2, 100);
+    await full.time.advance(LOOK_MS);
+    full.produce(1, ['does not fit']);
+    const topicPartition = { topic: 'events', partition: 0 };
+    full.broker(1).server.context.replicaManager.deleteRecords([{ topicPartition, before: 1 }]);
+    await full.time.advance(5_000);
+    expect(segments()).toEqual(['00000000000000000001.log']);
+  });
+
+  it('takes the first records of a new partition when there is room', async () => {
+    const full = new BrokerScene();
+    await full.start(1);
+    full.disk(1).fail({ operation: 'makeFolder', code: 'ENOSPC', pathIncludes: 'events-0' });
+    full.createTopic([1]);
+    await full.time.advance(3 * LOOK_MS);
+    expect((await full.produced(1, ['early'])).error).toBe('KAFKA_STORAGE_ERROR');
+    full.disk(1).clearFaults();
+    await full.time.advance(LOOK_MS);
+    expect((await full.produced(1, ['first'])).error).toBe('NONE');
+    expect(full.broker(1).fatal).toEqual([]);
+  });
+});
+
+describe('a log directory that fails in a process with other roles', () => {
+  it('goes offline, and others lead what it led', async () => {
+    const failing = new BrokerScene({ staysWithoutLogs: true });
+    await failing.start(1, 2);
+    failing.createTopic([1, 2]);
+    await failing.time.advance(100);
+    expect((await failing.produced(1, ['before'])).error).toBe('NONE');
+    failing.disk(1).fail({ operation: 'pwrite', code: 'EROFS', pathIncludes: '.log' });
+    expect((await failing.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    await failing.time.runUntil(() => failing.partition.leader === 2, 10_000);
+    await failing.time.advance(100);
+    expect((await failing.produced(2, ['after'])).error).toBe('NONE');
+    expect(failing.readable(2)).toEqual(['before', 'after']);
+    const { server, fatal } = failing.broker(1);
+    expect(server.directoryFailure).toMatchObject({ code: 'EROFS' });
+    expect([server.ready, server.context.logDirectories.describe()[0]?.space, fatal]).toEqual([false, undefined, []]);
+  });
+});

@@ -1,0 +1,214 @@
+import { bytesNow } from '@milena/bytes';
+import { NO_EPOCH, offset } from '@milena/model';
+import { batchesOf, decodeRecords, encodeBatch } from '@milena/record-batch';
+import type { AppendOutcome } from '@milena/replica-manager';
+import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+
+const PARTITION = { topic: TOPIC.name, partition: 0 };
+/** Ten fill a segment. */
+const FILLING = 'x'.repeat(100_000);
+const BACKOFF_MS = 15_000;
+const MINUTE = 60_000;
+
+type Rows = readonly (readonly [key: string, value: string | null])[];
+
+/** Brokers with a compacted topic on all of them, led by broker 1. */
+async function compactedOn(
+  ids: readonly number[],
+  topic: Record<string, string> = {},
+  server: Record<string, string> = {},
+): Promise<BrokerScene> {
+  const scene = new BrokerScene({ config: server });
+  await scene.start(...ids);
+  scene.createTopic(ids, {}, { 'segment.bytes': String(1 << 20), 'cleanup.policy': 'compact', ...topic });
+  await scene.time.advance(100);
+  return scene;
+}
+
+async function write(scene: BrokerScene, rows: Rows, id = 1): Promise<void> {
+  for (const [key, value] of rows) {
+    const batches = encodeBatch({
+      baseOffset: offset(0),
+      partitionLeaderEpoch: NO_EPOCH,
+      timestamp: scene.time.clock.wallMs(),
+      records: [{ key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }],
+    });
+    let outcome: AppendOutcome | undefined;
+    const entries = [{ topicPartition: PARTITION, batches }];
+    const { replicaManager } = scene.broker(id).server.context;
+    replicaManager.append({ acks: -1, timeoutMs: 30_000, entries }, ([only]) => (outcome = only));
+    await scene.time.runUntil(() => outcome !== undefined, 60_000);
+    expect(outcome?.error).toBe('NONE');
+  }
+}
+
+/** Writes new values of some keys, `count` in all. */
+async function fill(scene: BrokerScene, keys: readonly string[], count: number, id = 1): Promise<void> {
+  const rows = Array.from({ length: count }, (_, index) => [keys[index % keys.length]!, FILLING] as const);
+  await write(scene, rows, id);
+}
+
+/** What a consumer reads from the beginning: `offset key`, with a minus for a tombstone. */
+function read(scene: BrokerScene, id: number): readonly string[] {
+  const found: string[] = [];
+  for (let from = 0; ;) {
+    const { outcome } = scene.fetch(id, from);
+    expect(outcome?.error).toBe('NONE');
+    const batches = [...batchesOf(bytesNow(outcome!.records))];
+    const last = batches.at(-1);
+    if (last === undefined) return found;
+    for (const { bytes } of batches) {
+      for (const record of decodeRecords(bytes)) {
+        if (record.offset >= from)
+          found.push(`${record.offset} ${String(record.key)}${record.value === null ? '-' : ''}`);
+      }
+    }
+    from = last.header.nextOffset;
+  }
+}
+
+function lead(scene: BrokerScene, id: number): Promise<void> {
+  scene.changePartition({ leader: id });
+  return scene.time.advance(100);
+}
+
+describe('a compacted topic', () => {
+  it('keeps the last value of each key on every replica, and its offsets', async () => {
+    const scene = await compactedOn([1, 2]);
+    await fill(scene, ['a', 'b', 'c'], 30);
+    expect(read(scene, 1)).toHaveLength(30);
+    await scene.time.advance(BACKOFF_MS + 100);
+    // The last segment is still written to.
+    const expected = [
+      '17 c',
+      '18 a',
+      '19 b',
+      ...Array.from({ length: 10 }, (_, index) => `${20 + index} ${'cab'[index % 3]}`),
+    ];
+    expect(read(scene, 1)).toEqual(expected);
+    await lead(scene, 2);
+    expect(read(scene, 2)).toEqual(expected);
+    await fill(scene, ['d'], 1, 2);
+    expect(read(scene, 2)).toEqual([...expected, '30 d']);
+  });
+
+  it('is compacted after a restart as if there had been none, and a deleted key stays away', async () => {
+    const scene = await compactedOn([1], { 'delete.retention.ms': String(MINUTE) });
+    await write(scene, [['gone', 'value']]);
+    await fill(scene, ['a', 'b'], 12);
+    await scene.time.advance(BACKOFF_MS + 100);
+    await write(scene, [['gone', null]]);
+    await fill(scene, ['a', 'b'], 25);
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1).filter((each) => each.includes('gone'))).toEqual(['13 gone-']);
+    scene.kill(1, 'power');
+    await scene.start(1);
+    await lead(scene, 1);
+    await scene.time.advance(MINUTE);
+    await fill(scene, ['a', 'b'], 40);
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1).filter((each) => each.includes('gone'))).toEqual([]);
+  });
+
+  it('waits until it is dirty enough, unless a record waited too long', async () => {
+    const scene = await compactedOn([1], {
+      'min.cleanable.dirty.ratio': '0.9',
+      'max.compaction.lag.ms': String(5 * MINUTE),
+    });
+    await fill(scene, ['a', 'b'], 25);
+    await scene.time.advance(BACKOFF_MS + 100);
+    const once = read(scene, 1);
+    expect(once.length).toBeLessThan(10);
+    await fill(scene, ['a', 'b'], 10);
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1)).toHaveLength(once.length + 10);
+    await scene.time.advance(5 * MINUTE);
+    expect(read(scene, 1).length).toBeLessThan(once.length + 10);
+  });
+
+  it('keeps records for min.compaction.lag.ms', async () => {
+    const scene = await compactedOn([1], { 'min.compaction.lag.ms': String(5 * MINUTE) });
+    await fill(scene, ['a'], 25);
+    await scene.time.advance(4 * MINUTE);
+    expect(read(scene, 1)).toHaveLength(25);
+    await scene.time.advance(2 * MINUTE);
+    expect(read(scene, 1).length).toBeLessThan(10);
+  });
+
+  it('is not compacted beyond the high watermark', async () => {
+    const scene = await compactedOn([1, 2], { 'min.insync.replicas': '1' });
+    await fill(scene, ['a'], 5);
+    scene.network.block('host2', 'host1');
+    const { replicaManager } = scene.broker(1).server.context;
+    const batches = (): Buffer =>
+      encodeBatch({
+        baseOffset: offset(0),
+        partitionLeaderEpoch: NO_EPOCH,
+        timestamp: scene.time.clock.wallMs(),
+        records: [{ key: Buffer.from('a'), value: Buffer.from(FILLING) }],
+      });
+    for (let index = 0; index < 20; index += 1) {
+      replicaManager.append(
+        { acks: 1, timeoutMs: 1000, entries: [{ topicPartition: PARTITION, batches: batches() }] },
+        () => undefined,
+      );
+    }
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1)).toHaveLength(5);
+  });
+
+  it('is left alone when the cleaner is off', async () => {
+    const scene = await compactedOn([1], {}, { 'log.cleaner.enable': 'false' });
+    await fill(scene, ['a'], 25);
+    await scene.time.advance(5 * MINUTE);
+    expect(read(scene, 1)).toHaveLength(25);
+  });
+
+  it('is compacted no faster than log.cleaner.io.max.bytes.per.second', async () => {
+    const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '100000' });
+    await fill(scene, ['a'], 25);
+    // Two segments of a MiB are read before the first is replaced.
+    await scene.time.advance(BACKOFF_MS + 20_000);
+    expect(read(scene, 1)).toHaveLength(25);
+    await scene.time.advance(40_000);
+    expect(read(scene, 1).length).toBeLessThan(25);
+  });
+
+  it('is compacted without a limit when log.cleaner.io.max.bytes.per.second is negative', async () => {
+    const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '-1' });
+    await fill(scene, ['a'], 25);
+    await scene.time.advance(BACKOFF_MS + 100);
+    expect(read(scene, 1).length).toBeLessThan(25);
+  });
+
+  it.each([
+    [3_000_000, true],
+    [900_000, false],
+  ])('on a full disk with %i of 4,000,000 reserved bytes free is compacted: %s', async (freeBytes, isCompacted) => {
+    const scene = await compactedOn([1], {}, { 'log.dir.reserve.bytes': '4000000' });
+    await fill(scene, ['a'], 45);
+    scene.disk(1).setCapacity(scene.disk(1).usedBytes() + freeBytes);
+    await scene.time.advance(1_000);
+    expect(scene.broker(1).server.takesRecords).toBe(false);
+    await scene.time.advance(BACKOFF_MS + 2 * MINUTE);
+    expect([read(scene, 1).length < 45, scene.broker(1).server.takesRecords]).toEqual([isCompacted, isCompacted]);
+  });
+
+  it('goes on being written to when it cannot be compacted, which is said once', async () => {
+    const scene = await compactedOn([1]);
+    await fill(scene, ['a'], 25);
+    scene.disk(1).flipBits(`/data/${TOPIC.name}-0/00000000000000000000.log`, 500, 1);
+    await scene.time.advance(BACKOFF_MS + 100);
+    const { lines } = scene.broker(1).logger;
+    expect(lines.filter(({ message }) => message.startsWith('log cannot be compacted'))).toHaveLength(1);
+    await scene.time.advance(BACKOFF_MS);
+    expect(lines.filter(({ message }) => message.startsWith('log cannot be compacted'))).toHaveLength(1);
+    await fill(scene, ['a'], 1);
+    expect(
+      scene
+        .disk(1)
+        .list(`/data/${TOPIC.name}-0`)
+        .filter((name) => name.endsWith('.cleaned')),
+    ).toEqual([]);
+  });
+});

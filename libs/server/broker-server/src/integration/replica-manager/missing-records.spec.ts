@@ -1,0 +1,71 @@
+import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+
+const FOLDER = `/data/${TOPIC.name}-0`;
+
+/** A broker with records, stopped in good order or killed. */
+async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<BrokerScene> {
+  const scene = new BrokerScene();
+  await scene.start(...replicas);
+  scene.createTopic(replicas);
+  await scene.time.advance(100);
+  await scene.produced(1, ['a', 'b', 'c']);
+  await scene.time.advance(5_000);
+  if (how === 'stopped') await scene.time.resolve(scene.broker(1).server.stop(), 60_000);
+  scene.kill(1);
+  return scene;
+}
+
+describe('a replica that finds none of the records it had', () => {
+  it('does not lead an empty log, and says which folder to put back', async () => {
+    const scene = await written([1], 'stopped');
+    scene.disk(1).removeFolder(FOLDER);
+    for (let start = 0; start < 2; start += 1) {
+      await scene.start(1);
+      await scene.time.advance(1_000);
+      expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+      expect(scene.fetch(1, 0).outcome).toMatchObject({ error: 'KAFKA_STORAGE_ERROR' });
+      scene.kill(1);
+    }
+    expect(scene.disk(1).list(FOLDER)).toContain('missing-records');
+    scene.disk(1).removeFile(`${FOLDER}/missing-records`);
+    await scene.start(1);
+    await scene.time.advance(1_000);
+    expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'NONE' });
+  });
+
+  it('is filled from the leader, and may lead again', async () => {
+    const scene = await written([1, 2], 'stopped');
+    scene.disk(1).removeFolder(FOLDER);
+    scene.changePartition({ leader: 2, isr: [2] });
+    await scene.start(1);
+    await scene.time.advance(5_000);
+    expect(scene.disk(1).list(FOLDER)).not.toContain('missing-records');
+    scene.changePartition({ leader: 1, isr: [1, 2] });
+    await scene.time.advance(1_000);
+    expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+  });
+});
+
+it.each(['stopped', 'killed'] as const)(
+  'a %s broker keeps its records when partition.metadata is lost',
+  async (how) => {
+    const scene = await written([1], how);
+    scene.disk(1).removeFile(`${FOLDER}/partition.metadata`);
+    await scene.start(1);
+    await scene.time.advance(1_000);
+    expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+    expect(scene.disk(1).list(FOLDER)).toContain('partition.metadata');
+  },
+);
+
+it('a folder without partition.metadata may be of a former topic: who is not in sync takes the records from the leader', async () => {
+  const scene = await written([1, 2], 'killed');
+  scene.disk(1).removeFile(`${FOLDER}/partition.metadata`);
+  scene.changePartition({ leader: 2, isr: [2] });
+  await scene.start(1);
+  await scene.time.advance(5_000);
+  expect(scene.disk(1).list('/data')).toContainEqual(expect.stringMatching(/-stray$/));
+  scene.changePartition({ leader: 1, isr: [1, 2] });
+  await scene.time.advance(1_000);
+  expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'NONE', baseOffset: 3 });
+});

@@ -1,0 +1,216 @@
+import { bytesNow } from '@milena/bytes';
+import { NO_EPOCH, offset, producerId, timestampMs } from '@milena/model';
+import type { Compressor } from '@milena/platform';
+import { memoryCompressor } from '@milena/platform/testing';
+import {
+  BATCH_HEADER_BYTES,
+  encodeBatch,
+  findRecord,
+  readBatchHeader,
+  replaceRecords,
+  type Compression,
+  type NewBatch,
+} from '@milena/record-batch';
+import type { AppendOutcome, OffsetAnswer } from '@milena/replica-manager';
+import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+
+const PARTITION = { topic: TOPIC.name, partition: 0 };
+/** Long enough for the compressor to answer later. */
+const LONG = Buffer.alloc(500);
+
+async function sceneWith(config: Readonly<Record<string, string>> = {}, compressor = memoryCompressor) {
+  const scene = new BrokerScene();
+  scene.compressor = compressor;
+  await scene.start(1);
+  scene.createTopic([1], {}, config);
+  await scene.time.advance(100);
+  const { replicaManager } = scene.broker(1).server.context;
+  const now = scene.time.clock.wallMs();
+  const make = (batch: Partial<NewBatch> & Pick<NewBatch, 'records'>) =>
+    encodeBatch({ baseOffset: offset(0), partitionLeaderEpoch: NO_EPOCH, timestamp: now, ...batch });
+  const produceAll = async (...batches: readonly Buffer[]) => {
+    const outcomes: AppendOutcome[] = [];
+    for (const [index, each] of batches.entries()) {
+      const entries = [{ topicPartition: PARTITION, batches: each }];
+      replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, ([outcome]) => (outcomes[index] = outcome!));
+    }
+    await scene.time.runUntil(() => outcomes.filter(Boolean).length === batches.length, 10_000);
+    return outcomes;
+  };
+  const offsetAt = async (spec: 'max-timestamp' | number) => {
+    const query = { topicPartition: PARTITION, spec, currentLeaderEpoch: NO_EPOCH, isolation: 'uncommitted' } as const;
+    let answer: OffsetAnswer | undefined;
+    replicaManager.listOffsets([query], ([only]) => (answer = only));
+    await scene.time.runUntil(() => answer !== undefined, 10_000);
+    return answer;
+  };
+  return { scene, now, make, produceAll, offsetAt };
+}
+
+async function compressed(batch: Buffer, codec: Exclude<Compression, 'none'> = 'gzip'): Promise<Buffer> {
+  return replaceRecords(batch, codec, await memoryCompressor.compress(codec, batch.subarray(BATCH_HEADER_BYTES)));
+}
+
+describe('produced records', () => {
+  it('are appended in the order of the requests, though some are decompressed first', async () => {
+    const { make, produceAll } = await sceneWith();
+    const idempotent = (baseSequence: number) =>
+      make({ records: [{ value: LONG }], producerId: producerId(7), producerEpoch: 0, baseSequence });
+    const outcomes = await produceAll(
+      await compressed(idempotent(0)),
+      idempotent(1),
+      await compressed(idempotent(2)),
+      idempotent(3),
+    );
+    expect(outcomes.map(({ error, baseOffset }) => [error, baseOffset])).toEqual(
+      [0, 1, 2, 3].map((at) => ['NONE', at]),
+    );
+  });
+
+  it('tell their request of the time that the compressor took for each, and whether it was wasted', async () => {
+    const timed: Compressor['timed'] = (onWork) => ({
+      ...memoryCompressor,
+      decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
+    });
+    const config = { 'cleanup.policy': 'compact', 'max.decompressed.message.bytes': '2000' };
+    const { scene, make } = await sceneWith(config, { ...memoryCompressor, timed });
+    const key = Buffer.from('k');
+    const sound = make({ records: [{ key, value: LONG }] });
+    const batches = [
+      await compressed(sound),
+      await compressed(make({ records: [{ value: LONG }] })),
+      await compressed(make({ records: [{ key, value: Buffer.alloc(3000) }] })),
+      replaceRecords(sound, 'gzip', LONG),
+      sound,
+    ];
+    const entries = batches.map((each) => ({ topicPartition: PARTITION, batches: each }));
+    const heard: string[] = [];
+    const onWork = (ms: number, isWasted: boolean) => heard.push(`${ms} ${isWasted ? 'wasted' : 'spent'}`);
+    scene.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries, onWork }, () => {});
+    await scene.time.advance(100);
+    expect(heard).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
+  });
+
+  it('of one request, however many, keep those of the next from the compressor for two batches only', async () => {
+    const asked: string[] = [];
+    const { scene, make, produceAll } = await sceneWith(
+      {},
+      {
+        ...memoryCompressor,
+        decompress: (codec, ...rest) => (asked.push(codec), memoryCompressor.decompress(codec, ...rest)),
+      },
+    );
+    const batch = make({ records: [{ value: LONG }] });
+    const [gzip, zstd] = [await compressed(batch), await compressed(batch, 'zstd')];
+    const entries = Array.from({ length: 50 }, () => ({ topicPartition: PARTITION, batches: Buffer.from(gzip) }));
+    scene.broker(1).server.context.replicaManager.append({ acks: 1, timeoutMs: 1000, entries }, () => undefined);
+    expect(await produceAll(zstd)).toMatchObject([{ error: 'NONE', baseOffset: 50 }]);
+    expect(asked.indexOf('zstd')).toBe(2);
+  });
+
+  it('are refused when nobody could read them', async () => {
+    const { make, produceAll } = await sceneWith();
+    const good = make({ records: [{ value: LONG }] });
+    const flagged = replaceRecords(good, 'zstd', good.subarray(BATCH_HEADER_BYTES));
+    const inside = Buffer.concat([good.subarray(BATCH_HEADER_BYTES), Buffer.from('more')]);
+    const damaged = replaceRecords(good, 'lz4', await memoryCompressor.compress('lz4', inside));
+    const outcomes = await produceAll(flagged, damaged, good);
+    expect(outcomes).toMatchObject([
+      { error: 'UNKNOWN_SERVER_ERROR', logStartOffset: 0 },
+      { error: 'INVALID_RECORD', logStartOffset: 0 },
+      { error: 'NONE', baseOffset: 0 },
+    ]);
+  });
+
+  it('may not come to more than the topic allows when decompressed', async () => {
+    const { make, produceAll } = await sceneWith({ 'max.decompressed.message.bytes': '600' });
+    const [enough, tooMany] = [1, 2].map((count) => make({ records: Array(count).fill({ value: LONG }) }));
+    expect(await produceAll(await compressed(tooMany!), await compressed(enough!), tooMany!)).toMatchObject([
+      { error: 'INVALID_RECORD', logStartOffset: 0 },
+      { error: 'NONE' },
+      { error: 'NONE' },
+    ]);
+  });
+
+  it('need a key where the topic is compacted, and are named by their place in the batch', async () => {
+    const { make, produceAll } = await sceneWith({ 'cleanup.policy': 'compact' });
+    const batch = make({
+      records: ['a', null, 'b'].map((key) => ({ key: key && Buffer.from(key), value: LONG }) as never),
+    });
+    const refused = { error: 'INVALID_RECORD', baseOffset: -1, refusedRecords: [{ index: 1 }] };
+    expect(await produceAll(await compressed(batch), batch)).toMatchObject([refused, refused]);
+  });
+
+  it.each<[string, Compression, Compression]>([
+    ['gzip', 'none', 'gzip'],
+    ['snappy', 'gzip', 'snappy'],
+    ['uncompressed', 'gzip', 'none'],
+    ['producer', 'lz4', 'lz4'],
+  ])('are stored as compression.type=%s says when they come with %s', async (type, from, to) => {
+    const { scene, make, produceAll } = await sceneWith({ 'compression.type': type });
+    const plain = make({ records: [{ value: LONG }, { value: null }] });
+    const [outcome] = await produceAll(from === 'none' ? plain : await compressed(plain, from));
+    expect(outcome).toMatchObject({ error: 'NONE' });
+    const stored = bytesNow(scene.fetch(1, 0).outcome!.records);
+    const header = readBatchHeader(stored);
+    expect(header).toMatchObject({ compression: to, recordCount: 2, sizeInBytes: stored.length });
+    const bytes = stored.subarray(BATCH_HEADER_BYTES);
+    const records = to === 'none' ? bytes : await memoryCompressor.decompress(to, bytes, 10_000);
+    expect(findRecord(header, records as Buffer, ({ offset: at }) => at === 1)).toBeDefined();
+  });
+
+  it('are found by time inside a compressed batch, whose header is made to tell the truth', async () => {
+    const { scene, now, make, produceAll, offsetAt } = await sceneWith();
+    const at = (ms: number) => timestampMs(now + ms);
+    const batch = make({ records: [0, 9, 1].map((ms) => ({ value: LONG, timestamp: at(ms) })) });
+    batch.writeBigInt64BE(BigInt(now + 1000), 35);
+    await produceAll(await compressed(batch), make({ records: [{ value: null, timestamp: at(5) }] }));
+    expect(await offsetAt('max-timestamp')).toMatchObject({ error: 'NONE', offset: 1, timestamp: at(9) });
+    expect(await offsetAt(at(5))).toMatchObject({ offset: 1, timestamp: at(9) });
+    expect(await offsetAt(at(10))).toMatchObject({ error: 'NONE', offset: -1 });
+    const { replicaManager } = scene.broker(1).server.context;
+    replicaManager.deleteRecords([{ topicPartition: PARTITION, before: 2 }]);
+    expect(await offsetAt(at(5))).toMatchObject({ offset: 3, timestamp: at(5) });
+  });
+
+  it('tell of a duplicate when it was first written', async () => {
+    const { now, make, produceAll } = await sceneWith();
+    const twice = () =>
+      make({ records: [{ value: LONG }], producerId: producerId(7), producerEpoch: 0, baseSequence: 0 });
+    expect(await produceAll(twice(), twice())).toMatchObject([
+      { error: 'NONE', baseOffset: 0, appendTimestamp: -1 },
+      { error: 'NONE', baseOffset: 0, appendTimestamp: now },
+    ]);
+  });
+});
+
+describe('timestamps beyond 2^53', () => {
+  const NANOSECONDS = 1_767_225_600_000_000_001n;
+  /** One record without key or value, whose timestamp delta is Long.MAX_VALUE. */
+  const FAR_RECORD = Buffer.from([30, 0, 0xfe, ...Array<number>(8).fill(0xff), 1, 0, 1, 1, 0]);
+
+  async function produceExtremes(config: Readonly<Record<string, string>>) {
+    const made = await sceneWith(config);
+    const plain = () => made.make({ records: [{ value: LONG }] });
+    const inNanoseconds = () => {
+      const batch = plain();
+      // The base timestamp and the largest timestamp.
+      for (const at of [27, 35]) batch.writeBigInt64BE(NANOSECONDS, at);
+      return replaceRecords(batch, 'none', batch.subarray(BATCH_HEADER_BYTES));
+    };
+    const batches = [inNanoseconds(), await compressed(inNanoseconds()), replaceRecords(plain(), 'none', FAR_RECORD)];
+    return { ...made, errors: (await made.produceAll(...batches)).map(({ error }) => error) };
+  }
+
+  it('are accepted on a LogAppendTime topic, which overwrites them', async () => {
+    const { errors, now, offsetAt } = await produceExtremes({ 'message.timestamp.type': 'LogAppendTime' });
+    expect(errors).toEqual(['NONE', 'NONE', 'NONE']);
+    expect(await offsetAt(0)).toMatchObject({ offset: 0, timestamp: now });
+    expect(await offsetAt('max-timestamp')).toMatchObject({ timestamp: now });
+  });
+
+  it('get INVALID_TIMESTAMP on a CreateTime topic, whatever range it allows', async () => {
+    const { errors } = await produceExtremes({ 'message.timestamp.after.max.ms': '9223372036854775807' });
+    expect(errors).toEqual(Array(3).fill('INVALID_TIMESTAMP'));
+  });
+});

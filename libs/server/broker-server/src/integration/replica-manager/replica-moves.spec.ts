@@ -1,0 +1,120 @@
+import { NO_TIMESTAMP, ZERO_OFFSET } from '@milena/model';
+import { encodeBatch } from '@milena/record-batch';
+import { BrokerScene, TOPIC } from '../../testing/broker-scene';
+
+const PARTITION = { topic: TOPIC.name, partition: 0 };
+
+/** One broker with two log directories, and a topic with records in the first. */
+async function scene(config: Readonly<Record<string, string>> = {}): Promise<BrokerScene> {
+  const made = new BrokerScene({ directories: ['/data', '/b'], config });
+  await made.start(1);
+  made.createTopic([1]);
+  await made.time.advance(100);
+  expect((await made.produced(1, ['a', 'b'])).error).toBe('NONE');
+  return made;
+}
+
+function place(from: BrokerScene, path: string): string {
+  return from.broker(1).server.context.logDirectories.place(PARTITION, path);
+}
+
+/** Folders of the partition, without the ids in their names. */
+function folders(from: BrokerScene): readonly string[] {
+  const names = ['/data', '/b'].flatMap((path) =>
+    from
+      .disk(1)
+      .list(path)
+      .map((name) => `${path}/${name}`),
+  );
+  return names.filter((name) => name.includes(TOPIC.name)).map((name) => name.replace(/\.[0-9a-f]{32}/, ''));
+}
+
+describe('a replica that is to be in another log directory', () => {
+  it('goes there while it is written to, and the controller is told', async () => {
+    const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '100' });
+    expect(place(broker, '/b')).toBe('NONE');
+    const [, target] = broker.broker(1).server.context.logDirectories.describe();
+    expect(target?.replicas).toEqual([
+      { topicPartition: PARTITION, sizeInBytes: expect.any(Number), offsetLag: 0, isFuture: true },
+    ]);
+    for (const value of ['c', 'd', 'e']) {
+      await broker.time.advance(100);
+      expect((await broker.produced(1, [value])).error).toBe('NONE');
+    }
+    expect(folders(broker)).toEqual(['/data/events-0', '/b/events-0-future']);
+    await broker.time.advance(5_000);
+    expect(folders(broker)).toEqual(['/data/events-0-delete', '/b/events-0']);
+    await broker.produced(1, ['f']);
+    expect(broker.readable(1)).toEqual(['a', 'b', 'c', 'd', 'e', 'f']);
+    expect(broker.partition.directories).toEqual([broker.directoryIds(1)[1]]);
+    await broker.time.advance(60_000);
+    expect(folders(broker)).toEqual(['/b/events-0']);
+  });
+
+  it('stays when it is wanted back before it has arrived', async () => {
+    const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '10' });
+    place(broker, '/b');
+    expect(place(broker, '/data')).toBe('NONE');
+    await broker.time.advance(30_000);
+    expect(folders(broker)).toEqual(['/data/events-0']);
+    expect(broker.readable(1)).toEqual(['a', 'b']);
+  });
+
+  it('leaves a full directory while other replicas wait for free space in it', async () => {
+    const broker = await scene();
+    const others = [1, 2, 3, 4].map((partition) => ({ topic: TOPIC.name, partition }));
+    const state = { ...broker.partition, directories: [broker.directoryIds(1)[1]!] };
+    broker.log.append(
+      others.map(({ partition }) => ({ ...state, type: 'PartitionRecord', topicId: TOPIC.id, partitionId: partition })),
+    );
+    await broker.time.advance(100);
+    const { replicaManager, logDirectories } = broker.broker(1).server.context;
+    const batches = () =>
+      encodeBatch({
+        baseOffset: ZERO_OFFSET,
+        partitionLeaderEpoch: 0,
+        timestamp: NO_TIMESTAMP,
+        records: [{ value: null }],
+      });
+    const entries = others.map((topicPartition) => ({ topicPartition, batches: batches() }));
+    replicaManager.append({ acks: 1, timeoutMs: 1_000, entries }, () => undefined);
+    broker.disk(1).space = (path) => ({ totalBytes: 2 ** 30, freeBytes: path === '/data' ? 0 : 2 ** 30 });
+    await broker.time.advance(1_000);
+    for (const topicPartition of others) expect(logDirectories.place(topicPartition, '/data')).toBe('NONE');
+    expect(place(broker, '/b')).toBe('NONE');
+    await broker.time.advance(5_000);
+    expect(folders(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
+  });
+
+  it('stays when the other directory fails', async () => {
+    const broker = await scene();
+    broker.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
+    place(broker, '/b');
+    await broker.time.advance(1_000);
+    const [source, target] = broker.broker(1).server.context.logDirectories.describe();
+    expect([source?.replicas.length, target?.space]).toEqual([1, undefined]);
+    expect((await broker.produced(1, ['c'])).error).toBe('NONE');
+    expect(place(broker, '/b')).toBe('KAFKA_STORAGE_ERROR');
+  });
+
+  it.each(['process', 'power'] as const)('arrives whole though the broker loses its %s at any moment', async (mode) => {
+    for (let moment = 0; moment < 40; moment += 1) {
+      const broker = await scene({ 'log.flush.interval.messages': '1' });
+      place(broker, '/b');
+      const steps = { count: 0 };
+      while (steps.count < moment) {
+        steps.count += 1;
+        await broker.time.advance(0);
+      }
+      const acknowledged = ['a', 'b'];
+      if ((await broker.produced(1, [`${moment}`])).error === 'NONE') acknowledged.push(`${moment}`);
+      broker.kill(1, mode);
+      await broker.start(1);
+      await broker.time.advance(5_000);
+      expect(broker.readable(1)).toEqual(acknowledged);
+      const left = folders(broker).filter((name) => !name.endsWith('-delete'));
+      // After a power cut nobody may remember that it was to move.
+      expect(left).toEqual([mode === 'process' || left[0] === '/b/events-0' ? '/b/events-0' : '/data/events-0']);
+    }
+  });
+});

@@ -1,0 +1,136 @@
+import { replicaFetchRpc } from '@milena/cluster-protocol';
+import fc from 'fast-check';
+import { NO_EPOCH, offset } from '@milena/model';
+import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResponse } from '@milena/replication';
+import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
+
+/** Broker 1 leads, and the spec speaks for its follower. */
+async function followed() {
+  const scene = new BrokerScene();
+  await scene.start(1, 2);
+  scene.createTopic([1, 2]);
+  await scene.time.advance(100);
+  scene.kill(2);
+  const answers: ReplicaFetchResponse[] = [];
+  const stream = scene.network
+    .join('follower')
+    .connector.connect({ host: 'host1', port: 9094 }, 'replica')
+    .openStream(replicaFetchRpc.method, {
+      onMessage: (bytes) => void answers.push(replicaFetchRpc.decodeResponse(bytes)),
+      onClosed() {},
+    });
+  const asker = { clusterId: testUuid(9), replicaId: 2, brokerEpoch: offset(1_000_000) };
+  const usual = { ...asker, maxWaitMs: 0, minBytes: 1, maxBytes: 1000, isIncremental: false, partitions: [] };
+  const fetch = (request: Partial<ReplicaFetchRequest>, pauseMs = 10) => {
+    stream.send(replicaFetchRpc.encodeRequest({ ...usual, ...request }));
+    return scene.time.advance(pauseMs);
+  };
+  const produce = (): void => void scene.produce(1, ['a'], { acks: 1 });
+  return { scene, answers, fetch, produce, named: () => answers.map(({ partitions }) => partitions.length) };
+}
+
+function at(fetchOffset: number, currentLeaderEpoch = NO_EPOCH): { partitions: ReplicaFetchPartition[] } {
+  const position = { fetchOffset: offset(fetchOffset), currentLeaderEpoch, lastFetchedEpoch: NO_EPOCH };
+  return { partitions: [{ topicId: TOPIC.id, partition: 0, logStartOffset: offset(0), maxBytes: 1000, ...position }] };
+}
+
+/** A fetch that waits for new records, and what happens before the next: time passes, or a record comes. */
+const step = fc.record({
+  /** It is of an epoch to come, which is how its answer is known again. */
+  isRefused: fc.boolean(),
+  maxWaitMs: fc.constantFrom(0, 5, 500),
+  pauseMs: fc.constantFrom(0, 0, 2, 20),
+  produces: fc.boolean(),
+});
+
+describe("a follower's stream", () => {
+  test('answers every fetch once and in order, however many come before an answer', async () => {
+    const { scene, answers, fetch, produce } = await followed();
+    let logEndOffset = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30 }), async (steps) => {
+        for (const { isRefused, maxWaitMs, pauseMs, produces } of steps) {
+          await fetch({ ...at(logEndOffset, isRefused ? 99 : NO_EPOCH), maxWaitMs }, pauseMs);
+          if (!produces) continue;
+          produce();
+          logEndOffset += 1;
+        }
+        await scene.time.advance(600);
+        const refused = answers.splice(0).map(({ partitions }) => partitions[0]?.error === 'UNKNOWN_LEADER_EPOCH');
+        expect(refused).toEqual(steps.map(({ isRefused }) => isRefused));
+      }),
+      { seed: 15, numRuns: 30 },
+    );
+  });
+
+  test('tells of a partition only when there is news', async () => {
+    const { fetch, produce, named } = await followed();
+    for (const fetchOffset of [0, 0]) await fetch(at(fetchOffset));
+    produce();
+    for (const fetchOffset of [0, 0, 1, 1]) await fetch(at(fetchOffset));
+    expect(named()).toEqual([1, 0, 1, 1, 1, 0]);
+  });
+});
+
+describe('a position that rests', () => {
+  async function resting() {
+    const follower = await followed();
+    for (const fetchOffset of [0, 0]) await follower.fetch(at(fetchOffset));
+    follower.answers.length = 0;
+    return follower;
+  }
+
+  test('is sent a record at once, and once, though no request names it', async () => {
+    const { scene, fetch, produce, named } = await resting();
+    await fetch({ isIncremental: true, maxWaitMs: 500 });
+    produce();
+    await scene.time.advance(10);
+    expect(named()).toEqual([1]);
+    await fetch({ isIncremental: true });
+    expect(named()).toEqual([1, 0]);
+  });
+
+  test('is told at once that its leader is none any more', async () => {
+    const { scene, fetch, answers } = await resting();
+    await fetch({ isIncremental: true, maxWaitMs: 500 });
+    scene.changePartition({ leader: 2 });
+    await scene.time.advance(10);
+    expect(answers).toMatchObject([{ partitions: [{ error: 'NOT_LEADER_OR_FOLLOWER' }] }]);
+  });
+
+  test.each([
+    ['names all and not it', {}, true],
+    ['is refused', { isIncremental: true, brokerEpoch: offset(0) }, false],
+  ])('is forgotten with a request that %s', async (_name, request, keepsPositions) => {
+    const { fetch, produce, answers } = await resting();
+    await fetch(request);
+    produce();
+    await fetch({ isIncremental: true });
+    expect(answers).toMatchObject([{ keepsPositions }, { partitions: [] }]);
+  });
+});
+
+describe('a follower with nothing to fetch for a long time', () => {
+  async function idle() {
+    const scene = new BrokerScene({ config: { 'replica.lag.time.max.ms': '4000' } });
+    await scene.start(1, 2);
+    scene.createTopic([1, 2]);
+    await scene.time.advance(20_000);
+    return scene;
+  }
+
+  test('has not fallen behind by that when a record comes that it is slow to take', async () => {
+    const scene = await idle();
+    scene.network.pause('host2');
+    scene.produce(1, ['a'], { acks: 1 });
+    await scene.time.advance(2_100);
+    expect(scene.partition.isr).toEqual([1, 2]);
+  });
+
+  test('comes back into the in-sync set that the controller took it out of', async () => {
+    const scene = await idle();
+    scene.changePartition({ isr: [1] });
+    await scene.time.advance(2_000);
+    expect(scene.partition.isr).toEqual([1, 2]);
+  });
+});

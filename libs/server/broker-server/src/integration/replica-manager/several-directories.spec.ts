@@ -1,0 +1,139 @@
+import type { Uuid } from '@milena/model';
+import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
+
+const DIRECTORIES = ['/data', '/b', '/c'];
+
+/** Brokers with three log directories, of which the first has a topic of its own, so that others come into the second. */
+async function scene(brokers: readonly number[]): Promise<BrokerScene> {
+  const made = new BrokerScene({ directories: DIRECTORIES });
+  await made.start(...brokers);
+  createTopic(made, 'first', testUuid(60), brokers);
+  made.createTopic(brokers);
+  await made.time.advance(1_000);
+  return made;
+}
+
+function createTopic(into: BrokerScene, name: string, topicId: Uuid, replicas: readonly number[]): void {
+  into.log.append([
+    { type: 'TopicRecord', name, topicId },
+    {
+      type: 'PartitionRecord',
+      ...{ topicId, partitionId: 0, replicas, isr: replicas, addingReplicas: [], removingReplicas: [] },
+      ...{ leader: replicas[0] ?? -1, leaderEpoch: 0, partitionEpoch: 0, leaderRecoveryState: 'RECOVERED' },
+      directories: into.partitionDirectories(replicas),
+    },
+  ]);
+}
+
+/** Paths of the log directories with the topics in them; a directory that failed has none. */
+function described(from: BrokerScene, id: number) {
+  const states = from.broker(id).server.context.logDirectories.describe();
+  return states.map(({ path, space, replicas }) =>
+    [path, ...(space === undefined ? ['failed'] : replicas.map(({ topicPartition }) => topicPartition.topic))].join(
+      ' ',
+    ),
+  );
+}
+
+describe('a broker with several log directories', () => {
+  it('puts each replica where the fewest are, and tells the controller', async () => {
+    const brokers = await scene([1]);
+    createTopic(brokers, 'third', testUuid(61), [1]);
+    createTopic(brokers, 'fourth', testUuid(62), [1]);
+    await brokers.time.advance(1_000);
+    expect(described(brokers, 1)).toEqual(['/data first fourth', '/b events', '/c third']);
+    expect(brokers.partition.directories).toEqual([brokers.directoryIds(1)[1]]);
+  });
+
+  it('finds them again, and registers with all its directories', async () => {
+    const brokers = await scene([1]);
+    await brokers.produced(1, ['a']);
+    await brokers.time.resolve(brokers.broker(1).server.stop(), 60_000);
+    brokers.kill(1);
+    await brokers.start(1);
+    await brokers.time.advance(100);
+    expect(described(brokers, 1)).toEqual(['/data first', '/b events', '/c']);
+    expect(brokers.readable(1)).toEqual(['a']);
+    expect(brokers.log.image.broker(1)?.directoryIds).toEqual(brokers.directoryIds(1));
+  });
+
+  it('puts a replica that is to come where an administrator wants it', async () => {
+    const brokers = await scene([1, 2]);
+    createTopic(brokers, 'moving', testUuid(61), [1]);
+    await brokers.time.advance(100);
+    const { logDirectories } = brokers.broker(2).server.context;
+    const moving = { topic: 'moving', partition: 0 };
+    expect(logDirectories.place(moving, '/b')).toBe('REPLICA_NOT_AVAILABLE');
+    brokers.controller.reassign('moving', [2]);
+    await brokers.time.advance(100);
+    expect(described(brokers, 2)).toEqual(['/data first', '/b events moving', '/c']);
+  });
+});
+
+describe('a log directory that fails beside others', () => {
+  async function failing(): Promise<BrokerScene> {
+    const brokers = await scene([1, 2]);
+    expect((await brokers.produced(1, ['before'])).error).toBe('NONE');
+    brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
+    expect((await brokers.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    await brokers.time.runUntil(() => brokers.partition.leader === 2, 10_000);
+    await brokers.time.advance(100);
+    return brokers;
+  }
+
+  it('takes only its own partitions offline, and others lead them', async () => {
+    const brokers = await failing();
+    expect((await brokers.produced(2, ['after'])).error).toBe('NONE');
+    expect(brokers.readable(2)).toEqual(['before', 'after']);
+    expect(described(brokers, 1)).toEqual(['/data first', '/b failed', '/c']);
+    const { server, fatal } = brokers.broker(1);
+    expect([server.ready, fatal]).toEqual([true, []]);
+    expect(brokers.log.image.partition(testUuid(60), 0)).toMatchObject({ leader: 1, isr: [1, 2] });
+  });
+
+  it('stays offline while it cannot be opened, and is taken in when it can', async () => {
+    const brokers = await failing();
+    await brokers.produced(2, ['after']);
+    brokers.kill(1);
+    brokers.disk(1).fail({ operation: 'open', code: 'EIO', pathIncludes: '/b/' });
+    await brokers.start(1);
+    await brokers.time.advance(2_000);
+    expect(described(brokers, 1)).toEqual(['/data first', '/c', '/b failed']);
+    expect(brokers.partition.isr).toEqual([2]);
+    brokers.kill(1);
+    brokers.disk(1).clearFaults();
+    await brokers.start(1);
+    await brokers.time.runUntil(() => brokers.partition.isr.length === 2, 10_000);
+    expect(described(brokers, 1)).toEqual(['/data first', '/b events', '/c']);
+    brokers.changePartition({ leader: 1 });
+    await brokers.time.advance(100);
+    expect(brokers.readable(1)).toEqual(['before', 'after']);
+  });
+
+  it('does not take the place of another with a former topic of the same name', async () => {
+    const brokers = await failing();
+    brokers.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
+    createTopic(brokers, TOPIC.name, testUuid(61), [1]);
+    await brokers.time.advance(1_000);
+    expect((await brokers.produced(1, ['new'])).error).toBe('NONE');
+    expect(described(brokers, 1)).toEqual(['/data first', '/b failed', '/c events']);
+    await brokers.time.resolve(brokers.broker(1).server.stop(), 60_000);
+    brokers.kill(1);
+    brokers.disk(1).clearFaults();
+    await brokers.start(1);
+    await brokers.time.advance(1_000);
+    expect(described(brokers, 1)).toEqual(['/data first', '/b', '/c events']);
+    expect(brokers.readable(1)).toEqual(['new']);
+  });
+
+  it('ends the broker when it is the one with the state of coordinators', async () => {
+    const brokers = new BrokerScene({ directories: DIRECTORIES });
+    await brokers.start(1);
+    brokers.createTopic([1]);
+    await brokers.time.advance(100);
+    expect(described(brokers, 1)).toEqual(['/data events', '/b', '/c']);
+    brokers.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/data/' });
+    expect((await brokers.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
+    expect(brokers.broker(1).fatal).toHaveLength(1);
+  });
+});

@@ -1,0 +1,151 @@
+import { ID, TransactionScene } from '../../testing/transaction-scene';
+
+async function scene(...ids: readonly number[]): Promise<TransactionScene> {
+  const made = new TransactionScene();
+  await made.startTransactions(...ids);
+  return made;
+}
+
+/** Three brokers and a producer; the partition's leader is not the coordinator. */
+async function ledElsewhere() {
+  const brokers = await scene(1, 2, 3);
+  const coordinator = brokers.transactionCoordinatorId;
+  const [leader = 0] = [1, 2, 3].filter((id) => id !== coordinator);
+  brokers.changePartition({ leader });
+  await brokers.time.advance(1_000);
+  const producer = await brokers.initialize();
+  return { brokers, coordinator, leader, producer };
+}
+
+describe('a transaction', () => {
+  test('is read whole once it is committed, and never when it is aborted', async () => {
+    const brokers = await scene(1);
+    const first = await brokers.initialize();
+    expect(await brokers.write(1, 'a', first)).toMatchObject({ error: 'NONE', baseOffset: 0 });
+    await brokers.write(1, 'b', { ...first, sequence: 1 });
+    const waiting = brokers.readCommitted(1, 10_000);
+    await brokers.time.advance(1_000);
+    expect([waiting.outcome, brokers.readable(1)]).toEqual([undefined, ['a', 'b']]);
+    const second = await brokers.end(first, 'commit');
+    expect(second).toEqual({ error: 'NONE', producerId: first.producerId, producerEpoch: first.producerEpoch + 1 });
+    await brokers.time.advance(10);
+    expect(waiting.outcome?.lastStableOffset).toBe(3);
+    await brokers.write(1, 'c', second);
+    const third = await brokers.end(second, 'abort');
+    await brokers.write(1, 'd', third);
+    await brokers.end(third, 'commit');
+    await brokers.time.advance(100);
+    expect(brokers.committedValues(1)).toEqual(['a', 'b', 'd']);
+  });
+
+  test('moves the offsets of a group with it', async () => {
+    const brokers = await scene(1, 2, 3);
+    await brokers.commit(brokers.coordinatorId, { groupId: 'g', offset: 1 });
+    const producer = await brokers.initialize();
+    expect(await brokers.commitInTransaction(5, producer)).toBe('NONE');
+    expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(1);
+    const next = await brokers.end(producer, 'commit');
+    await brokers.time.advance(1_000);
+    expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(5);
+    expect(await brokers.commitInTransaction(9, next)).toBe('NONE');
+    await brokers.end(next, 'abort');
+    await brokers.time.advance(1_000);
+    expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(5);
+    // Whoever coordinates next has read the same, from its store or the log.
+    const other = [1, 2, 3].find((id) => id !== brokers.coordinatorId);
+    brokers.change({ leader: other ?? 0 });
+    await brokers.awaitCoordinator();
+    expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(5);
+  });
+
+  test('may begin while the markers of the one before are on their way', async () => {
+    const brokers = await scene(1, 2, 3);
+    const [leader = 0] = [1, 2, 3].filter((id) => id !== brokers.transactionCoordinatorId);
+    brokers.changePartition({ leader });
+    await brokers.time.advance(1_000);
+    let producer = await brokers.initialize();
+    const values = ['a', 'b', 'c', 'd'];
+    for (const value of values) {
+      expect((await brokers.write(leader, value, producer)).error).toBe('NONE');
+      producer = await brokers.end(producer, 'commit');
+    }
+    await brokers.time.advance(1_000);
+    expect(brokers.committedValues(leader)).toEqual(values);
+  });
+
+  test('gets one marker, however often its completion cannot be written', async () => {
+    const { brokers, coordinator, leader, producer } = await ledElsewhere();
+    await brokers.write(leader, 'a', producer);
+    const next = await brokers.end(producer, 'commit');
+    brokers
+      .disk(coordinator)
+      .fail({ operation: 'pwrite', pathIncludes: '__transaction_state-0/', code: 'ENOSPC', times: 3 });
+    await brokers.time.advance(5_000);
+    expect(await brokers.write(leader, 'b', next)).toMatchObject({ error: 'NONE', baseOffset: 2 });
+  });
+
+  test('that was decided is carried out by the next coordinator', async () => {
+    const { brokers, coordinator, leader, producer } = await ledElsewhere();
+    expect((await brokers.write(leader, 'a', producer)).error).toBe('NONE');
+    // The decision is committed by the third broker; its markers reach nobody.
+    for (const [from, to] of [
+      [coordinator, leader],
+      [leader, coordinator],
+    ])
+      brokers.network.block(`host${from}`, `host${to}`);
+    await brokers.time.advance(30_000);
+    const next = await brokers.end(producer, 'commit');
+    expect(next.error).toBe('NONE');
+    expect(brokers.committedValues(leader)).toEqual([]);
+    brokers.kill(coordinator);
+    brokers.controller.fence(coordinator);
+    await brokers.time.advance(5_000);
+    brokers.network.healAll();
+    await brokers.time.advance(5_000);
+    expect(brokers.committedValues(leader)).toEqual(['a']);
+  });
+
+  test('that is open when another producer takes over is aborted, and the former one can write nothing', async () => {
+    const brokers = await scene(1);
+    const former = await brokers.initialize();
+    await brokers.write(1, 'a', former);
+    const latter = await brokers.initialize();
+    expect(latter.producerEpoch).toBeGreaterThan(former.producerEpoch);
+    expect((await brokers.write(1, 'b', { ...former, sequence: 1 })).error).toBe('PRODUCER_FENCED');
+    expect((await brokers.end(former, 'commit')).error).toBe('PRODUCER_FENCED');
+    expect(brokers.committedValues(1)).toEqual([]);
+    expect(brokers.readCommitted(1).outcome?.lastStableOffset).toBe(2);
+  });
+
+  test('does not hang: records that come late open none, and one that lasts too long is aborted', async () => {
+    const brokers = await scene(1);
+    const old = await brokers.initialize();
+    const add = { transactionalId: ID, partitions: [{ topic: 'events', partitions: [0] }], verifyOnly: false };
+    await brokers.time.resolve(brokers.transactions(1).addPartitions({ ...add, ...old }));
+    const client = { ...old, addsPartitions: false };
+    expect((await brokers.write(1, 'a', client)).error).toBe('NONE');
+    await brokers.time.resolve(
+      brokers.transactions(1).endTransaction({ transactionalId: ID, ...old, outcome: 'abort', version: 0 }),
+    );
+    await brokers.time.advance(100);
+    expect((await brokers.write(1, 'late', { ...client, sequence: 1 })).error).toBe('TRANSACTION_ABORTABLE');
+    const producer = await brokers.initialize();
+    await brokers.write(1, 'b', producer);
+    await brokers.time.advance(59_000);
+    const open = brokers.readCommitted(1).outcome;
+    await brokers.time.advance(12_000);
+    const aborted = brokers.readCommitted(1).outcome;
+    expect([open?.lastStableOffset, aborted?.lastStableOffset]).toEqual([2, 4]);
+    expect((await brokers.end(producer, 'commit')).error).toBe('PRODUCER_FENCED');
+  });
+
+  test('gets no partition that its coordinator has not heard of: no marker would ever end it there', async () => {
+    const brokers = await scene(1);
+    const producer = await brokers.initialize();
+    const partitions = [{ topic: 'events', partitions: [0, 99] }];
+    const add = { transactionalId: ID, partitions, verifyOnly: false, ...producer };
+    const asked = brokers.transactions(1).addPartitions(add);
+    expect(await brokers.time.resolve(asked)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+    expect(brokers.transactions(1).describe(ID)).toMatchObject({ value: { status: 'Empty' } });
+  });
+});

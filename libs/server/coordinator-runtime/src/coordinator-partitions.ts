@@ -1,0 +1,118 @@
+import type { ErrorName } from '@milena/model';
+import type { Partition, PartitionObserver } from '@milena/replica-manager';
+import type { Coordination, Coordinator } from './coordination';
+import { CoordinatorPartition } from './coordinator-partition';
+import { CoordinatorStore } from './coordinator-store';
+
+/** All partitions of a coordinated topic with a replica on this broker. */
+export class CoordinatorPartitions<
+  Image extends { readonly size: number },
+  Active extends Coordinator<Image>,
+> implements PartitionObserver {
+  readonly #byIndex = new Map<
+    number,
+    { readonly partition: Partition; readonly coordinated: CoordinatorPartition<Image, Active> }
+  >();
+  /** Replicas that are leaving the store, by partition. */
+  readonly #leaving = new Map<number, Promise<void>>();
+  #store: CoordinatorStore | undefined;
+  #hasLookedForStrays = false;
+
+  constructor(
+    private readonly coordination: Coordination<Image, Active>,
+    /** Folder of the store; nobody else's. */
+    private readonly storeFolder: string,
+  ) {}
+
+  /** Begins. No replica may be here before. */
+  start(): void {
+    this.#store = new CoordinatorStore({ ...this.coordination.platform, folder: this.storeFolder });
+  }
+
+  get isLoading(): boolean {
+    for (const { coordinated } of this.#byIndex.values()) {
+      if (coordinated.coordinator === 'COORDINATOR_LOAD_IN_PROGRESS') return true;
+    }
+    return false;
+  }
+
+  /** The coordinator of one partition, or why there is none to ask here. */
+  coordinator(index: number): Active | ErrorName {
+    return this.#byIndex.get(index)?.coordinated.coordinator ?? 'NOT_COORDINATOR';
+  }
+
+  /** All coordinators at work, in the order in which their partitions came. */
+  *active(): Iterable<Active> {
+    for (const { coordinated } of this.#byIndex.values()) {
+      const { coordinator } = coordinated;
+      if (typeof coordinator !== 'string') yield coordinator;
+    }
+  }
+
+  /** Runs `action` on the coordinator of every partition that this broker leads: now, or when it has loaded. */
+  whenLoaded(action: (coordinator: Active) => void): void {
+    for (const { coordinated } of this.#byIndex.values()) coordinated.whenLoaded(action);
+  }
+
+  roleChanged(partition: Partition): void {
+    if (partition.topicPartition.topic !== this.coordination.topic || this.#store === undefined) return;
+    const index = partition.topicPartition.partition;
+    let known = this.#byIndex.get(index);
+    if (known?.partition !== partition) {
+      const after = this.#leaving.get(index) ?? Promise.resolve();
+      const options = { store: this.#store, after };
+      known = { partition, coordinated: new CoordinatorPartition(this.coordination, partition, options) };
+      this.#byIndex.set(index, known);
+    }
+    known.coordinated.roleChanged();
+  }
+
+  committed(partition: Partition): void {
+    if (partition.topicPartition.topic !== this.coordination.topic) return;
+    this.#of(partition)?.committed();
+  }
+
+  removed(partition: Partition): void {
+    if (partition.topicPartition.topic !== this.coordination.topic) return;
+    const index = partition.topicPartition.partition;
+    const leaving = this.#of(partition)?.removed();
+    if (leaving === undefined) return;
+    this.#byIndex.delete(index);
+    this.#leave(index, leaving);
+  }
+
+  /** Lets the next replica of a partition wait until the former one has left the store. */
+  #leave(index: number, leaving: Promise<unknown>): void {
+    const left = leaving.then(() => {
+      if (this.#leaving.get(index) === left) this.#leaving.delete(index);
+    });
+    this.#leaving.set(index, left);
+  }
+
+  /** Every replica of this broker has been told of: what is kept of others, which left while it was away, goes. */
+  forgetStrays(): void {
+    if (this.#hasLookedForStrays) return;
+    this.#hasLookedForStrays = true;
+    void this.#store?.partitions().then((kept = []) => {
+      for (const index of kept) {
+        const isHere = this.#byIndex.has(index) || this.#leaving.has(index);
+        const leaving = isHere ? undefined : this.#store?.forget(index);
+        if (leaving !== undefined) this.#leave(index, leaving);
+      }
+    });
+  }
+
+  /** Ends; resolves when the store is closed. */
+  async stop(): Promise<void> {
+    const ending = [...this.#byIndex.values()].map(({ coordinated }) => coordinated.close());
+    this.#byIndex.clear();
+    await Promise.all([...ending, ...this.#leaving.values()]);
+    await this.#store?.close();
+    this.#store = undefined;
+  }
+
+  #of(partition: Partition): CoordinatorPartition<Image, Active> | undefined {
+    const known = this.#byIndex.get(partition.topicPartition.partition);
+    return known?.partition === partition ? known.coordinated : undefined;
+  }
+}

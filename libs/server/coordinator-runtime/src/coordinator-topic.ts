@@ -1,0 +1,123 @@
+import { changeMetadata, type BrokerConfig, type ControllerCaller } from '@milena/broker-lifecycle';
+import { createTopicsRpc } from '@milena/cluster-protocol';
+import { groupPartition } from '@milena/coordinator';
+import {
+  isActiveBroker,
+  type OFFSETS_TOPIC,
+  type SHARE_STATE_TOPIC,
+  type TRANSACTION_TOPIC,
+  type MetadataImage,
+} from '@milena/metadata';
+import { failure, NO_NODE, success, type Result } from '@milena/model';
+
+/** Where a group is coordinated. */
+export interface CoordinatorLocation {
+  /** Broker that leads the group's partition of `__consumer_offsets`. */
+  readonly nodeId: number;
+}
+
+/** How long somebody who looks for a coordinator waits for the topic to come into being; what takes longer clients ask for again. */
+const CREATION_WAIT_MS = 5_000;
+
+/** What the topic is found and created with. */
+export interface CoordinatorTopicOptions extends ControllerCaller {
+  readonly config: BrokerConfig;
+  readonly image: () => MetadataImage;
+}
+
+/** How a coordinated topic is made: Kafka's keys begin alike. */
+export interface CoordinatorTopicKind {
+  readonly name: typeof OFFSETS_TOPIC | typeof TRANSACTION_TOPIC | typeof SHARE_STATE_TOPIC;
+  readonly keys: 'offsets.topic' | 'transaction.state.log' | 'share.coordinator.state.topic';
+  /** The broker config that sets the topic's `min.insync.replicas`. */
+  readonly minIsrKey: 'min.insync.replicas' | 'transaction.state.log.min.isr' | 'share.coordinator.state.topic.min.isr';
+  readonly cleanupPolicy: 'compact' | 'delete';
+  readonly configs: readonly { readonly name: string; readonly value: string }[];
+}
+
+/** A topic whose partitions are coordinated by their leaders: which one holds a key, who leads it, and its creation on first use. */
+export class CoordinatorTopic {
+  #creation: Promise<void> | undefined;
+
+  constructor(
+    private readonly options: CoordinatorTopicOptions,
+    private readonly kind: CoordinatorTopicKind,
+  ) {}
+
+  get exists(): boolean {
+    return this.options.image().topicByName(this.kind.name) !== undefined;
+  }
+
+  partitionFor(key: string): number {
+    const { config, image } = this.options;
+    const topic = image().topicByName(this.kind.name);
+    const partitions = topic?.partitionCount ?? config.server.number(`${this.kind.keys}.num.partitions`);
+    return groupPartition(key, partitions);
+  }
+
+  /** Who leads the partition of a group or transactional id; COORDINATOR_NOT_AVAILABLE when nobody does. */
+  async locate(key: string): Promise<Result<CoordinatorLocation>> {
+    const { image } = this.options;
+    if (!this.exists) await this.#created();
+    const nodeId = image().topicByName(this.kind.name)?.partition(this.partitionFor(key))?.leader ?? NO_NODE;
+    if (nodeId !== NO_NODE && isActiveBroker(image().broker(nodeId))) return success({ nodeId });
+    const why = this.exists
+      ? `its partition of ${this.kind.name} has no leader`
+      : `${this.kind.name} could not be created yet; see the broker's log`;
+    return failure('COORDINATOR_NOT_AVAILABLE', `'${key}' has no coordinator: ${why}`);
+  }
+
+  /** Waits for the creation under way, or begins one. */
+  async #created(): Promise<void> {
+    this.#creation ??= this.#create().finally(() => (this.#creation = undefined));
+    await this.#creation;
+  }
+
+  /**
+   * The replication factor to request. A configured one is never lowered: the controller rejects it until enough brokers are
+   * registered. The default is lowered to the number of registered brokers, fenced ones included, so that a small cluster
+   * works without configuration, but not below a configured minimum ISR, which the replica count would cap.
+   */
+  #replicationFactor(): number {
+    const { server } = this.options.config;
+    const { keys, minIsrKey } = this.kind;
+    const replicationFactor = server.number(`${keys}.replication.factor`);
+    if (server.isGiven(`${keys}.replication.factor`)) return replicationFactor;
+    const minIsr = server.isGiven(minIsrKey) ? server.number(minIsrKey) : 1;
+    return Math.min(replicationFactor, Math.max(minIsr, this.options.image().brokers().length));
+  }
+
+  async #create(): Promise<void> {
+    const { config, image, platform } = this.options;
+    const { server, nodeId } = config;
+    if (!image().brokers().some(isActiveBroker)) return;
+    const replicationFactor = this.#replicationFactor();
+    const topic = {
+      name: this.kind.name,
+      partitions: server.number(`${this.kind.keys}.num.partitions`),
+      replicationFactor,
+      assignments: [],
+      configs: [
+        { name: 'cleanup.policy', value: this.kind.cleanupPolicy },
+        { name: 'segment.bytes', value: String(server.number(`${this.kind.keys}.segment.bytes`)) },
+        ...this.kind.configs,
+      ],
+    };
+    const request = {
+      principal: `User:broker-${nodeId}`,
+      topics: [topic],
+      validateOnly: false,
+      timeoutMs: CREATION_WAIT_MS,
+    };
+    const answer = await changeMetadata({ broker: this.options, trace: undefined }, createTopicsRpc, request);
+    const result = answer.ok ? answer.value.topics[0]?.result : answer;
+    if (result === undefined) return;
+    const key = `${this.kind.keys}.replication.factor` as const;
+    const fields = { topic: this.kind.name, key, replicationFactor };
+    if (result.ok && replicationFactor < server.number(key)) {
+      platform.logger.warn('created internal topic with a lower replication factor than the default', fields);
+    } else if (!result.ok && result.error.code !== 'TOPIC_ALREADY_EXISTS') {
+      platform.logger.warn('failed to create internal topic', { ...fields, error: result.error.message });
+    }
+  }
+}

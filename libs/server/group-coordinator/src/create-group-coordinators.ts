@@ -1,0 +1,324 @@
+import type { TransactionEnd } from '@milena/coordinator';
+import {
+  CoordinatorPartitions,
+  CoordinatorTopic,
+  decodeEntries,
+  type Coordination,
+  type CoordinatorLocation,
+  type CoordinatorTopicOptions,
+} from '@milena/coordinator-runtime';
+import { decodeCoordinatorRecord, GroupsImage, type Partitions } from '@milena/group-metadata';
+import {
+  commitOutcome,
+  describeConsumerGroup,
+  describeShareGroup,
+  failedJoin,
+  failedSync,
+  fetchOffsets,
+  listGroups,
+  missingConsumerGroup,
+  missingShareGroup,
+  missingStreamsGroup,
+  refusedHeartbeat,
+  refusedStreamsHeartbeat,
+  unknownGroup,
+  type CommitOffsetsRequest,
+  type CommitOffsetsResponse,
+  type ConsumerGroupDescription,
+  type ConsumerHeartbeatRequest,
+  type ConsumerHeartbeatResponse,
+  type DeletedGroup,
+  type DeleteOffsetsRequest,
+  type DeleteOffsetsResponse,
+  type FetchOffsetsRequest,
+  type FetchOffsetsResponse,
+  type GroupDescription,
+  type GroupSettings,
+  type HeartbeatRequest,
+  type HeartbeatResponse,
+  type JoinGroupRequest,
+  type JoinGroupResponse,
+  type LeaveGroupRequest,
+  type LeaveGroupResponse,
+  type ListGroupsRequest,
+  type ListGroupsResponse,
+  type ShareGroupDescription,
+  type ShareHeartbeatRequest,
+  type StreamsGroupDescription,
+  type StreamsHeartbeatRequest,
+  type StreamsHeartbeatResponse,
+  type SyncGroupRequest,
+  type SyncGroupResponse,
+} from '@milena/groups';
+import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
+import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
+import { agreed, type BrokerReplicas, type PartitionObserver, type PlantedBugs } from '@milena/replica-manager';
+import type { OfferedMarker } from '@milena/replication';
+import { ActiveCoordinator, type Ask, type CoordinatorParts } from './active-coordinator';
+import { ConsumerSurroundings } from './consumer-surroundings';
+import { registerCoordinatorMetrics } from './coordinator-metrics';
+import type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
+import { groupSettingsOf } from './group-settings-of';
+
+/** What the coordinators of a broker are made from. */
+export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
+  /** The broker's log directory; the store has a folder of its own in it. */
+  readonly logDirectoryPath: string;
+  /** Asked when the first partition is led here, not before. */
+  readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'logs'>;
+  readonly plantedBugs?: PlantedBugs;
+}
+
+/** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
+export interface HostedCoordinators extends GroupCoordinators {
+  readonly observer: PartitionObserver;
+  start(): void;
+  /** Takes in what changed in the metadata, after the replicas have: offsets of deleted topics go. */
+  apply(delta: MetadataDelta): void;
+  /** Ends when the replicas have ended; resolves when the store is closed. */
+  stop(): Promise<void>;
+}
+
+/** Makes the group coordinators of a broker. */
+export function createGroupCoordinators(options: GroupCoordinatorsOptions): HostedCoordinators {
+  return new Coordinators(options);
+}
+
+class Coordinators implements HostedCoordinators {
+  readonly #topic: CoordinatorTopic;
+  readonly #surroundings: ConsumerSurroundings;
+  readonly #settings: GroupSettings;
+  readonly #partitions: CoordinatorPartitions<GroupsImage, ActiveCoordinator>;
+
+  constructor(options: GroupCoordinatorsOptions) {
+    const { platform, config, replicas, logDirectoryPath, plantedBugs = {} } = options;
+    this.#topic = new CoordinatorTopic(options, {
+      name: OFFSETS_TOPIC,
+      keys: 'offsets.topic',
+      minIsrKey: 'min.insync.replicas',
+      cleanupPolicy: 'compact',
+      configs: [{ name: 'compression.type', value: 'producer' }],
+    });
+    const count = registerCoordinatorMetrics(platform.meter, {
+      coordinators: () => this.#partitions.active(),
+      highWatermark: (topicPartition) => replicas().logs.find(topicPartition)?.highWatermark,
+    });
+    this.#settings = groupSettingsOf(config.server);
+    this.#surroundings = new ConsumerSurroundings(config, options.image);
+    const parts: CoordinatorParts = {
+      platform,
+      settings: this.#settings,
+      surroundings: this.#surroundings,
+      commitTimeoutMs: config.server.number('offsets.commit.timeout.ms'),
+      append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
+      count,
+      plantedBugs,
+    };
+    const groups: Coordination<GroupsImage, ActiveCoordinator> = {
+      platform,
+      plantedBugs,
+      topic: OFFSETS_TOPIC,
+      what: 'groups',
+      emptyImage: GroupsImage.empty,
+      replay: (image, entries) => image.replay(decodeEntries(entries, decodeCoordinatorRecord, platform.logger)),
+      createCoordinator: (partition, image) => new ActiveCoordinator(parts, partition, image),
+    };
+    this.#partitions = new CoordinatorPartitions(groups, `${logDirectoryPath}/.coordinator-state`);
+  }
+
+  get observer(): PartitionObserver {
+    return this.#partitions;
+  }
+
+  start(): void {
+    this.#partitions.start();
+  }
+
+  apply(delta: MetadataDelta): void {
+    this.#partitions.forgetStrays();
+    this.#surroundings.apply(delta);
+    const topics = [...delta.deletedTopics.values()];
+    if (topics.length > 0) this.#partitions.whenLoaded((coordinator) => coordinator.topicsDeleted(topics));
+  }
+
+  stop(): Promise<void> {
+    return this.#partitions.stop();
+  }
+
+  partitionFor(groupId: string): number {
+    return this.#topic.partitionFor(groupId);
+  }
+
+  locate(groupId: string): Promise<Result<CoordinatorLocation>> {
+    return this.#topic.locate(groupId);
+  }
+
+  consumerHeartbeat(request: ConsumerHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
+    return this.#ask<ConsumerHeartbeatResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.consumerHeartbeat(request, now, respond),
+      refuse: (error) => refusedHeartbeat({ error }),
+    });
+  }
+
+  shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
+    return this.#ask<ConsumerHeartbeatResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.shareHeartbeat(request, now, respond),
+      refuse: (error) => refusedHeartbeat({ error }),
+    });
+  }
+
+  shareStatesKept(groupId: string, partitions: Partitions): Promise<ErrorName> {
+    return this.#ask<ErrorName>(groupId, {
+      ask: (groups, now, respond) => groups.shareStatesKept(groupId, partitions, now, respond),
+      refuse: (error) => error,
+    });
+  }
+
+  shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
+    return this.#ask<ErrorName>(groupId, {
+      ask: (groups, now, respond) => groups.shareTopicsForgotten(groupId, topicIds, now, respond),
+      refuse: (error) => error,
+    });
+  }
+
+  streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse> {
+    return this.#ask<StreamsHeartbeatResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.streamsHeartbeat(request, now, respond),
+      refuse: (error) => refusedStreamsHeartbeat({ error }),
+    });
+  }
+
+  joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse> {
+    const { groupId, memberId } = request;
+    return this.#ask<JoinGroupResponse>(groupId, {
+      ask: (groups, now, respond) => groups.joinGroup(request, now, respond),
+      refuse: (error) => failedJoin(memberId, error),
+    });
+  }
+
+  syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
+    return this.#ask<SyncGroupResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.syncGroup(request, now, respond),
+      // The rebalance under way is lost: members that join again begin it anew, without looking for a coordinator.
+      refuse: (error) => failedSync(unlessLoading(error, 'REBALANCE_IN_PROGRESS')),
+    });
+  }
+
+  heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
+    return this.#ask<HeartbeatResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.heartbeat(request, now, respond),
+      // Every member has a whole session timeout from the end of loading.
+      refuse: (error) => ({ error: unlessLoading(error, 'NONE') }),
+    });
+  }
+
+  leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse> {
+    return this.#ask<LeaveGroupResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.leaveGroup(request, now, respond),
+      refuse: (error) => ({ error, members: [] }),
+    });
+  }
+
+  commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
+    return this.#ask<CommitOffsetsResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.commitOffsets(request, now, respond),
+      refuse: (error) => commitOutcome(request, error),
+    });
+  }
+
+  async commitTransactionOffsets(
+    request: TransactionOffsetsRequest,
+    admit: (partition: TopicPartition) => Promise<ErrorName>,
+  ): Promise<CommitOffsetsResponse> {
+    const { groupId, transaction } = request;
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return commitOutcome(request, found);
+    const guard = found.guard(transaction);
+    const place = { topic: OFFSETS_TOPIC, partition: this.partitionFor(groupId) };
+    const error = guard.isOpen ? 'NONE' : await agreed([guard], () => admit(place));
+    if (error !== 'NONE') return commitOutcome(request, error);
+    return guard.admits ? this.commitOffsets(request) : commitOutcome(request, 'INVALID_TXN_STATE');
+  }
+
+  fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse> {
+    const found = this.#coordinator(request.groupId);
+    if (typeof found === 'string') return Promise.resolve({ error: found, topics: [] });
+    return Promise.resolve(fetchOffsets(found.committed, request));
+  }
+
+  describeGroup(groupId: string): Promise<GroupDescription> {
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return Promise.resolve({ ...unknownGroup(groupId), error: found });
+    return Promise.resolve(found.groups.describeGroup(groupId));
+  }
+
+  describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription> {
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return Promise.resolve(missingConsumerGroup(groupId, found));
+    return Promise.resolve(describeConsumerGroup(found.committed, groupId, this.#settings.consumerGroups.assignors));
+  }
+
+  describeShareGroup(groupId: string): Promise<ShareGroupDescription> {
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return Promise.resolve(missingShareGroup(groupId, found));
+    return Promise.resolve(describeShareGroup(found.committed, groupId));
+  }
+
+  describeStreamsGroup(groupId: string): Promise<StreamsGroupDescription> {
+    const found = this.#coordinator(groupId);
+    if (typeof found === 'string') return Promise.resolve(missingStreamsGroup(groupId, found));
+    return Promise.resolve(found.groups.describeStreamsGroup(groupId, found.committed));
+  }
+
+  listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse> {
+    const groups = [...this.#partitions.active()]
+      .flatMap((coordinator) => listGroups(coordinator.groups.groups, coordinator.committed, request))
+      .sort((left, right) => (left.groupId < right.groupId ? -1 : 1));
+    return Promise.resolve({ error: this.#partitions.isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE', groups });
+  }
+
+  deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
+    return Promise.all(
+      groupIds.map((groupId) =>
+        this.#ask<DeletedGroup>(groupId, {
+          ask: (groups, now, respond) => groups.deleteGroup(groupId, now, respond),
+          refuse: (error) => ({ groupId, error }),
+        }),
+      ),
+    );
+  }
+
+  deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
+    return this.#ask<DeleteOffsetsResponse>(request.groupId, {
+      ask: (groups, now, respond) => groups.deleteOffsets(request, now, respond),
+      refuse: (error) => ({ error, topics: [] }),
+    });
+  }
+
+  endTransaction(
+    partition: number,
+    end: Omit<TransactionEnd, 'type'> & OfferedMarker,
+    timeoutMs: number,
+  ): Promise<ErrorName> {
+    const found = this.#partitions.coordinator(partition);
+    return typeof found === 'string' ? Promise.resolve(found) : found.endTransaction(end, timeoutMs);
+  }
+
+  #ask<Response>(
+    groupId: string,
+    { ask, refuse }: { readonly ask: Ask<Response>; readonly refuse: (error: ErrorName) => Response },
+  ): Promise<Response> {
+    const found = this.#coordinator(groupId);
+    return typeof found === 'string' ? Promise.resolve(refuse(found)) : found.ask(ask);
+  }
+
+  #coordinator(groupId: string): ActiveCoordinator | ErrorName {
+    if (!this.#topic.exists) return 'COORDINATOR_NOT_AVAILABLE';
+    return this.#partitions.coordinator(this.partitionFor(groupId));
+  }
+}
+
+/** What to tell members whose clients do not expect to hear that their coordinator still loads. */
+function unlessLoading(error: ErrorName, whileLoading: ErrorName): ErrorName {
+  return error === 'COORDINATOR_LOAD_IN_PROGRESS' ? whileLoading : error;
+}

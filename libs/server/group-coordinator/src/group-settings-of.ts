@@ -1,0 +1,27 @@
+import type { ServerConfig } from '@milena/config-schema';
+import type { AssignorName, GroupSettings } from '@milena/groups';
+
+const MINUTE_MS = 60_000;
+
+/** What a broker's configuration says about groups. */
+export function groupSettingsOf(server: ServerConfig): GroupSettings {
+  const migration = server.string('group.consumer.migration.policy');
+  return {
+    initialRebalanceDelayMs: Math.max(0, server.number('group.initial.rebalance.delay.ms')),
+    sessionTimeoutMinMs: Math.max(0, server.number('group.min.session.timeout.ms')),
+    sessionTimeoutMaxMs: server.number('group.max.session.timeout.ms'),
+    membersMax: server.number('group.max.size'),
+    offsetMetadataMax: server.number('offset.metadata.max.bytes'),
+    offsetsRetentionMs: server.number('offsets.retention.minutes') * MINUTE_MS,
+    retentionCheckMs: server.number('offsets.retention.check.interval.ms'),
+    consumerGroups: {
+      membersMax: server.number('group.consumer.max.size'),
+      // The table of keys lets no others through.
+      assignors: server.list('group.consumer.assignors') as readonly AssignorName[],
+      canUpgrade: migration === 'upgrade' || migration === 'bidirectional',
+      canDowngrade: migration === 'downgrade' || migration === 'bidirectional',
+      patternRefreshMs: server.number('group.consumer.regex.refresh.interval.ms'),
+    },
+    streamsGroups: { membersMax: server.number('group.streams.max.size') },
+  };
+}

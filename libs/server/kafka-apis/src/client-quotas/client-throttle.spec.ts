@@ -1,0 +1,218 @@
+import {
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  fetch,
+  listGroups,
+  metadata,
+  produce,
+  shareFetch,
+} from '@milena/kafka-protocol';
+import { errorCode, NO_EPOCH, timestampMs, ZERO_OFFSET } from '@milena/model';
+import type { QuotaEntity } from '@milena/metadata';
+import { encodeBatch } from '@milena/record-batch';
+import { Budgets, clientLimit } from '@milena/security';
+import { appended, CLIENT, EVENTS, FakeBroker, fetched } from '../testing/fake-broker';
+import { ClientThrottle } from './client-throttle';
+import { createConnectionQuota } from './connection-quota';
+
+const quota = (entity: QuotaEntity, value: number) =>
+  ({ type: 'ClientQuotaRecord', entity, key: 'producer_byte_rate', value }) as const;
+const client = { user: 'alice', clientId: 'app' };
+
+describe('clientLimit', () => {
+  it('takes the most specific quota, whose names tell who shares it', () => {
+    const broker = new FakeBroker();
+    const limit = (user = 'alice', clientId = 'app') =>
+      clientLimit(broker.image, { user, clientId }, 'producer_byte_rate');
+    expect(limit()).toBeUndefined();
+    const entities: readonly QuotaEntity[] = [
+      { 'client-id': null },
+      { 'client-id': 'app' },
+      { user: null },
+      { user: null, 'client-id': null },
+      { user: null, 'client-id': 'app' },
+      { user: 'alice' },
+      { user: 'alice', 'client-id': null },
+      { user: 'alice', 'client-id': 'app' },
+    ];
+    entities.forEach((entity, index) => {
+      broker.commit([quota(entity, index + 1)]);
+      expect(limit()?.perSecond).toBe(index + 1);
+    });
+    expect(limit('bob', 'other')).toMatchObject({ perSecond: 4 });
+    expect(limit('bob', 'other')?.sharedBy).not.toBe(limit('carol', 'other')?.sharedBy);
+  });
+
+  it('remembers little of a client id, however long', () => {
+    const broker = new FakeBroker();
+    broker.commit([quota({ 'client-id': null }, 5)]);
+    const limit = clientLimit(broker.image, { ...client, clientId: 'x'.repeat(32_767) }, 'producer_byte_rate');
+    expect(limit?.sharedBy.length).toBeLessThan(300);
+  });
+
+  it('is shared by all clients of a user where only the user is named', () => {
+    const broker = new FakeBroker();
+    broker.commit([quota({ user: 'alice' }, 5)]);
+    const shared = (clientId: string) => clientLimit(broker.image, { ...client, clientId }, 'producer_byte_rate');
+    expect(shared('a')).toEqual(shared('b'));
+  });
+});
+
+describe('a budget', () => {
+  const limit = { perSecond: 1000, sharedBy: 'all' };
+
+  it('allows what the rate allows in a window at once, then the rate', () => {
+    const budgets = new Budgets(10_000);
+    expect(budgets.spend(limit, 10_000, 0)).toBe(0);
+    expect(budgets.spend(limit, 500, 0)).toBe(500);
+    expect(budgets.spend(limit, 0, 500)).toBe(0);
+    expect(budgets.spend(limit, 1000, 1000)).toBe(500);
+  });
+
+  it('pauses nobody for longer than a window, and does not forget the rest', () => {
+    const budgets = new Budgets(1000);
+    expect(budgets.spend(limit, 5000, 0)).toBe(1000);
+    expect(budgets.spend(limit, 0, 1000)).toBe(1000);
+    expect(budgets.spend(limit, 0, 4000)).toBe(0);
+  });
+});
+
+it('a client beyond its rate is told to pause, and what it asks meanwhile waits', async () => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  const records = Buffer.alloc(1500);
+  broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, records));
+  broker.commit([
+    { type: 'ClientQuotaRecord', entity: { 'client-id': 'spec' }, key: 'consumer_byte_rate', value: 1000 },
+  ]);
+  const partition = { partition: 0, fetchOffset: 0, partitionMaxBytes: 10_000 };
+  const request = { maxWaitMs: 0, minBytes: 0, topics: [{ topic: EVENTS.name, partitions: [partition] }] };
+  expect((await broker.answer(fetch, 4, { ...request, maxBytes: 10_000, isolationLevel: 0 })).throttleTimeMs).toBe(500);
+  let isAnswered = false;
+  const next = broker.answer(metadata, 1, { topics: null }).then(() => (isAnswered = true));
+  await broker.passTime(499);
+  expect(isAnswered).toBe(false);
+  await broker.passTime(1);
+  await next;
+});
+
+describe('a quota of changes', () => {
+  const exceeded = errorCode('THROTTLING_QUOTA_EXCEEDED');
+  const limited = (): FakeBroker => {
+    const broker = new FakeBroker({ 'quota.window.num': '1' });
+    broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
+    return broker;
+  };
+  const topic = (name: string, numPartitions: number) => ({
+    ...{ name, numPartitions, replicationFactor: 1, assignments: [], configs: [] },
+  });
+  const create = (broker: FakeBroker, version: number, ...topics: ReturnType<typeof topic>[]) =>
+    broker.answer(createTopics, version, { topics, timeoutMs: 1000, validateOnly: false });
+
+  it('lets the first through that exceeds it, and refuses the next until it has filled up again', async () => {
+    const broker = limited();
+    const answer = await create(broker, 7, topic('a', 5), topic('b', 1));
+    expect(answer.throttleTimeMs).toBe(1000);
+    expect(answer.topics.map(({ name, errorCode: code }) => [name, code === exceeded])).toEqual([
+      ['b', true],
+      ['a', false],
+    ]);
+    const later = create(broker, 7, topic('c', 1));
+    await broker.passTime(2000);
+    expect((await later).topics.map(({ errorCode: code }) => code)).toEqual([exceeded]);
+    await broker.passTime(1000);
+    expect((await create(broker, 7, topic('d', 1))).topics.map(({ errorCode: code }) => code)).not.toEqual([exceeded]);
+  });
+
+  it('holds for deletions and new partitions too, and clients of old are served and pause', async () => {
+    const broker = limited();
+    expect((await create(broker, 5, topic('a', 9), topic('b', 1))).throttleTimeMs).toBe(1000);
+    await broker.passTime(1000);
+    const deletion = await broker.answer(deleteTopics, 5, { topicNames: [EVENTS.name, 'nobody'], timeoutMs: 1000 });
+    expect(deletion.responses.map(({ name, errorCode: code }) => [name, code === exceeded])).toEqual([
+      [EVENTS.name, true],
+      ['nobody', false],
+    ]);
+    await broker.passTime(1000);
+    const more = { topics: [{ name: EVENTS.name, count: 9, assignments: null }], timeoutMs: 1000, validateOnly: false };
+    expect((await broker.answer(createPartitions, 3, more)).results).toMatchObject([{ errorCode: exceeded }]);
+  });
+});
+
+it('a client that takes more of the broker than its share pauses', () => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  broker.commit([{ type: 'ClientQuotaRecord', entity: { 'client-id': null }, key: 'request_percentage', value: 10 }]);
+  const throttle = new ClientThrottle(broker.context);
+  const exchange = { connection: CLIENT, clientId: 'app', requestBytes: 10, response: {} };
+  expect(throttle.after(listGroups, { ...exchange, workMs: 100 })).toBe(0);
+  expect(throttle.after(listGroups, { ...exchange, workMs: 20 })).toBe(200);
+});
+
+it.each([fetch, shareFetch])('what was taken by $name is owed on a new connection too', (api) => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'consumer_byte_rate', value: 1000 }]);
+  const throttle = new ClientThrottle(broker.context);
+  const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+  const response = { responses: [{ partitions: [{ records: Buffer.alloc(1500) }] }] };
+  expect(throttle.before(api, anew())).toBeUndefined();
+  expect(throttle.after(api, { ...anew(), requestBytes: 10, workMs: 0, response })).toBe(500);
+  expect(throttle.before(api, anew())).toBeDefined();
+  expect(throttle.before(metadata, anew())).toBeUndefined();
+});
+
+describe('the time that other threads spend on batches', () => {
+  const records = encodeBatch({
+    ...{ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: timestampMs(1) },
+    records: [{ value: Buffer.from('v') }],
+  });
+  const topicData = [{ name: EVENTS.name, partitionData: [{ index: 0, records }] }];
+  const pauseAfter = async (broker: FakeBroker, workMs: number, isWasted: boolean) => {
+    broker.onAppend = ({ entries, onWork }) => {
+      onWork?.(workMs, isWasted);
+      return entries.map((entry) => appended(entry, 0));
+    };
+    const request = { acks: 1, timeoutMs: 1000, topicData, transactionalId: null };
+    return (await broker.answer(produce, 9, request)).throttleTimeMs;
+  };
+
+  it.each([
+    ['well spent', 0, false],
+    ['wasted', 1000, true],
+  ])('%s, without a quota, makes a pause of %i ms the second time', async (_, pauseMs, isWasted) => {
+    const broker = new FakeBroker();
+    expect([await pauseAfter(broker, 60, isWasted), await pauseAfter(broker, 60, isWasted)]).toEqual([0, pauseMs]);
+  });
+
+  it('holds up the connection that wasted it, and no other', () => {
+    const throttle = new ClientThrottle(new FakeBroker().context);
+    const bomber = { connection: CLIENT, clientId: 'app' };
+    const other = { connection: { ...CLIENT, id: CLIENT.id + 1 }, clientId: 'app' };
+    throttle.workedElsewhere(bomber, 500, true);
+    throttle.workedElsewhere(other, 5, true);
+    expect([bomber, other].map((each) => throttle.before(produce, each) !== undefined)).toEqual([true, false]);
+  });
+
+  it('counts against request_percentage, and is owed on a new connection too', async () => {
+    const broker = new FakeBroker({ 'quota.window.num': '1' });
+    broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 10 }]);
+    expect(await pauseAfter(broker, 120, false)).toBe(200);
+    const throttle = new ClientThrottle(broker.context);
+    const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+    throttle.workedElsewhere(anew(), 120, false);
+    expect([produce, metadata].map((api) => throttle.before(api, anew()) !== undefined)).toEqual([true, false]);
+  });
+});
+
+it('an address that connects too often is kept waiting, whatever others do', async () => {
+  const broker = new FakeBroker({ 'quota.window.num': '1' });
+  const waitMs = createConnectionQuota(broker.context);
+  expect(waitMs('10.0.0.1')).toBe(0);
+  broker.commit([
+    { type: 'ClientQuotaRecord', entity: { ip: null }, key: 'connection_creation_rate', value: 2 },
+    { type: 'ClientQuotaRecord', entity: { ip: '10.0.0.9' }, key: 'connection_creation_rate', value: 100 },
+  ]);
+  expect([1, 2, 3, 4].map(() => waitMs('10.0.0.1'))).toEqual([0, 0, 500, 500]);
+  expect([waitMs('10.0.0.2'), waitMs('10.0.0.9'), waitMs('10.0.0.9'), waitMs('10.0.0.9')]).toEqual([0, 0, 0, 0]);
+  await broker.passTime(500);
+  expect([waitMs('10.0.0.1'), waitMs('10.0.0.1')]).toEqual([0, 500]);
+});

@@ -1,0 +1,52 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { alterClientQuotasRpc } from '@milena/cluster-protocol';
+import { alterClientQuotas, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { QUOTA_ENTITY_TYPES, type QuotaEntity, type QuotaEntityType } from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { NodeApiHandler } from '../api-handler';
+import { errorFields } from '../error-fields';
+
+type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
+
+/** The request has no timeout of its own; this is Kafka's default for requests. */
+const TIMEOUT_MS = 30_000;
+
+/** AlterClientQuotas: decided by the active controller, entity by entity. */
+export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
+  api: alterClientQuotas,
+  async handle({ entries, validateOnly }, context) {
+    const { principal } = context.connection;
+    const named = entries.map(({ entity }) => namedEntity(entity));
+    const asked = entries.flatMap(({ ops }, index) => {
+      const entity = named[index];
+      if (entity?.ok !== true) return [];
+      return [
+        {
+          entity: entity.value,
+          alterations: ops.map(({ key, value, remove }) => ({ key, value: remove ? undefined : value })),
+        },
+      ];
+    });
+    const change = { principal, entries: asked, validateOnly, timeoutMs: TIMEOUT_MS };
+    const answer = asked.length === 0 ? undefined : await changeMetadata(context, alterClientQuotasRpc, change);
+    const decided = answer?.ok === true ? answer.value.outcomes.values() : undefined;
+    // By entity: one that is named twice is refused once.
+    const results = new Map<string, ResponseInputOf<typeof alterClientQuotas>['entries'][number]>();
+    for (const [index, { entity }] of entries.entries()) {
+      const refused = named[index]?.ok === false ? named[index] : undefined;
+      const outcome = refused ?? decided?.next().value ?? answer ?? success(null);
+      results.set(JSON.stringify(entity), { ...errorFields(outcome), entity });
+    }
+    return { throttleTimeMs: 0, entries: [...results.values()] };
+  },
+};
+
+function namedEntity(components: Entry['entity']): Result<QuotaEntity> {
+  const entity: Partial<Record<QuotaEntityType, string | null>> = {};
+  for (const { entityType, entityName } of components) {
+    const type = QUOTA_ENTITY_TYPES.find((each) => each === entityType);
+    if (type === undefined) return failure('INVALID_REQUEST', `there are no quotas of '${entityType}'`);
+    entity[type] = entityName;
+  }
+  return success(entity);
+}

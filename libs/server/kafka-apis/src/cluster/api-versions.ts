@@ -1,0 +1,78 @@
+import { apiVersions, type Frame, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { SUPPORTED_FEATURES, type SupportedFeature } from '@milena/metadata';
+import { errorCode, NO_NODE, type ErrorName } from '@milena/model';
+import type { NodeContext } from '../broker-context';
+import type { ApiHandler, NodeApiHandler, NodeRequestContext } from '../api-handler';
+
+type Request = RequestOf<typeof apiVersions>;
+
+/** First version in which clients name their software (KIP-511). */
+const NAMED_SINCE = 3;
+/** What KIP-511 allows as a client's software name and version. */
+const SOFTWARE_WORD = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
+
+/** ApiVersions: the APIs with a handler, and the features this broker supports and the cluster has finalized (KIP-584). */
+export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
+  api: apiVersions,
+  handle(request, context) {
+    const { broker, connection, clientTelemetry } = context;
+    const response = apiVersionsResponse(request, context, broker.image().broker(broker.nodeId)?.features ?? []);
+    if (response.errorCode === 0)
+      clientTelemetry.noteSoftware(connection, request.clientSoftwareName, request.clientSoftwareVersion);
+    return response;
+  },
+};
+
+/** ApiVersions on the controller listener. */
+export const controllerApiVersionsApi: NodeApiHandler<typeof apiVersions> = {
+  api: apiVersions,
+  handle: (request, context) => apiVersionsResponse(request, context, SUPPORTED_FEATURES),
+};
+
+function apiVersionsResponse(
+  request: Request,
+  { broker, apiVersion, advertisedApis }: NodeRequestContext,
+  features: readonly SupportedFeature[],
+): ResponseInputOf<typeof apiVersions> {
+  const refusal = apiVersion >= NAMED_SINCE && !isNamed(request) ? 'INVALID_REQUEST' : misdirected(request, broker);
+  if (refusal !== undefined) return { errorCode: errorCode(refusal), apiKeys: [] };
+  const image = broker.image();
+  return {
+    errorCode: 0,
+    apiKeys: advertisedApis,
+    supportedFeatures: features.map(({ name, minLevel, maxLevel }) => ({
+      name,
+      // Before version 4 clients cannot read a range that starts at 0 (KAFKA-17011).
+      minVersion: apiVersion < 4 ? Math.max(1, minLevel) : minLevel,
+      maxVersion: maxLevel,
+    })),
+    finalizedFeaturesEpoch: image.provenance.offset,
+    finalizedFeatures: image
+      .features()
+      .filter(([, level]) => level > 0)
+      .map(([name, level]) => ({ name, maxVersionLevel: level, minVersionLevel: level })),
+  };
+}
+
+function isNamed({ clientSoftwareName, clientSoftwareVersion }: Request): boolean {
+  return SOFTWARE_WORD.test(clientSoftwareName) && SOFTWARE_WORD.test(clientSoftwareVersion);
+}
+
+/** A client that says whom it looks for, and finds somebody else at the address, must ask its bootstrap servers anew. */
+function misdirected({ clusterId, nodeId }: Request, broker: NodeContext): ErrorName | undefined {
+  if (clusterId === null && nodeId === NO_NODE) return undefined;
+  if (clusterId === null || nodeId === NO_NODE) return 'INVALID_REQUEST';
+  return clusterId === broker.clusterId && nodeId === broker.nodeId ? undefined : 'REBOOTSTRAP_REQUIRED';
+}
+
+/**
+ * Answer to a version of ApiVersions we do not know, in the form of version 0, which every client can read: the error
+ * and the versions of this one API, so that the client can ask again (KIP-511).
+ */
+export function unknownVersionResponse(correlationId: number): Frame {
+  const { min, max } = apiVersions.versions;
+  return apiVersions.encodeResponse(0, correlationId, {
+    errorCode: errorCode('UNSUPPORTED_VERSION'),
+    apiKeys: [{ apiKey: apiVersions.key, minVersion: min, maxVersion: max }],
+  });
+}

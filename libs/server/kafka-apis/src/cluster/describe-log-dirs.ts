@@ -1,0 +1,54 @@
+import { describeLogDirs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode } from '@milena/model';
+import type { DescribedReplica, DirectoryState } from '@milena/replica-manager';
+import type { ApiHandler } from '../api-handler';
+import { distinctPartitions } from '../distinct-partitions';
+
+type Asked = RequestOf<typeof describeLogDirs>['topics'];
+type DirectoryResult = ResponseInputOf<typeof describeLogDirs>['results'][number];
+type TopicLogs = DirectoryResult['topics'][number];
+
+/**
+ * DescribeLogDirs: this broker's log directories with the replicas in them. Replicas that are not here are left out. A
+ * directory that failed is an error.
+ */
+export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
+  api: describeLogDirs,
+  handle({ topics: asked }, { broker }) {
+    const isAsked = filterOf(asked);
+    const results = broker.logDirectories.describe().map((directory) => resultOf(directory, isAsked));
+    return { throttleTimeMs: 0, errorCode: 0, results };
+  },
+};
+
+function resultOf(
+  { path: logDir, space, replicas }: DirectoryState,
+  isAsked: (replica: DescribedReplica) => boolean,
+): DirectoryResult {
+  if (space === undefined) return { errorCode: errorCode('KAFKA_STORAGE_ERROR'), logDir, topics: [] };
+  const topics = new Map<string, TopicLogs['partitions'][number][]>();
+  for (const { topicPartition, sizeInBytes, offsetLag, isFuture } of replicas.filter(isAsked)) {
+    const { topic, partition: partitionIndex } = topicPartition;
+    const partitions = topics.get(topic) ?? [];
+    topics.set(topic, partitions);
+    partitions.push({ partitionIndex, partitionSize: sizeInBytes, offsetLag, isFutureKey: isFuture });
+  }
+  return {
+    errorCode: 0,
+    logDir,
+    topics: [...topics].map(([name, partitions]) => ({ name, partitions })),
+    totalBytes: knownBytes(space.totalBytes),
+    usableBytes: knownBytes(space.freeBytes),
+  };
+}
+
+/** -1 where the disk does not say. */
+function knownBytes(bytes: number): number {
+  return Number.isFinite(bytes) ? bytes : -1;
+}
+
+function filterOf(asked: Asked): (replica: DescribedReplica) => boolean {
+  if (asked === null) return () => true;
+  const topics = new Map([...distinctPartitions(asked)].map(([topic, partitions]) => [topic, new Set(partitions)]));
+  return ({ topicPartition: { topic, partition } }) => topics.get(topic)?.has(partition) === true;
+}

@@ -1,0 +1,18 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { unregisterControllerRpc } from '@milena/cluster-protocol';
+import { unregisterController } from '@milena/kafka-protocol';
+import type { NodeApiHandler } from '../api-handler';
+import { errorFields } from '../error-fields';
+
+/** The request has no timeout of its own; this is Kafka's default for requests. */
+const TIMEOUT_MS = 30_000;
+
+/** UnregisterController: decided by the active controller. */
+export const unregisterControllerApi: NodeApiHandler<typeof unregisterController> = {
+  api: unregisterController,
+  async handle({ controllerId }, context) {
+    const request = { principal: context.connection.principal, controllerId, timeoutMs: TIMEOUT_MS };
+    const answer = await changeMetadata(context, unregisterControllerRpc, request);
+    return { throttleTimeMs: 0, ...errorFields(answer.ok ? answer.value.result : answer) };
+  },
+};

@@ -1,0 +1,124 @@
+import { serverConfigLayers } from '@milena/broker-lifecycle';
+import {
+  brokerConfigLines,
+  clientMetricsConfigLines,
+  clusterConfigLines,
+  CONFIG_SOURCES,
+  groupConfigLines,
+  topicConfigLines,
+  type ConfigLine,
+  type ValueType,
+} from '@milena/config-schema';
+import { topicNameRefusal } from '@milena/controller';
+import { describeConfigs, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, failure, success, unreachable, type Result } from '@milena/model';
+import type { NodeContext } from '../broker-context';
+import type { NodeApiHandler } from '../api-handler';
+import { configurableType } from './config-resource-number';
+import { mapInSlices } from '../map-in-slices';
+
+type Request = RequestOf<typeof describeConfigs>;
+type RequestedResource = Request['resources'][number];
+type ResourceResponse = ResponseInputOf<typeof describeConfigs>['results'][number];
+type LineResponse = ResourceResponse['configs'][number];
+
+/** Kafka's numbers of value types (ConfigType). */
+const TYPE_NUMBERS: Readonly<Record<ValueType, number>> = {
+  boolean: 1,
+  string: 2,
+  enum: 2,
+  int: 3,
+  short: 4,
+  long: 5,
+  double: 6,
+  list: 7,
+  class: 8,
+  password: 9,
+};
+const UNKNOWN_TYPE = 0;
+
+/**
+ * DescribeConfigs: the keys of topics, brokers, groups and subscriptions to client metrics with the values in force and where
+ * they come from. A broker describes itself only; the empty name is what was set for all brokers. A resource is described
+ * once, however often named.
+ */
+export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
+  api: describeConfigs,
+  async handle(request, context) {
+    const resources = new Map<string, RequestedResource>();
+    await mapInSlices(context, request.resources, (resource) =>
+      resources.set(`${resource.resourceType} ${resource.resourceName}`, resource),
+    );
+    const results = await mapInSlices(context, resources.values(), (resource) =>
+      resourceResponse(resource, request, context.broker),
+    );
+    return { throttleTimeMs: 0, results };
+  },
+};
+
+function resourceResponse(resource: RequestedResource, request: Request, broker: NodeContext): ResourceResponse {
+  const { resourceType, resourceName, configurationKeys } = resource;
+  const described = linesOf(resource, broker);
+  if (!described.ok) {
+    const { code, message } = described.error;
+    return { resourceType, resourceName, errorCode: errorCode(code), errorMessage: message, configs: [] };
+  }
+  const wanted = configurationKeys === null || configurationKeys.length === 0 ? undefined : new Set(configurationKeys);
+  const shown = described.value.filter(({ name }) => wanted === undefined || wanted.has(name));
+  return { resourceType, resourceName, errorCode: 0, configs: shown.map((line) => lineResponse(line, request)) };
+}
+
+function linesOf(
+  { resourceType, resourceName: name }: RequestedResource,
+  broker: NodeContext,
+): Result<readonly ConfigLine[]> {
+  const type = configurableType(resourceType);
+  if (!type.ok) return type;
+  const image = broker.image();
+  switch (type.value) {
+    case 'TOPIC':
+      return topicLines(name, broker);
+    case 'BROKER':
+      return brokerLines(name, broker);
+    case 'GROUP':
+      if (name === '') return failure('INVALID_REQUEST', 'the name of a group is not empty');
+      return success(groupConfigLines(image.config({ type: 'GROUP', name }), serverConfigLayers(image, broker.config)));
+    case 'CLIENT_METRICS':
+      if (name === '') return failure('INVALID_REQUEST', 'the name of a subscription is not empty');
+      return success(clientMetricsConfigLines(image.config({ type: 'CLIENT_METRICS', name })));
+    default:
+      return unreachable(type.value);
+  }
+}
+
+function topicLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
+  const image = broker.image();
+  if (image.topicByName(name) === undefined) {
+    const refusal = topicNameRefusal(name);
+    if (refusal !== undefined) return { ok: false, error: refusal };
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
+  }
+  return success(topicConfigLines(image.config({ type: 'TOPIC', name }), serverConfigLayers(image, broker.config)));
+}
+
+function brokerLines(name: string, broker: NodeContext): Result<readonly ConfigLine[]> {
+  const layers = serverConfigLayers(broker.image(), broker.config);
+  if (name === '') return success(clusterConfigLines(layers.cluster));
+  if (name === String(broker.nodeId)) return success(brokerConfigLines(layers));
+  return failure('INVALID_REQUEST', `this is broker ${broker.nodeId}, which cannot describe broker '${name}'`);
+}
+
+function lineResponse(line: ConfigLine, { includeSynonyms, includeDocumentation }: Request): LineResponse {
+  return {
+    name: line.name,
+    value: line.value ?? null,
+    readOnly: line.readOnly,
+    configSource: CONFIG_SOURCES[line.source],
+    isSensitive: line.sensitive,
+    synonyms: includeSynonyms
+      ? line.synonyms.map(({ name, value, source }) => ({ name, value: value ?? null, source: CONFIG_SOURCES[source] }))
+      : [],
+    configType: line.type === undefined ? UNKNOWN_TYPE : TYPE_NUMBERS[line.type],
+    documentation: includeDocumentation ? (line.doc ?? null) : null,
+  };
+}

@@ -1,0 +1,1 @@
+export { createControllerApiHandler } from '../create-controller-api-handler';

@@ -1,0 +1,126 @@
+import { ByteReader } from '@milena/bytes';
+import {
+  apiVersions,
+  includesVersion,
+  readRequestHeader,
+  type Api,
+  type Frame,
+  type RequestHeader,
+} from '@milena/kafka-protocol';
+import { Authorizer } from '@milena/security';
+import type { RequestHandler } from './request-handler';
+import type { ApiHandler, NodeRequestContext } from './api-handler';
+import { unknownVersionResponse } from './cluster/api-versions';
+import { CloseConnection } from './close-connection';
+import { guarded } from './permissions/guarded';
+import { createRequestMetrics } from './request-metrics';
+import { requestSpan } from './request-span';
+import { createSaslSessions } from './security/sasl-session';
+import { mapInSlices } from './map-in-slices';
+
+/** After decoding a request that exceeds both, the dispatcher yields to the event loop before it calls the handler. */
+const LARGE_REQUEST = { bytes: 16 * 1024, decodeMs: 10 };
+
+type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
+
+/** The part of a request's context that is the same for all requests. */
+type Shared = Omit<NodeRequestContext, OfConnection | 'clientId' | 'apiVersion' | 'trace'>;
+
+/**
+ * Dispatches Kafka requests to the API handlers. The promise rejects, and the connection is closed, when the bytes are
+ * malformed, when the API or its version is not among those advertised (the form of an answer would be a guess), and
+ * when a handler says so. An unknown version of ApiVersions is answered in the form of version 0 (KIP-511).
+ */
+export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>>(
+  apiHandlers: readonly ApiHandler<Api, NoInfer<Parts> & NodeRequestContext>[],
+  parts: Parts,
+): RequestHandler {
+  const handlers = new Map(apiHandlers.map((handler) => [handler.api.key, guarded(handler)]));
+  const { broker, ports, throttle } = parts;
+  const { meter, clock } = broker.platform;
+  const advertisedApis = apiHandlers.map(({ api: { key, versions } }) => ({
+    apiKey: key,
+    minVersion: versions.min,
+    maxVersion: versions.max,
+  }));
+  const shared = { ...parts, advertisedApis };
+  const measure = createRequestMetrics(meter);
+  const authorizer = new Authorizer(broker.config.server, (event) => ports.audit?.(event));
+  const sessionOf = createSaslSessions(broker, ports);
+
+  return async (frame, accepted, turn) => {
+    const sasl = sessionOf(accepted);
+    if (sasl?.expectsBareMessage === true)
+      return sasl.step(frame).then((step) => (step.ok ? [step.value.authBytes] : undefined));
+    const reader = new ByteReader(frame);
+    const header = readRequestHeader(reader);
+    const handler = handlers.get(header.apiKey);
+    if (handler === undefined || !includesVersion(handler.api.versions, header.apiVersion)) {
+      if (header.apiKey === apiVersions.key) return unknownVersionResponse(header.correlationId);
+      throw new CloseConnection(`api ${header.apiKey} version ${header.apiVersion} is not served`);
+    }
+    if (handler.overlaps !== true) await turn.comes();
+    const connection = sasl?.connectionFor(header.apiKey) ?? accepted;
+    const pause = throttle.before(handler.api, { connection, clientId: header.clientId });
+    if (pause !== undefined) await pause;
+    const startedMs = clock.monotonicMs();
+    const access = authorizer.access(broker.image(), connection, handler.api.name);
+    try {
+      return await carryOut<Parts>(handler, { header, reader }, shared, { connection, turn, access, sasl });
+    } finally {
+      measure(handler.api, header.apiVersion, clock.monotonicMs() - startedMs);
+    }
+  };
+}
+
+async function carryOut<Parts>(
+  handler: ApiHandler<Api, Parts & NodeRequestContext>,
+  { header, reader }: { readonly header: RequestHeader; readonly reader: ByteReader },
+  shared: NoInfer<Parts> & Shared,
+  { connection, turn, access, sasl }: Pick<NodeRequestContext, OfConnection>,
+): Promise<Frame | undefined> {
+  const { api } = handler;
+  const { broker, throttle } = shared;
+  const { clock, timers, tracer } = broker.platform;
+  const { apiVersion, clientId, correlationId } = header;
+  const beganMs = clock.monotonicMs();
+  const request = api.decodeRequest(reader, apiVersion);
+  const decodeMs = clock.monotonicMs() - beganMs;
+  if (reader.buffer.length > LARGE_REQUEST.bytes && decodeMs > LARGE_REQUEST.decodeMs)
+    await new Promise<void>((resolve) => timers.after(0, resolve));
+  const decodedMs = clock.monotonicMs();
+  const span = requestSpan(tracer, api, header, connection);
+  const context = {
+    ...shared,
+    connection,
+    access,
+    sasl,
+    clientId,
+    apiVersion,
+    turn,
+    trace: span?.context,
+  };
+  // Unauthenticated clients share one principal and can send any client id, so they would use up the quotas of others.
+  const isCounted = sasl?.isStranger !== true;
+  let problem: string | undefined;
+  try {
+    const isServed = apiVersion >= api.servedSince;
+    const answering = isServed ? handler.handle(request, context) : handler.refuseVersion?.(request);
+    const workMs = decodeMs + clock.monotonicMs() - decodedMs;
+    const response = await answering;
+    const requestBytes = reader.buffer.length;
+    const throttleTimeMs = isCounted
+      ? throttle.after(api, { connection, clientId, requestBytes, response, workMs })
+      : 0;
+    if (response === undefined) return undefined;
+    const body = throttleTimeMs > 0 ? { ...response, throttleTimeMs } : response;
+    const parts = api.encodeResponseInParts(apiVersion, correlationId, body);
+    if (parts === undefined) return api.encodeResponse(apiVersion, correlationId, body);
+    return (await mapInSlices(context, parts, (part) => part)).flat();
+  } catch (error) {
+    problem = error instanceof Error ? error.message : String(error);
+    throw error;
+  } finally {
+    span?.end(problem);
+  }
+}

@@ -1,0 +1,31 @@
+import type { BrokerContext } from './broker-context';
+import { ClientTelemetry } from './client-metrics/client-telemetry';
+import { ClientThrottle } from './client-quotas/client-throttle';
+import { DisconnectedMembers } from './groups/disconnected-members';
+import type { RequestHandler } from './request-handler';
+import { API_HANDLERS } from './api-handlers';
+import type { ApiPorts } from './api-ports';
+import { createApiDispatcher } from './create-api-dispatcher';
+import { FetchSessions } from './records/fetch-sessions';
+import { createTopicAutoCreation } from './topics/topic-auto-creation';
+
+/** Serves the Kafka APIs of a broker; `createApiDispatcher` says when a request closes its connection. */
+export function createApiHandler(broker: BrokerContext, ports: ApiPorts): RequestHandler {
+  const throttle = new ClientThrottle(broker);
+  return createApiDispatcher(API_HANDLERS, {
+    broker,
+    endpointType: 'broker',
+    ports,
+    throttle,
+    topicAutoCreation: createTopicAutoCreation(broker, throttle),
+    fetchSessions: new FetchSessions(
+      broker.platform,
+      broker.config.server.number('max.incremental.fetch.session.cache.slots'),
+    ),
+    disconnectedMembers: new DisconnectedMembers(
+      broker.platform.timers,
+      broker.config.server.number('group.disconnected.member.timeout.ms'),
+    ),
+    clientTelemetry: new ClientTelemetry(broker),
+  });
+}

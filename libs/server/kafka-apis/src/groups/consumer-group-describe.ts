@@ -1,0 +1,74 @@
+import type { Partitions } from '@milena/group-metadata';
+import type { ConsumerGroupDescription, DescribedConsumer } from '@milena/groups';
+import { consumerGroupDescribe, NO_AUTHORIZED_OPERATIONS, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { errorCode, errorInfo } from '@milena/model';
+import type { ApiHandler } from '../api-handler';
+import { mapInSlices } from '../map-in-slices';
+
+type GroupResponse = ResponseInputOf<typeof consumerGroupDescribe>['groups'][number];
+
+/** Kafka's numbers of the protocols that members speak (KIP-1099). */
+const CLASSIC_MEMBER = 0;
+const CONSUMER_MEMBER = 1;
+
+/** ConsumerGroupDescribe: state and members of groups of the KIP-848 protocol. A group is described once, however often named. */
+export const consumerGroupDescribeApi: ApiHandler<typeof consumerGroupDescribe> = {
+  api: consumerGroupDescribe,
+  async handle({ groupIds, includeAuthorizedOperations }, context) {
+    const { broker, access } = context;
+    const image = broker.image();
+    const operations = (groupId: string): number =>
+      includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
+    const groups = await mapInSlices(context, new Set(groupIds), async (groupId): Promise<GroupResponse> => {
+      if (groupId === '') return failed(groupId, 'INVALID_GROUP_ID');
+      const described = await broker.groups.describeConsumerGroup(groupId);
+      if (described.error !== 'NONE') return failed(groupId, described.error);
+      return { ...groupResponse(described, image), authorizedOperations: operations(groupId) };
+    });
+    return { groups };
+  },
+};
+
+function failed(groupId: string, error: ConsumerGroupDescription['error']): GroupResponse {
+  const nothing = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '', members: [] };
+  return { errorCode: errorCode(error), errorMessage: errorInfo(error).text, groupId, ...nothing };
+}
+
+function groupResponse(group: ConsumerGroupDescription, image: MetadataImage): GroupResponse {
+  const { groupId, state, epoch, assignmentEpoch, assignor, members } = group;
+  return {
+    errorCode: 0,
+    groupId,
+    groupState: state,
+    groupEpoch: epoch,
+    assignmentEpoch,
+    assignorName: assignor,
+    members: members.map((member) => memberResponse(member, image)),
+  };
+}
+
+function memberResponse(member: DescribedConsumer, image: MetadataImage): GroupResponse['members'][number] {
+  return {
+    memberId: member.memberId,
+    instanceId: member.instanceId ?? null,
+    rackId: member.rackId ?? null,
+    memberEpoch: member.epoch,
+    clientId: member.clientId,
+    clientHost: member.clientHost,
+    subscribedTopicNames: member.topicNames,
+    subscribedTopicRegex: member.topicPattern,
+    assignment: { topicPartitions: named(member.assigned, image) },
+    targetAssignment: { topicPartitions: named(member.target, image) },
+    memberType: member.classic === undefined ? CONSUMER_MEMBER : CLASSIC_MEMBER,
+  };
+}
+
+/** Partitions of topics that still exist. */
+function named(partitions: Partitions, image: MetadataImage) {
+  return [...partitions].flatMap(([topicId, ofTopic]) => {
+    const topicName = image.topicById(topicId)?.name;
+    const sorted = [...ofTopic].sort((left, right) => left - right);
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions: sorted }];
+  });
+}

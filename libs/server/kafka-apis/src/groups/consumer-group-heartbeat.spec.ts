@@ -1,0 +1,84 @@
+import type { ConsumerHeartbeatRequest, ConsumerHeartbeatResponse } from '@milena/groups';
+import { consumerGroupHeartbeat } from '@milena/kafka-protocol';
+import { errorCode } from '@milena/model';
+import { EVENTS, FakeBroker } from '../testing/fake-broker';
+
+const JOINED: ConsumerHeartbeatResponse = {
+  error: 'NONE',
+  memberId: 'm',
+  memberEpoch: 2,
+  heartbeatIntervalMs: 5_000,
+  assigned: new Map([[EVENTS.id, new Set([1, 0])]]),
+};
+const JOIN = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 9, subscribedTopicNames: ['t'] };
+
+function broker(response: ConsumerHeartbeatResponse, groupVersion = 1, config = {}) {
+  const fake = new FakeBroker(config);
+  fake.commit([{ type: 'FeatureLevelRecord', name: 'group.version', featureLevel: groupVersion }]);
+  const asked: ConsumerHeartbeatRequest[] = [];
+  fake.groups = {
+    consumerHeartbeat: (request) => {
+      asked.push(request);
+      return Promise.resolve(response);
+    },
+  };
+  return { fake, asked };
+}
+
+describe('ConsumerGroupHeartbeat', () => {
+  it('hands on what the member says anew, and tells it what it may read', async () => {
+    const { fake, asked } = broker(JOINED);
+    const topicPartitions = [{ topicId: EVENTS.id, partitions: [3] }];
+    expect(await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, topicPartitions })).toMatchObject({
+      errorCode: 0,
+      memberId: 'm',
+      memberEpoch: 2,
+      heartbeatIntervalMs: 5_000,
+      assignment: { topicPartitions: [{ topicId: EVENTS.id, partitions: [0, 1] }] },
+    });
+    await fake.answer(consumerGroupHeartbeat, 1, { groupId: 'g', memberId: 'm', memberEpoch: 2 });
+    const client = { clientId: expect.any(String), clientHost: expect.stringMatching(/^\//) };
+    expect(asked).toEqual([
+      {
+        ...{ groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 9, topicNames: ['t'] },
+        owned: new Map([[EVENTS.id, new Set([3])]]),
+        ...client,
+      },
+      { groupId: 'g', memberId: 'm', memberEpoch: 2, ...client },
+    ]);
+  });
+
+  it('passes the topic ACLs of the member to the coordinator', async () => {
+    const { fake, asked } = broker(JOINED, 1, { 'authorizer.class.name': 'any' });
+    const acl = { type: 'AccessControlEntryRecord', patternType: 'LITERAL', principal: 'User:*', host: '*' } as const;
+    fake.commit([
+      { ...acl, resourceType: 'GROUP', resourceName: 'g', operation: 'READ', permissionType: 'ALLOW' },
+      { ...acl, resourceType: 'TOPIC', resourceName: 't', operation: 'DESCRIBE', permissionType: 'ALLOW' },
+    ]);
+    await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, subscribedTopicRegex: '.*' });
+    expect(['t', 'salaries'].map((name) => asked[0]?.mayDescribe?.(name))).toEqual([true, false]);
+  });
+
+  it('says why somebody is no member', async () => {
+    const refused = { error: 'FENCED_MEMBER_EPOCH', message: 'why', memberId: '', memberEpoch: 0 } as const;
+    const { fake } = broker({ ...refused, heartbeatIntervalMs: 0 });
+    const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
+    expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: null });
+  });
+
+  it('has members choose their ids from version 1 on (KIP-1082)', async () => {
+    const { fake } = broker(JOINED);
+    const nameless = { ...JOIN, memberId: '' };
+    expect(await fake.answer(consumerGroupHeartbeat, 1, nameless)).toMatchObject({
+      errorCode: errorCode('INVALID_REQUEST'),
+    });
+    expect(await fake.answer(consumerGroupHeartbeat, 0, nameless)).toMatchObject({ errorCode: 0 });
+  });
+
+  it('is refused where the cluster has not agreed on the protocol', async () => {
+    const { fake, asked } = broker(JOINED, 0);
+    const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
+    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    expect(asked).toEqual([]);
+  });
+});

@@ -1,0 +1,77 @@
+import type { Partitions } from '@milena/group-metadata';
+import { consumerGroupHeartbeat, type RequestOf } from '@milena/kafka-protocol';
+import { errorCode, errorInfo, type Uuid } from '@milena/model';
+import type { ApiHandler } from '../api-handler';
+import { clientHost } from '../client-host';
+import { listedPartitions } from '../listed-partitions';
+import { isProtocolOn } from './group-protocol';
+
+type Request = RequestOf<typeof consumerGroupHeartbeat>;
+
+/** First version whose members choose their own ids (KIP-1082). */
+const OWN_IDS_SINCE = 1;
+const JOINS = 0;
+const LEAVES = -1;
+
+/** ConsumerGroupHeartbeat: a member of the KIP-848 protocol joins, is alive or leaves, and learns what it may read. */
+export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat> = {
+  api: consumerGroupHeartbeat,
+  async handle(request, { broker, access, apiVersion, clientId, connection, disconnectedMembers }) {
+    if (!isProtocolOn('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
+    if (request.memberId === '' && request.memberEpoch === JOINS && apiVersion >= OWN_IDS_SINCE) {
+      return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id is empty' };
+    }
+    const member = {
+      groupId: request.groupId,
+      clientId: clientId ?? '',
+      clientHost: clientHost(connection.remoteAddress),
+    };
+    disconnectedMembers.heard(request, connection);
+    const { error, message, memberId, memberEpoch, heartbeatIntervalMs, assigned } =
+      await broker.groups.consumerHeartbeat({
+        ...given(request),
+        ...member,
+        ...(access.isChecked && { mayDescribe: (topic: string) => access.may('DESCRIBE', 'TOPIC', topic) }),
+        memberId: request.memberId,
+        memberEpoch: request.memberEpoch,
+      });
+    if (request.memberEpoch === JOINS && request.instanceId === null && error === 'NONE') {
+      const goodbye = { ...member, memberId, memberEpoch: LEAVES };
+      disconnectedMembers.joined(goodbye, connection, () => broker.groups.consumerHeartbeat(goodbye));
+    }
+    return {
+      errorCode: errorCode(error),
+      errorMessage: error === 'NONE' ? null : (message ?? errorInfo(error).text),
+      memberId: memberId === '' ? null : memberId,
+      memberEpoch,
+      heartbeatIntervalMs,
+      assignment: assigned === undefined ? null : { topicPartitions: listedPartitions(assigned) },
+    };
+  },
+};
+
+/** What the member says anew; null and -1 stand for what is as before. */
+function given(request: Request) {
+  const { instanceId, rackId, rebalanceTimeoutMs, serverAssignor, topicPartitions } = request;
+  const { subscribedTopicNames: topicNames, subscribedTopicRegex: topicPattern } = request;
+  return {
+    ...(instanceId === null ? {} : { instanceId }),
+    ...(rackId === null ? {} : { rackId }),
+    ...(rebalanceTimeoutMs === -1 ? {} : { rebalanceTimeoutMs }),
+    ...(topicNames === null ? {} : { topicNames }),
+    ...(topicPattern === null ? {} : { topicPattern }),
+    ...(serverAssignor === null ? {} : { serverAssignor }),
+    ...(topicPartitions === null ? {} : { owned: ownedPartitions(topicPartitions) }),
+  };
+}
+
+function ownedPartitions(topics: NonNullable<Request['topicPartitions']>): Partitions {
+  const owned = new Map<Uuid, Set<number>>();
+  for (const { topicId, partitions } of topics) {
+    if (partitions.length === 0) continue;
+    const known = owned.get(topicId) ?? new Set<number>();
+    owned.set(topicId, known);
+    for (const partition of partitions) known.add(partition);
+  }
+  return owned;
+}

@@ -1,0 +1,76 @@
+import { findCoordinator, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, failure, isUuid, NO_NODE, success, type Result } from '@milena/model';
+import type { BrokerContext } from '../broker-context';
+import type { ApiHandler, RequestContext } from '../api-handler';
+import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
+import { mapInSlices } from '../map-in-slices';
+
+/** Kafka's numbers of what is coordinated. */
+const GROUP = 0;
+const TRANSACTION = 1;
+const SHARED_PARTITION = 2;
+/** First version that asks for coordinators of shared partitions (KIP-932). */
+const SHARES_SINCE = 6;
+/** First version with several keys. */
+const BATCHES_SINCE = 4;
+
+type Coordinator = Omit<ResponseInputOf<typeof findCoordinator>, 'coordinators' | 'throttleTimeMs'>;
+
+/** FindCoordinator: which broker keeps a group, a transactional id, or the state of a partition that a group shares. */
+export const findCoordinatorApi: ApiHandler<typeof findCoordinator> = {
+  api: findCoordinator,
+  async handle(request, context) {
+    const coordinators = await mapInSlices(context, requestedKeys(request, context.apiVersion), async (key) => {
+      const located = await locate(request.keyType, key, context);
+      return { key, ...answer(located) };
+    });
+    return context.apiVersion >= BATCHES_SINCE ? { coordinators } : { ...coordinators[0] };
+  },
+};
+
+function requestedKeys(
+  { key, coordinatorKeys }: RequestOf<typeof findCoordinator>,
+  version: number,
+): readonly string[] {
+  return version >= BATCHES_SINCE ? [...new Set(coordinatorKeys)] : [key];
+}
+
+async function locate(
+  keyType: number,
+  key: string,
+  { apiVersion, broker, connection }: RequestContext,
+): Promise<Result<ClientEndpoint>> {
+  const coordinators = coordinatorsOf(keyType, key, broker);
+  if (coordinators === undefined || (keyType === SHARED_PARTITION && apiVersion < SHARES_SINCE)) {
+    return failure('INVALID_REQUEST', `coordinators of type ${keyType} are not looked for by '${key}'`);
+  }
+  const located = await coordinators.locate(key);
+  if (!located.ok) return located;
+  const { nodeId } = located.value;
+  const registration = broker.image().broker(nodeId);
+  const endpoint = registration && clientEndpoint(registration, connection.listenerName);
+  return endpoint === undefined
+    ? failure('COORDINATOR_NOT_AVAILABLE', `broker ${nodeId} has no listener ${connection.listenerName}`)
+    : success(endpoint);
+}
+
+function coordinatorsOf(keyType: number, key: string, { groups, transactions, shares }: BrokerContext) {
+  if (keyType === GROUP) return groups;
+  if (keyType === TRANSACTION) return transactions;
+  return keyType === SHARED_PARTITION && isSharedPartition(key) ? shares.states : undefined;
+}
+
+/** `GROUP:TOPIC-ID:PARTITION`; the group may have colons in its name. */
+function isSharedPartition(key: string): boolean {
+  const [, topicId = ''] = /:([^:]+):\d{1,10}$/.exec(key) ?? [];
+  return isUuid(topicId);
+}
+
+function answer(result: Result<ClientEndpoint>): Required<Coordinator> {
+  if (!result.ok) {
+    const { code, message } = result.error;
+    return { errorCode: errorCode(code), errorMessage: message, nodeId: NO_NODE, host: '', port: -1 };
+  }
+  const { nodeId, host, port } = result.value;
+  return { errorCode: 0, errorMessage: null, nodeId, host, port };
+}

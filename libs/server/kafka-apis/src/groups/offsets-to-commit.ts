@@ -1,0 +1,37 @@
+import type { OffsetsToCommit, OffsetToCommit } from '@milena/groups';
+import type { offsetCommit, RequestOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import type { ErrorName } from '@milena/model';
+import { requestedPartition } from '../requested-topic';
+
+type RequestedTopic = RequestOf<typeof offsetCommit>['topics'][number];
+
+/** A topic of a request: what of it goes to the coordinator, and why the other partitions do not. */
+export interface RequestedOffsets {
+  readonly topic: RequestedTopic;
+  readonly known: OffsetsToCommit;
+  readonly refused: ReadonlyMap<number, ErrorName>;
+}
+
+/** Tells the partitions of a topic that exist from those that do not. */
+export function offsetsToCommit(topic: RequestedTopic, image: MetadataImage, isById: boolean): RequestedOffsets {
+  const naming = isById ? { topicId: topic.topicId } : { name: topic.name };
+  const refused = new Map<number, ErrorName>();
+  const partitions: OffsetToCommit[] = [];
+  let { name } = topic;
+  for (const partition of topic.partitions) {
+    const found = requestedPartition(image, naming, partition.partitionIndex);
+    if (!found.ok) {
+      refused.set(partition.partitionIndex, found.error.code);
+      continue;
+    }
+    name = found.value.name;
+    partitions.push({
+      partition: partition.partitionIndex,
+      offset: partition.committedOffset,
+      leaderEpoch: partition.committedLeaderEpoch,
+      metadata: partition.committedMetadata ?? '',
+    });
+  }
+  return { topic, known: { topic: name, partitions }, refused };
+}

@@ -1,0 +1,120 @@
+import { createTopicsRpc } from '@milena/cluster-protocol';
+import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from '@milena/groups';
+import { streamsGroupHeartbeat, streamsGroupTopologyDescriptionUpdate } from '@milena/kafka-protocol';
+import { errorCode } from '@milena/model';
+import { FakeBroker } from '../testing/fake-broker';
+
+const NO_TASKS = {
+  active: new Map<string, never>(),
+  standby: new Map<string, never>(),
+  warmup: new Map<string, never>(),
+};
+const ANSWER: StreamsHeartbeatResponse = {
+  ...{ error: 'NONE', memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointEpoch: 1 },
+  ...{ statuses: [], missingTopics: [] },
+};
+const SUBTOPOLOGY = {
+  ...{ subtopologyId: '0', sourceTopics: ['t'], sourceTopicRegex: [], stateChangelogTopics: [] },
+  ...{ repartitionSinkTopics: [], repartitionSourceTopics: [], copartitionGroups: [] },
+};
+const BEAT = { groupId: 'g', memberId: 'm', memberEpoch: 2, endpointInformationEpoch: 0 };
+const JOIN = { ...BEAT, memberEpoch: 0, rebalanceTimeoutMs: 9, topology: { epoch: 0, subtopologies: [SUBTOPOLOGY] } };
+
+function broker(response: Partial<StreamsHeartbeatResponse> = {}, streamsVersion = 1) {
+  const fake = new FakeBroker();
+  fake.commit([{ type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: streamsVersion }]);
+  const asked: StreamsHeartbeatRequest[] = [];
+  fake.groups = {
+    streamsHeartbeat: (request) => {
+      asked.push(request);
+      return Promise.resolve({ ...ANSWER, ...response });
+    },
+  };
+  return { fake, asked };
+}
+
+describe('StreamsGroupHeartbeat', () => {
+  it('hands on what the member says anew, and tells it its tasks and who answers for what', async () => {
+    const endpoint = { host: 'h', port: 80 };
+    const { fake, asked } = broker({
+      assigned: { ...NO_TASKS, active: new Map([['0', new Set([1, 0])]]) },
+      endpoints: [{ endpoint, active: [{ topic: 't', partitions: [0] }], standby: [] }],
+    });
+    const tasks = { activeTasks: [{ subtopologyId: '0', partitions: [3] }], standbyTasks: [], warmupTasks: [] };
+    const offsets = { taskOffsets: [{ subtopologyId: '0', partition: 3, offset: 7 }] };
+    const answer = await fake.answer(streamsGroupHeartbeat, 1, { ...BEAT, ...tasks, ...offsets });
+    expect(answer).toMatchObject({
+      ...{ errorCode: 0, memberId: 'm', memberEpoch: 2, heartbeatIntervalMs: 5_000, endpointInformationEpoch: 1 },
+      activeTasks: [{ subtopologyId: '0', partitions: [0, 1] }],
+      standbyTasks: [],
+      partitionsByUserEndpoint: [{ userEndpoint: endpoint, activePartitions: [{ topic: 't', partitions: [0] }] }],
+    });
+    expect(asked).toMatchObject([
+      {
+        ...{ groupId: 'g', memberId: 'm', memberEpoch: 2, endpointEpoch: 0, knowsClientTagStatus: true },
+        owned: { ...NO_TASKS, active: new Map([['0', new Set([3])]]) },
+        taskOffsets: new Map([['0', new Map([[3, 7]])]]),
+      },
+    ]);
+    expect(asked[0]).not.toHaveProperty('topology');
+  });
+
+  it('begins to create missing topics, once, and tells why that failed before', async () => {
+    const topic = { name: 'kept', partitions: 2, replicationFactor: 0, topicConfigs: [{ key: 'a', value: 'b' }] };
+    const statuses = [{ code: 'MISSING_INTERNAL_TOPICS', detail: 'missing' }] as const;
+    const { fake } = broker({ missingTopics: [topic], statuses });
+    fake.onController = () => {
+      const refused = {
+        name: 'kept',
+        result: { ok: false, error: { code: 'POLICY_VIOLATION', message: 'no' } },
+      } as const;
+      const response = createTopicsRpc.encodeResponse({
+        metadataOffset: fake.image.provenance.offset,
+        topics: [refused],
+      });
+      return { ok: true, value: response };
+    };
+    const first = await fake.answer(streamsGroupHeartbeat, 1, JOIN);
+    expect(first.status).toEqual([{ statusCode: 3, statusDetail: 'missing' }]);
+    const [call] = fake.controllerCalls;
+    expect(createTopicsRpc.decodeRequest(call?.request ?? Buffer.alloc(0)).topics).toMatchObject([
+      { name: 'kept', partitions: 2, replicationFactor: -1, configs: [{ name: 'a', value: 'b' }] },
+    ]);
+    const second = await fake.answer(streamsGroupHeartbeat, 1, BEAT);
+    expect(second.status?.[0]?.statusDetail).toBe('missing; Creation failed: kept (no).');
+    const third = await fake.answer(streamsGroupHeartbeat, 1, BEAT);
+    expect(third.status?.[0]?.statusDetail).toContain('Creation failed');
+  });
+
+  it('refuses topics that no application may have', async () => {
+    const { fake, asked } = broker();
+    for (const name of ['__consumer_offsets', 'a b']) {
+      const topology = { epoch: 0, subtopologies: [{ ...SUBTOPOLOGY, repartitionSinkTopics: [name] }] };
+      const answer = await fake.answer(streamsGroupHeartbeat, 1, { ...JOIN, topology });
+      expect(answer.errorCode).toBe(errorCode('STREAMS_INVALID_TOPOLOGY'));
+    }
+    expect(asked).toEqual([]);
+  });
+
+  it('says why somebody is no member', async () => {
+    const { fake } = broker({ error: 'FENCED_MEMBER_EPOCH', message: 'why' });
+    const answer = await fake.answer(streamsGroupHeartbeat, 0, BEAT);
+    expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: '' });
+  });
+
+  it('is refused where the cluster has not agreed on the protocol', async () => {
+    const { fake, asked } = broker({}, 0);
+    const answer = await fake.answer(streamsGroupHeartbeat, 1, JOIN);
+    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+    expect(asked).toEqual([]);
+  });
+});
+
+describe('StreamsGroupTopologyDescriptionUpdate', () => {
+  it('finds nobody who keeps descriptions', async () => {
+    const topologyDescription = { subtopologies: [], globalStores: [] };
+    const request = { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription };
+    const answer = await new FakeBroker().answer(streamsGroupTopologyDescriptionUpdate, 0, request);
+    expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
+  });
+});

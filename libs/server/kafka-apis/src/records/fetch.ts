@@ -1,0 +1,165 @@
+import { bytesNow, MalformedInput } from '@milena/bytes';
+import { fetch, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { errorCode, failure, offset, success, type ErrorName, type Result } from '@milena/model';
+import { batchesOf } from '@milena/record-batch';
+import type { FetchEntry, FetchOutcome, Isolation } from '@milena/replica-manager';
+import type { ApiHandler, RequestContext } from '../api-handler';
+import { OFFSET_MAX } from '../offset-range';
+import { isolationOf } from './isolation-level';
+import { LeaderHints } from './leader-hints';
+import { requestedPartition } from '../requested-topic';
+
+type FetchRequest = RequestOf<typeof fetch>;
+type FetchTopic = FetchRequest['topics'][number];
+type FetchPartition = FetchTopic['partitions'][number];
+type FetchResponse = ResponseInputOf<typeof fetch>;
+type PartitionResponse = FetchResponse['responses'][number]['partitions'][number];
+/** Aborted transactions are null for whoever reads uncommitted records. */
+type Outcome = Omit<FetchOutcome, 'topicPartition' | 'topicId' | 'abortedTransactions'> &
+  Partial<Pick<FetchOutcome, 'topicPartition'>> & {
+    readonly abortedTransactions: FetchOutcome['abortedTransactions'] | null;
+  };
+
+/** First version that names topics by id. */
+const TOPIC_IDS_SINCE = 13;
+/** First version whose clients can read zstd (KIP-110). */
+const ZSTD_SINCE = 10;
+/** What is sent to older ones is looked at, and must be read for it. */
+const LOOKED_AT_BYTES_MAX = 1024 * 1024;
+const NO_RECORDS = Buffer.alloc(0);
+
+/**
+ * Fetch for consumers, in sessions (KIP-227) or without; replicas of this broker's partitions fetch over gRPC. `records` is
+ * never null, which librdkafka could not read (KAFKA-18646).
+ */
+export const fetchApi: ApiHandler<typeof fetch> = {
+  api: fetch,
+  async handle(request, context) {
+    const refuse = (error: ErrorName): FetchResponse => ({ errorCode: errorCode(error), responses: [] });
+    if (request.replicaId >= 0 || (request.replicaState?.replicaId ?? -1) >= 0) return refuse('INVALID_REQUEST');
+    const isolation = isolationOf(request.isolationLevel);
+    if (!isolation.ok) return refuse(isolation.error.code);
+    const found = context.fetchSessions.of(request, context.apiVersion >= TOPIC_IDS_SINCE);
+    if (!found.ok) return refuse(found.error.code);
+    const session = found.value;
+    if (session === undefined) return answerInFull(request, isolation.value, context);
+    const { id, epoch } = session;
+    const full = await answerInFull({ ...request, topics: session.topics() }, isolation.value, context);
+    // Its client has gone on by another connection, and will not hear this.
+    if (session.epoch !== epoch) return refuse('INVALID_FETCH_SESSION_EPOCH');
+    return { ...full, sessionId: id, responses: session.tell(full.responses) };
+  },
+};
+
+async function answerInFull(
+  request: FetchRequest,
+  isolation: Isolation,
+  { broker, apiVersion, connection, access }: RequestContext,
+): Promise<FetchResponse> {
+  const image = broker.image();
+  const entries = request.topics.flatMap((topic) => {
+    const name = apiVersion >= TOPIC_IDS_SINCE ? image.topicById(topic.topicId)?.name : topic.topic;
+    const denial = name === undefined ? undefined : access.denial('READ', 'TOPIC', name);
+    return topic.partitions.map((partition) =>
+      denial ? failure(denial, 'not allowed') : fetchEntry(topic, partition, image, apiVersion),
+    );
+  });
+  const readable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
+  const maxBytes = Math.min(
+    Math.max(0, request.maxBytes),
+    broker.config.server.number('fetch.max.bytes'),
+    apiVersion < ZSTD_SINCE ? LOOKED_AT_BYTES_MAX : Infinity,
+  );
+  const isAnsweredAtOnce = readable.length < entries.length;
+  const read = await new Promise<readonly FetchOutcome[]>((resolve) =>
+    broker.replicaManager.fetch(
+      {
+        maxWaitMs: isAnsweredAtOnce ? 0 : Math.max(0, request.maxWaitMs),
+        minBytes: Math.min(Math.max(0, request.minBytes), maxBytes),
+        maxBytes,
+        isolation,
+        entries: readable,
+      },
+      resolve,
+    ),
+  );
+  let next = 0;
+  const outcomes = entries.map((entry) => {
+    if (!entry.ok) return refused(entry);
+    const outcome = readOutcome(read[next++], apiVersion);
+    return isolation === 'committed' ? outcome : { ...outcome, abortedTransactions: null };
+  });
+  return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
+}
+
+function fetchEntry(
+  topic: FetchTopic,
+  partition: FetchPartition,
+  image: MetadataImage,
+  version: number,
+): Result<FetchEntry> {
+  const naming = version >= TOPIC_IDS_SINCE ? { topicId: topic.topicId } : { name: topic.topic };
+  const found = requestedPartition(image, naming, partition.partition);
+  if (!found.ok) return found;
+  if (partition.fetchOffset < 0) return failure('OFFSET_OUT_OF_RANGE', `offset ${partition.fetchOffset}`);
+  const { name, id } = found.value;
+  return success({
+    topicPartition: { topic: name, partition: partition.partition },
+    topicId: id,
+    fetchOffset: offset(Math.min(partition.fetchOffset, OFFSET_MAX)),
+    currentLeaderEpoch: partition.currentLeaderEpoch,
+    lastFetchedEpoch: partition.lastFetchedEpoch,
+    maxBytes: Math.max(0, partition.partitionMaxBytes),
+  });
+}
+
+function refused({ error }: ReturnType<typeof failure>): Outcome {
+  return {
+    error: error.code,
+    highWatermark: -1,
+    lastStableOffset: -1,
+    logStartOffset: -1,
+    abortedTransactions: [],
+    records: NO_RECORDS,
+  };
+}
+
+function readOutcome(outcome: FetchOutcome | undefined, version: number): Outcome {
+  if (outcome === undefined) return refused(failure('UNKNOWN_SERVER_ERROR', 'no outcome'));
+  if (version >= ZSTD_SINCE || !holdsZstd(bytesNow(outcome.records))) return outcome;
+  return refused(failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd needs fetch version ${ZSTD_SINCE}`));
+}
+
+function holdsZstd(records: Buffer): boolean {
+  try {
+    for (const { header } of batchesOf(records)) if (header.compression === 'zstd') return true;
+  } catch (error) {
+    // The last batch of an answer may be cut off.
+    if (!(error instanceof MalformedInput)) throw error;
+  }
+  return false;
+}
+
+function response(request: FetchRequest, outcomes: readonly Outcome[], hints: LeaderHints): FetchResponse {
+  let next = 0;
+  const responses = request.topics.map(({ topic, topicId, partitions }) => ({
+    topic,
+    topicId,
+    partitions: partitions.map(({ partition }): PartitionResponse => {
+      const outcome = outcomes[next++] ?? refused(failure('UNKNOWN_SERVER_ERROR', 'no outcome'));
+      return {
+        partitionIndex: partition,
+        errorCode: errorCode(outcome.error),
+        highWatermark: outcome.highWatermark,
+        lastStableOffset: outcome.lastStableOffset,
+        logStartOffset: outcome.logStartOffset,
+        divergingEpoch: outcome.divergingEpoch ?? null,
+        currentLeader: hints.for(outcome),
+        abortedTransactions: outcome.abortedTransactions,
+        records: outcome.records,
+      };
+    }),
+  }));
+  return { responses, nodeEndpoints: hints.endpoints() };
+}

@@ -1,0 +1,123 @@
+import { listOffsets, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { errorCode, failure, success, type ErrorName, type Result } from '@milena/model';
+import type { OffsetAnswer, OffsetQuery, OffsetSpec } from '@milena/replica-manager';
+import type { ApiHandler } from '../api-handler';
+import { isolationOf } from './isolation-level';
+import { requestedPartition } from '../requested-topic';
+import { mapInSlices } from '../map-in-slices';
+
+type ListOffsetsRequest = RequestOf<typeof listOffsets>;
+type Topic = ListOffsetsRequest['topics'][number];
+type Partition = Topic['partitions'][number];
+type PartitionResponse = ResponseInputOf<typeof listOffsets>['topics'][number]['partitions'][number];
+
+/**
+ * Timestamps below zero ask for a place in the log, each from some version on. Nothing is kept in tiered storage here:
+ * the earliest local offset is the earliest one, and there is no tiered offset to name.
+ */
+const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly spec: OffsetSpec | 'none' }> = new Map(
+  [
+    [-1, { since: 1, spec: 'latest' }],
+    [-2, { since: 1, spec: 'earliest' }],
+    [-3, { since: 7, spec: 'max-timestamp' }],
+    [-4, { since: 8, spec: 'earliest' }],
+    [-5, { since: 9, spec: 'none' }],
+    [-6, { since: 11, spec: 'none' }],
+  ],
+);
+
+/** First version whose clients know OFFSET_NOT_AVAILABLE (KIP-207); earlier ones try again after LEADER_NOT_AVAILABLE. */
+const OFFSET_NOT_AVAILABLE_SINCE = 5;
+
+/** ListOffsets: the first offset at or after a timestamp, or one of the special places. */
+export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
+  api: listOffsets,
+  async handle(request, context) {
+    const { broker, apiVersion } = context;
+    const image = broker.image();
+    const isolation = isolationOf(request.isolationLevel);
+    const answerOf = (query: OffsetQuery) =>
+      new Promise<OffsetAnswer | undefined>((resolve) =>
+        broker.replicaManager.listOffsets([query], ([answer]) => resolve(answer)),
+      );
+    const topics = await mapInSlices(context, eachOnce(request.topics), async ({ name, partitions }) => {
+      const answers = await mapInSlices(
+        context,
+        partitions,
+        async ([partitionIndex, partition]): Promise<PartitionResponse> => {
+          if (partition === 'repeated') return refused(partitionIndex, 'INVALID_REQUEST');
+          if (!isolation.ok) return refused(partitionIndex, isolation.error.code);
+          const asked = question(name, partition, image, apiVersion, isolation.value);
+          if (!asked.ok) return refused(partitionIndex, asked.error.code);
+          return answered(partitionIndex, partition.timestamp, await answerOf(asked.value), apiVersion);
+        },
+      );
+      return { name, partitions: answers };
+    });
+    return { topics };
+  },
+};
+
+interface AskedTopic {
+  readonly name: string;
+  readonly partitions: ReadonlyMap<number, Partition | 'repeated'>;
+}
+
+/** Each partition once: of one that is named again nobody knows which question counts. */
+function eachOnce(topics: readonly Topic[]): readonly AskedTopic[] {
+  const asked = new Map<string, Map<number, Partition | 'repeated'>>();
+  for (const { name, partitions } of topics) {
+    const known = asked.get(name) ?? new Map<number, Partition | 'repeated'>();
+    asked.set(name, known);
+    for (const partition of partitions) {
+      const { partitionIndex } = partition;
+      known.set(partitionIndex, known.has(partitionIndex) ? 'repeated' : partition);
+    }
+  }
+  return [...asked].map(([name, partitions]) => ({ name, partitions }));
+}
+
+function question(
+  topic: string,
+  partition: Partition,
+  image: MetadataImage,
+  version: number,
+  isolation: OffsetQuery['isolation'],
+): Result<OffsetQuery> {
+  const { partitionIndex, timestamp, currentLeaderEpoch } = partition;
+  const special = SPECIAL_TIMESTAMPS.get(timestamp);
+  if (timestamp < 0 && (special === undefined || version < special.since)) {
+    return failure('UNSUPPORTED_VERSION', `timestamp ${timestamp} is not known in version ${version}`);
+  }
+  const found = requestedPartition(image, { name: topic }, partitionIndex);
+  if (!found.ok) return found;
+  // Asked all the same where there is nothing to name, so that leader and epoch are checked.
+  const spec = special === undefined ? timestamp : special.spec === 'none' ? 'latest' : special.spec;
+  return success({
+    topicPartition: { topic: found.value.name, partition: partitionIndex },
+    topicId: found.value.id,
+    spec,
+    currentLeaderEpoch,
+    isolation,
+  });
+}
+
+function refused(partitionIndex: number, error: ErrorName): PartitionResponse {
+  return { partitionIndex, errorCode: errorCode(error) };
+}
+
+function answered(
+  partitionIndex: number,
+  asked: number,
+  answer: OffsetAnswer | undefined,
+  version: number,
+): PartitionResponse {
+  if (answer === undefined) return refused(partitionIndex, 'UNKNOWN_SERVER_ERROR');
+  if (answer.error === 'NONE' && SPECIAL_TIMESTAMPS.get(asked)?.spec === 'none')
+    return { partitionIndex, errorCode: 0 };
+  const { timestamp, offset, leaderEpoch } = answer;
+  const isUnknown = answer.error === 'OFFSET_NOT_AVAILABLE' && version < OFFSET_NOT_AVAILABLE_SINCE;
+  const error = isUnknown ? 'LEADER_NOT_AVAILABLE' : answer.error;
+  return { partitionIndex, errorCode: errorCode(error), timestamp, offset, leaderEpoch };
+}

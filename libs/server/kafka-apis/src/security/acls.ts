@@ -1,0 +1,85 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { alterAclsRpc } from '@milena/cluster-protocol';
+import type { AlterAclsRequest } from '@milena/controller';
+import { createAcls, deleteAcls, describeAcls } from '@milena/kafka-protocol';
+import {
+  isAclFilter,
+  matchesAcl,
+  numberedAcl,
+  parseAcl,
+  type Acl,
+  type AclFilter,
+  type NumberedAcl,
+} from '@milena/metadata';
+import { failure, success, type Result } from '@milena/model';
+import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
+import { errorFields } from '../error-fields';
+import { mapInSlices } from '../map-in-slices';
+
+/** What Kafka's brokers answer without `authorizer.class.name`: there are no ACLs, and none can be made. */
+const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
+/** The requests have no timeout of their own; this is Kafka's default. */
+const TIMEOUT_MS = 30_000;
+
+const valuesOf = <Value>(results: readonly Result<Value>[]): Value[] =>
+  results.flatMap((each) => (each.ok ? [each.value] : []));
+
+function checked(filter: AclFilter, { access }: NodeRequestContext): Result<AclFilter> {
+  if (!access.isChecked) return DISABLED;
+  return isAclFilter(filter)
+    ? success(filter)
+    : failure('INVALID_REQUEST', 'the filter has a number that means nothing');
+}
+
+async function alter(
+  context: NodeRequestContext,
+  change: Pick<AlterAclsRequest, 'creations' | 'deletions'>,
+): Promise<Result<readonly Acl[]>> {
+  if (change.creations.length + change.deletions.length === 0) return success([]);
+  const answer = await changeMetadata(context, alterAclsRpc, {
+    ...change,
+    principal: context.connection.principal,
+    timeoutMs: TIMEOUT_MS,
+  });
+  return answer.ok ? answer.value.deleted : answer;
+}
+
+/** DescribeAcls: from the asked broker's own image. */
+export const describeAclsApi: NodeApiHandler<typeof describeAcls> = {
+  api: describeAcls,
+  handle(request, context) {
+    const filter = checked(request, context);
+    const resources = new Map<string, NumberedAcl & { acls: NumberedAcl[] }>();
+    for (const acl of filter.ok ? context.broker.image().acls.values() : []) {
+      if (!matchesAcl(request, acl)) continue;
+      const [key, numbered] = [`${acl.resourceType} ${acl.patternType} ${acl.resourceName}`, numberedAcl(acl)];
+      if (resources.get(key)?.acls.push(numbered) === undefined) resources.set(key, { ...numbered, acls: [numbered] });
+    }
+    return { throttleTimeMs: 0, ...errorFields(filter), resources: [...resources.values()] };
+  },
+};
+
+/** CreateAcls: those that are well formed are made together by the active controller. */
+export const createAclsApi: NodeApiHandler<typeof createAcls> = {
+  api: createAcls,
+  async handle({ creations }, context) {
+    const parsed = creations.map((creation) => (context.access.isChecked ? parseAcl(creation) : DISABLED));
+    const outcome = await alter(context, { creations: valuesOf(parsed), deletions: [] });
+    return { throttleTimeMs: 0, results: parsed.map((acl) => errorFields(acl.ok ? outcome : acl)) };
+  },
+};
+
+/** DeleteAcls: likewise. An ACL is told with every filter that means it. */
+export const deleteAclsApi: NodeApiHandler<typeof deleteAcls> = {
+  api: deleteAcls,
+  async handle(request, context) {
+    const filters = request.filters.map((filter) => checked(filter, context));
+    const deleted = await alter(context, { creations: [], deletions: valuesOf(filters) });
+    const filterResults = await mapInSlices(context, filters, (filter) => {
+      const meant = filter.ok && deleted.ok ? deleted.value.filter((acl) => matchesAcl(filter.value, acl)) : [];
+      const outcome = errorFields(filter.ok ? deleted : filter);
+      return { ...outcome, matchingAcls: meant.map((acl) => ({ ...outcome, ...numberedAcl(acl) })) };
+    });
+    return { throttleTimeMs: 0, filterResults };
+  },
+};

@@ -1,0 +1,63 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { alterUserScramCredentialsRpc } from '@milena/cluster-protocol';
+import { alterUserScramCredentials, type RequestOf } from '@milena/kafka-protocol';
+import { failure, type Result } from '@milena/model';
+import type { NodeApiHandler } from '../api-handler';
+import { errorFields } from '../error-fields';
+import { scramMechanism } from './scram-mechanism';
+import { mapInSlices } from '../map-in-slices';
+
+type Request = RequestOf<typeof alterUserScramCredentials>;
+
+/** The request has no timeout of its own; this is Kafka's default for requests. */
+const TIMEOUT_MS = 30_000;
+
+/**
+ * AlterUserScramCredentials: decided by the active controller. The salted password would do in place of the password, so it
+ * ends here: what goes on only proves to know it.
+ */
+export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramCredentials> = {
+  api: alterUserScramCredentials,
+  async handle(request, context) {
+    const refused = refusedUsers(request);
+    const { principal } = context.connection;
+    const { deriveScramKeys } = context.ports;
+    const deletions = request.deletions.flatMap(({ name: user, mechanism: number }) => {
+      const mechanism = scramMechanism(number);
+      return mechanism === undefined || refused.has(user) ? [] : [{ user, mechanism }];
+    });
+    const derived = await mapInSlices(
+      context,
+      request.upsertions,
+      ({ name: user, mechanism: number, saltedPassword, ...rest }) => {
+        const mechanism = scramMechanism(number);
+        if (mechanism === undefined || refused.has(user)) return [];
+        return [{ user, mechanism, ...rest, ...deriveScramKeys(mechanism, saltedPassword) }];
+      },
+    );
+    const upsertions = derived.flat();
+    const change = { principal, deletions, upsertions, timeoutMs: TIMEOUT_MS };
+    const outcomes = new Map(refused);
+    const asked = [...deletions, ...upsertions];
+    if (asked.length > 0) {
+      const answer = await changeMetadata(context, alterUserScramCredentialsRpc, change);
+      if (answer.ok) for (const { user, result } of answer.value.users) outcomes.set(user, result);
+      else for (const { user } of asked) outcomes.set(user, answer);
+    }
+    return { throttleTimeMs: 0, results: [...outcomes].map(([user, result]) => ({ user, ...errorFields(result) })) };
+  },
+};
+
+/** Users for whom something is named that no credential can be made of. */
+function refusedUsers({ deletions, upsertions }: Request): ReadonlyMap<string, Result<null>> {
+  const refused = new Map<string, Result<null>>();
+  for (const { name, saltedPassword } of upsertions) {
+    if (saltedPassword.length === 0) refused.set(name, failure('UNACCEPTABLE_CREDENTIAL', 'there is no password'));
+  }
+  for (const { name, mechanism } of [...deletions, ...upsertions]) {
+    if (scramMechanism(mechanism) !== undefined) continue;
+    const why = failure('UNSUPPORTED_SASL_MECHANISM', `there is no SCRAM mechanism ${mechanism}`);
+    refused.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'a user has a name') : why);
+  }
+  return refused;
+}

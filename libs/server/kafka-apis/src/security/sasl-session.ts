@@ -1,0 +1,104 @@
+import { apiVersions, saslAuthenticate, saslHandshake } from '@milena/kafka-protocol';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
+import type { Proven } from '@milena/security';
+import type { BrokerContext } from '../broker-context';
+import type { ClientConnection } from '../client-connection';
+import type { ApiPorts, SaslLogins } from '../api-ports';
+import { CloseConnection } from '../close-connection';
+
+const BEFORE_LOGIN: readonly number[] = [apiVersions.key, saslHandshake.key, saslAuthenticate.key];
+
+/** Who a connection of a listener with SASL has logged in as, and for how long (KIP-152, KIP-368). One failure ends it. */
+export class SaslSession {
+  #mechanism = '';
+  #exchange: ReturnType<SaslLogins['begin']> | undefined;
+  #isBare = false;
+  #known: ClientConnection | undefined;
+  #endsAtMs = Infinity;
+  #hasFailed = false;
+
+  constructor(
+    readonly logins: SaslLogins,
+    private readonly connection: ClientConnection,
+    private readonly broker: Pick<BrokerContext, 'platform' | 'image'>,
+  ) {}
+
+  /** After a handshake of version 0 the messages of the mechanism come without any header. */
+  get expectsBareMessage(): boolean {
+    return this.#isBare && this.#exchange !== undefined;
+  }
+
+  /** Whether no login has succeeded yet. */
+  get isStranger(): boolean {
+    return this.#known === undefined;
+  }
+
+  /** The connection with its principal; throws CloseConnection when a request of this API may not come now. */
+  connectionFor(apiKey: number): ClientConnection {
+    if (this.#hasFailed) throw new CloseConnection('its login has failed');
+    if (BEFORE_LOGIN.includes(apiKey)) return this.#known ?? this.connection;
+    if (this.#known === undefined || this.#exchange !== undefined)
+      throw new CloseConnection('this listener wants a login by SASL first');
+    if (this.broker.platform.clock.monotonicMs() > this.#endsAtMs) throw new CloseConnection('its login has expired');
+    return this.#known;
+  }
+
+  handshake(mechanism: string, version: number): Result<void> {
+    if (this.#exchange !== undefined) return this.#fail('ILLEGAL_SASL_STATE', 'a login is under way');
+    if (!this.logins.mechanisms.includes(mechanism))
+      return this.#fail('UNSUPPORTED_SASL_MECHANISM', 'no such mechanism');
+    this.#mechanism = mechanism;
+    this.#isBare = version === 0;
+    this.#exchange = this.logins.begin(mechanism, { ...this.connection, image: () => this.broker.image() });
+    return success(undefined);
+  }
+
+  /** The answer to a message; with the last, how long the login counts, or 0. */
+  async step(message: Buffer): Promise<Result<{ readonly authBytes: Buffer; readonly sessionLifetimeMs: number }>> {
+    if (this.#exchange === undefined) return this.#fail('ILLEGAL_SASL_STATE', 'a login begins with SaslHandshake');
+    const step = await this.#exchange(message.toString());
+    // Clients give up on a login that has failed, and come again when the connection ends.
+    if ('refusal' in step && step.isBusy) throw new CloseConnection(step.refusal);
+    if ('refusal' in step) return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.refusal}`);
+    const lifetime = step.proven === undefined ? success(0) : this.#logIn(step.proven);
+    return lifetime.ok ? success({ authBytes: Buffer.from(step.reply), sessionLifetimeMs: lifetime.value }) : lifetime;
+  }
+
+  #logIn({ user, expiresAtMs = Infinity }: Proven): Result<number> {
+    const principal = `User:${user}`;
+    if ((this.#known?.principal ?? principal) !== principal)
+      return this.#fail('SASL_AUTHENTICATION_FAILED', 'Authentication failed: a connection keeps its user');
+    const { clock } = this.broker.platform;
+    const sessionMs = this.logins.sessionMs(this.#mechanism);
+    const lifetimeMs = Math.min(
+      sessionMs > 0 ? sessionMs : Infinity,
+      Math.max(1, Math.floor(expiresAtMs - clock.wallMs())),
+    );
+    this.#endsAtMs = clock.monotonicMs() + lifetimeMs;
+    this.#known ??= { ...this.connection, principal };
+    this.#exchange = undefined;
+    this.connection.admit?.();
+    return success(lifetimeMs < Infinity ? lifetimeMs : 0);
+  }
+
+  #fail(code: Exclude<ErrorName, 'NONE'>, message: string): Result<never> {
+    this.#hasFailed = true;
+    this.#exchange = undefined;
+    this.connection.dismiss?.();
+    return failure(code, message);
+  }
+}
+
+/** Gives the session of a connection; undefined on a listener without SASL. */
+export function createSaslSessions(broker: Pick<BrokerContext, 'platform' | 'image'>, ports: ApiPorts) {
+  const byListener = new Map<string, SaslLogins | undefined>();
+  const sessions = new WeakMap<ClientConnection, SaslSession>();
+  return (connection: ClientConnection): SaslSession | undefined => {
+    const { listenerName } = connection;
+    if (!byListener.has(listenerName)) byListener.set(listenerName, ports.logins?.(listenerName));
+    const logins = byListener.get(listenerName);
+    if (logins === undefined) return undefined;
+    if (!sessions.has(connection)) sessions.set(connection, new SaslSession(logins, connection, broker));
+    return sessions.get(connection);
+  };
+}

@@ -1,0 +1,59 @@
+import type { NamedPartitions } from '@milena/group-metadata';
+import { describeShareGroupOffsets, type RequestOf } from '@milena/kafka-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { ZERO_UUID } from '@milena/model';
+
+import type { ApiHandler, RequestContext } from '../api-handler';
+import { isSharingOn } from './is-sharing-on';
+import { errorWithText } from './sharer-request';
+import { mapInSlices } from '../map-in-slices';
+
+type Group = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
+
+const NOT_BEGUN = { startOffset: -1, leaderEpoch: 0, lag: -1 };
+
+/** DescribeShareGroupOffsets: where share groups are in the partitions they read; without topics in all of them. A repeated group is described once. */
+export const describeShareGroupOffsetsApi: ApiHandler<typeof describeShareGroupOffsets> = {
+  api: describeShareGroupOffsets,
+  async handle({ groups }, context) {
+    const distinct = new Map(groups.map((group) => [group.groupId, group]));
+    return { groups: await mapInSlices(context, distinct.values(), (group) => describeGroup(group, context)) };
+  },
+};
+
+async function describeGroup({ groupId, topics }: Group, context: RequestContext) {
+  const { broker } = context;
+  const failed = (error: Parameters<typeof errorWithText>[0]) => ({ groupId, topics: [], ...errorWithText(error) });
+  if (!isSharingOn(broker)) return failed('UNSUPPORTED_VERSION');
+  const { error, states } = await broker.groups.describeShareGroup(groupId);
+  if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return failed(error);
+  const asked = topics ?? allOf(states.initialized);
+  const image = broker.image();
+  const described = await mapInSlices(context, asked, async ({ topicName, partitions }) => {
+    const topicId = topicIdOf(image, topicName);
+    const offsets = await mapInSlices(context, partitions, async (partition) => {
+      const isKept = states.initialized.get(topicId)?.partitions.has(partition) === true;
+      const offset = isKept ? await broker.shares.offsets.describe({ groupId, topicId, partition }) : undefined;
+      const where = offset?.ok === true ? offset.value : NOT_BEGUN;
+      return {
+        partitionIndex: partition,
+        ...where,
+        ...errorWithText(offset?.ok === false ? offset.error.code : 'NONE'),
+      };
+    });
+    return { topicName, topicId, partitions: offsets };
+  });
+  return { groupId, topics: described, ...errorWithText('NONE') };
+}
+
+function allOf(initialized: NamedPartitions) {
+  return [...initialized.values()].map(({ name, partitions }) => ({
+    topicName: name,
+    partitions: [...partitions].sort((left, right) => left - right),
+  }));
+}
+
+/** Id of a topic, zeros for none. */
+export function topicIdOf(image: MetadataImage, name: string) {
+  return image.topicByName(name)?.id ?? ZERO_UUID;
+}

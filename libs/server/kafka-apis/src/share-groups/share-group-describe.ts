@@ -1,0 +1,62 @@
+import { missingShareGroup, type ShareGroupDescription } from '@milena/groups';
+import { NO_AUTHORIZED_OPERATIONS, shareGroupDescribe, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, errorInfo } from '@milena/model';
+import type { ApiHandler } from '../api-handler';
+import { listedPartitions } from '../listed-partitions';
+import { isSharingOn } from './is-sharing-on';
+import { mapInSlices } from '../map-in-slices';
+
+type GroupResponse = ResponseInputOf<typeof shareGroupDescribe>['groups'][number];
+
+/** The only way in which partitions of share groups are given out. */
+const ASSIGNOR = 'simple';
+
+/** ShareGroupDescribe: state and members of share groups. A group is described once, however often named. */
+export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
+  api: shareGroupDescribe,
+  async handle({ groupIds, includeAuthorizedOperations }, context) {
+    const { broker, access } = context;
+    const image = broker.image();
+    const topicName = (topicId: string): string | undefined => image.topicById(topicId)?.name;
+    const operations = (groupId: string): number =>
+      includeAuthorizedOperations ? access.operationBits('GROUP', groupId) : NO_AUTHORIZED_OPERATIONS;
+    const groups = await mapInSlices(context, new Set(groupIds), async (groupId) => {
+      const described = !isSharingOn(broker)
+        ? missingShareGroup(groupId, 'UNSUPPORTED_VERSION')
+        : groupId === ''
+          ? missingShareGroup(groupId, 'INVALID_GROUP_ID')
+          : await broker.groups.describeShareGroup(groupId);
+      return { ...groupResponse(described, topicName), authorizedOperations: operations(groupId) };
+    });
+    return { groups };
+  },
+};
+
+function groupResponse(
+  { error, groupId, state, epoch, assignmentEpoch, members }: ShareGroupDescription,
+  topicName: (topicId: string) => string | undefined,
+): GroupResponse {
+  const isThere = error === 'NONE';
+  return {
+    errorCode: errorCode(error),
+    errorMessage: isThere ? null : errorInfo(error).text,
+    groupId,
+    groupState: isThere ? state : '',
+    groupEpoch: epoch,
+    assignmentEpoch,
+    assignorName: isThere ? ASSIGNOR : '',
+    members: members.map(({ assigned, rackId, topicNames, epoch: memberEpoch, ...member }) => ({
+      ...member,
+      rackId: rackId ?? null,
+      memberEpoch,
+      subscribedTopicNames: topicNames,
+      assignment: {
+        // Topics that are gone have no name any more.
+        topicPartitions: listedPartitions(assigned).flatMap((listed) => {
+          const name = topicName(listed.topicId);
+          return name === undefined ? [] : [{ ...listed, topicName: name }];
+        }),
+      },
+    })),
+  };
+}

@@ -1,0 +1,355 @@
+import { DEFAULT_BROKER_LIMITS, LostBrokers } from '@milena/broker-lifecycle';
+import { resolveServerConfig, type ServerConfig } from '@milena/config-schema';
+import { joinFrame, type Api, type RequestInputOf, type ResponseOf } from '@milena/kafka-protocol';
+import {
+  createDelta,
+  emptyImage,
+  type BrokerListener,
+  type MetadataDelta,
+  type MetadataImage,
+  type MetadataRecord,
+} from '@milena/metadata';
+import {
+  failure,
+  offset,
+  producerId,
+  success,
+  uuidFromBytes,
+  type Offset,
+  type Result,
+  type Uuid,
+} from '@milena/model';
+import { noMeter, noTracer, ONLY_TURN, type UnaryOutcome } from '@milena/platform';
+import {
+  createMemoryDisk,
+  createMemoryStateStores,
+  createRecordingLogger,
+  createSeededRandom,
+  createVirtualTime,
+  memoryCompressor,
+} from '@milena/platform/testing';
+import type {
+  AppendOutcome,
+  AppendRequest,
+  DirectoryState,
+  EpochEndAnswer,
+  EpochEndQuery,
+  FetchOutcome,
+  FetchRequest,
+  OffsetAnswer,
+  OffsetQuery,
+  RecordDeletion,
+} from '@milena/replica-manager';
+import type { BrokerContext } from '../broker-context';
+import type { ClientConnection } from '../client-connection';
+import type { ApiPorts } from '../api-ports';
+import { createApiHandler } from '../create-api-handler';
+import { fakeGroups } from './fake-groups';
+import { fakeShares } from './fake-shares';
+import { fakeTransactions } from './fake-transactions';
+
+/** A uuid that ends in `last`. */
+export function testUuid(last: number): Uuid {
+  return uuidFromBytes(Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, last]));
+}
+
+/** Topic of the fake cluster: partition 0 led by broker 1, 1 by broker 2, 2 by nobody. */
+export const EVENTS = { name: 'events', id: testUuid(1) };
+/** Topic of the fake cluster with one partition led by broker 1. */
+export const AUDIT = { name: 'audit', id: testUuid(2) };
+
+/** The connection that every request comes in on. */
+export const CLIENT: ClientConnection = {
+  id: 1,
+  listenerName: 'PLAINTEXT',
+  remoteAddress: '127.0.0.1:5000',
+  principal: 'User:alice',
+  closed: new AbortController().signal,
+};
+
+function listenersOf(brokerId: number): readonly BrokerListener[] {
+  const host = `host${brokerId}`;
+  return [
+    { name: 'PLAINTEXT', host, port: 9092, securityProtocol: 'PLAINTEXT' },
+    { name: 'INTERNAL', host, port: 9094, securityProtocol: 'PLAINTEXT' },
+  ];
+}
+
+/** Records that register a broker with a client and a peer listener. */
+export function registration(brokerId: number, fenced = false): MetadataRecord {
+  return {
+    type: 'RegisterBrokerRecord',
+    brokerId,
+    incarnationId: testUuid(100 + brokerId),
+    listeners: listenersOf(brokerId),
+    features: [{ name: 'kraft.version', minLevel: 0, maxLevel: 1 }],
+    rack: `rack${brokerId}`,
+    fenced,
+    inControlledShutdown: false,
+    logDirectories: [testUuid(200 + brokerId)],
+  };
+}
+
+/** Records that create a topic whose partitions are led by `leaders`, in epoch 5. */
+export function topicRecords({ name, id }: { name: string; id: Uuid }, leaders: readonly number[]): MetadataRecord[] {
+  return [
+    { type: 'TopicRecord', name, topicId: id },
+    ...leaders.map((leader, partitionId): MetadataRecord => {
+      return {
+        type: 'PartitionRecord',
+        topicId: id,
+        partitionId,
+        replicas: [1, 2, 3],
+        isr: leader === -1 ? [3] : [leader],
+        addingReplicas: [],
+        removingReplicas: [],
+        leader,
+        leaderEpoch: 5,
+        partitionEpoch: 0,
+        leaderRecoveryState: 'RECOVERED',
+        directories: [testUuid(201), testUuid(202), testUuid(203)],
+      };
+    }),
+  ];
+}
+
+function replayed(image: MetadataImage, records: readonly MetadataRecord[]): MetadataDelta {
+  const delta = createDelta(image);
+  let next: number = image.provenance.offset + 1;
+  for (const record of records) delta.replay(record, offset(next++), 1);
+  return delta;
+}
+
+/** What an AppendOutcome looks like when all went well. */
+export function appended({ topicPartition }: AppendRequest['entries'][number], baseOffset = 0): AppendOutcome {
+  return { topicPartition, error: 'NONE', baseOffset, appendTimestamp: -1, logStartOffset: 0 };
+}
+
+/** What a FetchOutcome looks like when `records` were read. */
+export function fetched({ topicPartition }: FetchRequest['entries'][number], records = Buffer.alloc(0)): FetchOutcome {
+  const offsets = { highWatermark: 7, lastStableOffset: 6, logStartOffset: 0 };
+  return { topicPartition, error: 'NONE', ...offsets, abortedTransactions: [], records };
+}
+
+function serverConfig(config: Readonly<Record<string, string>>): ServerConfig {
+  const keys = { 'process.roles': 'broker', 'node.id': '1', 'controller.listener.names': 'CONTROLLER', ...config };
+  const entries = Object.entries(keys).map(([key, text]) => {
+    return { key, text, origin: { source: 'file' as const, place: 'spec' } };
+  });
+  const resolved = resolveServerConfig(entries);
+  if (!resolved.ok) throw new Error(JSON.stringify(resolved.problems));
+  return resolved.config;
+}
+
+/**
+ * Broker 1 of a cluster of three (3 is fenced) behind its real dispatch: `ask` encodes a request, has it handled and
+ * decodes the answer. What the log and the controller answer is set by the spec through the public fields.
+ */
+export class FakeBroker {
+  readonly appends: AppendRequest[] = [];
+  readonly fetches: FetchRequest[] = [];
+  readonly offsetQueries: OffsetQuery[] = [];
+  readonly epochQueries: EpochEndQuery[] = [];
+  readonly deletions: RecordDeletion[] = [];
+  readonly controllerCalls: { readonly method: string; readonly request: Uint8Array; readonly timeoutMs: number }[] =
+    [];
+  readonly logger = createRecordingLogger();
+  onAppend: (request: AppendRequest) => readonly AppendOutcome[] = ({ entries }) =>
+    entries.map((entry) => appended(entry));
+  onFetch: (request: FetchRequest) => readonly FetchOutcome[] = ({ entries }) => entries.map((entry) => fetched(entry));
+  onListOffsets: (query: OffsetQuery) => Omit<OffsetAnswer, 'topicPartition'> = () => {
+    return { error: 'NONE', timestamp: -1, offset: 42, leaderEpoch: 5 };
+  };
+  onEpochEnd: (query: EpochEndQuery) => Omit<EpochEndAnswer, 'topicPartition'> = () => {
+    return { error: 'NONE', leaderEpoch: 4, endOffset: 9 };
+  };
+  onProducers: BrokerContext['replicaManager']['producers'] = () => success([]);
+  onController: (method: string, request: Uint8Array) => UnaryOutcome = () => {
+    return { ok: false, error: { reason: 'refused', message: 'nobody listens' } };
+  };
+  /** What the leader of the metadata log answers. */
+  onQuorum: (method: string, request: Uint8Array) => Result<Uint8Array> = () =>
+    failure('LEADER_NOT_AVAILABLE', 'nobody');
+  logDirectories: readonly DirectoryState[] = [];
+  /** What becomes of replicas that are to be in another log directory. */
+  onPlaced: BrokerContext['logDirectories']['place'] = () => 'LOG_DIR_NOT_FOUND';
+  /** What the group coordinators answer. */
+  groups: Partial<BrokerContext['groups']> = {};
+  /** What the transaction coordinators answer. */
+  transactions: Partial<BrokerContext['transactions']> = {};
+  /** What share groups answer; deletions of groups go on to the coordinators. */
+  shares: Partial<BrokerContext['shares']> = {};
+  nextProducerId: BrokerContext['producerIds']['next'] = () => Promise.resolve(success(producerId(1000)));
+  image: MetadataImage = replayed(emptyImage, [
+    registration(1),
+    registration(2),
+    registration(3, true),
+    ...topicRecords(EVENTS, [1, 2, -1]),
+    ...topicRecords(AUDIT, [1]),
+  ]).apply();
+  /** Offsets of the metadata log that handlers waited for. */
+  readonly awaited: number[] = [];
+  readonly #time = createVirtualTime();
+  readonly #lostBrokers = new LostBrokers(this.#time.clock);
+  /** What the handlers were given. */
+  readonly context: BrokerContext;
+  #connection = CLIENT;
+  readonly #handle: ReturnType<typeof createApiHandler>;
+  #correlationId = 0;
+
+  constructor(config: Readonly<Record<string, string>> = {}, ports: Partial<ApiPorts> = {}) {
+    this.context = this.#context(config);
+    this.#handle = createApiHandler(this.context, {
+      ...ports,
+      deriveScramKeys: (mechanism, saltedPassword) => ({
+        storedKey: Buffer.from(`${mechanism} stored ${saltedPassword.toString()}`),
+        serverKey: Buffer.from(`${mechanism} server ${saltedPassword.toString()}`),
+      }),
+    });
+  }
+
+  /** Wall clock of the broker; it stands still but for `passTime`. */
+  get nowMs(): number {
+    return this.#time.clock.wallMs();
+  }
+
+  /** Lets time go by, with all that is due in it. */
+  async passTime(ms: number): Promise<void> {
+    await this.#time.advance(ms);
+  }
+
+  /** Sends a request; the decoded response, or undefined when none was sent. Rejects when the connection was closed. */
+  async ask<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
+    const correlationId = ++this.#correlationId;
+    const frame = api.encodeRequest({ apiVersion: version, correlationId, clientId: 'spec' }, request as never);
+    const answer = await this.askBytes(frame);
+    if (answer === undefined) return undefined;
+    const decoded = api.decodeResponse(version, answer);
+    expect(decoded.correlationId).toBe(correlationId);
+    return decoded.body as ResponseOf<A>;
+  }
+
+  /** The same for a request that must be answered. */
+  async answer<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
+    const response = await this.ask(api, version, request);
+    if (response === undefined) throw new Error('no response');
+    return response;
+  }
+
+  /** Sends a frame as it is. Its bytes are used for something else as soon as it is answered, as by a listener. */
+  async askBytes(frame: Buffer, turn = ONLY_TURN): Promise<Buffer | undefined> {
+    const answer = await this.#handle(frame, this.#connection, turn);
+    frame.fill(0xff);
+    return answer === undefined ? undefined : joinFrame(answer);
+  }
+
+  /** What is asked from now on comes over another connection. */
+  connectAnew(): void {
+    this.#connection = { ...CLIENT };
+  }
+
+  /** Writes records to the metadata log, seen at once; the offset of the last one. */
+  commit(records: readonly MetadataRecord[]): Offset {
+    const delta = replayed(this.image, records);
+    this.image = delta.apply();
+    this.#lostBrokers.apply(delta, this.image);
+    return this.image.provenance.offset;
+  }
+
+  #context(config: Readonly<Record<string, string>>): BrokerContext {
+    const { clock, timers } = this.#time;
+    const random = createSeededRandom(1);
+    const groups = (): BrokerContext['groups'] => fakeGroups(this.groups);
+    const transactions = (): BrokerContext['transactions'] => fakeTransactions(this.transactions);
+    const shares = (): BrokerContext['shares'] => fakeShares(this.shares);
+    return {
+      nodeId: 1,
+      clusterId: testUuid(50),
+      config: {
+        nodeId: 1,
+        clusterId: testUuid(50),
+        listeners: listenersOf(1),
+        interBrokerListenerName: 'INTERNAL',
+        server: serverConfig(config),
+        limits: DEFAULT_BROKER_LIMITS,
+      },
+      platform: {
+        clock,
+        timers,
+        random,
+        disk: createMemoryDisk({ random }),
+        stateStores: createMemoryStateStores(),
+        compressor: memoryCompressor,
+        logger: this.logger,
+        tracer: noTracer,
+        meter: noMeter,
+      },
+      replicaManager: this.#replicaManager(),
+      replicaLogs: { list: () => [], find: () => undefined },
+      logDirectories: {
+        describe: () => this.logDirectories,
+        place: (topicPartition, path) => this.onPlaced(topicPartition, path),
+      },
+      producerIds: { next: () => this.nextProducerId() },
+      lostBrokers: this.#lostBrokers,
+      get groups() {
+        return groups();
+      },
+      get transactions() {
+        return transactions();
+      },
+      get shares() {
+        return shares();
+      },
+      controllerChannel: {
+        unary: (method, request, timeoutMs) => {
+          this.controllerCalls.push({ method, request, timeoutMs });
+          return Promise.resolve(this.onController(method, request));
+        },
+        close() {},
+      },
+      quorum: {
+        ask: (rpc, request) => {
+          const answer = this.onQuorum(rpc.method, rpc.encodeRequest(request));
+          return Promise.resolve(answer.ok ? success(rpc.decodeResponse(answer.value)) : answer);
+        },
+        close() {},
+      },
+      image: () => this.image,
+      waitForMetadata: (awaited) => {
+        this.awaited.push(awaited);
+        return Promise.resolve(this.image.provenance.offset >= awaited);
+      },
+    };
+  }
+
+  #replicaManager(): BrokerContext['replicaManager'] {
+    return {
+      append: (request, respond) => {
+        const entries = request.entries.map((entry) => ({ ...entry, batches: Buffer.from(entry.batches) }));
+        this.appends.push({ ...request, entries });
+        respond(this.onAppend(request));
+      },
+      fetch: (request, respond) => {
+        this.fetches.push(request);
+        respond(this.onFetch(request));
+      },
+      writeMarkers: () => {
+        throw new Error('nobody writes markers here');
+      },
+      deleteRecords: (deletions) => {
+        this.deletions.push(...deletions);
+        return deletions.map(({ topicPartition }) => ({ topicPartition, error: 'NONE', lowWatermark: 5 }));
+      },
+      listOffsets: (queries, respond) => {
+        this.offsetQueries.push(...queries);
+        respond(queries.map((query) => ({ topicPartition: query.topicPartition, ...this.onListOffsets(query) })));
+      },
+      producers: (topicPartition) => this.onProducers(topicPartition),
+      endOffsetForEpoch: (queries) => {
+        this.epochQueries.push(...queries);
+        return queries.map((query) => ({ topicPartition: query.topicPartition, ...this.onEpochEnd(query) }));
+      },
+    };
+  }
+}

@@ -1,0 +1,33 @@
+import type { GroupCoordinators } from '@milena/group-coordinator';
+
+/** Group coordinators of which a spec scripts what it needs; anything else that is asked fails the spec. */
+export function fakeGroups(scripted: Partial<GroupCoordinators> = {}): GroupCoordinators {
+  const unscripted = (name: string) => (): never => {
+    throw new Error(`the spec has no answer for groups.${name}`);
+  };
+  return {
+    partitionFor: unscripted('partitionFor'),
+    locate: unscripted('locate'),
+    consumerHeartbeat: unscripted('consumerHeartbeat'),
+    shareHeartbeat: unscripted('shareHeartbeat'),
+    describeShareGroup: unscripted('describeShareGroup'),
+    shareStatesKept: unscripted('shareStatesKept'),
+    shareTopicsForgotten: unscripted('shareTopicsForgotten'),
+    streamsHeartbeat: unscripted('streamsHeartbeat'),
+    joinGroup: unscripted('joinGroup'),
+    syncGroup: unscripted('syncGroup'),
+    heartbeat: unscripted('heartbeat'),
+    leaveGroup: unscripted('leaveGroup'),
+    commitOffsets: unscripted('commitOffsets'),
+    fetchOffsets: unscripted('fetchOffsets'),
+    describeGroup: unscripted('describeGroup'),
+    describeConsumerGroup: unscripted('describeConsumerGroup'),
+    describeStreamsGroup: unscripted('describeStreamsGroup'),
+    listGroups: unscripted('listGroups'),
+    deleteGroups: unscripted('deleteGroups'),
+    deleteOffsets: unscripted('deleteOffsets'),
+    commitTransactionOffsets: unscripted('commitTransactionOffsets'),
+    endTransaction: unscripted('endTransaction'),
+    ...scripted,
+  };
+}

@@ -1,0 +1,25 @@
+import type { BrokerShares } from '@milena/share-coordinator';
+
+/** Share groups of which a spec scripts what it needs; anything else that is asked fails the spec. */
+export function fakeShares(scripted: Partial<BrokerShares> = {}): BrokerShares {
+  const unscripted = (name: string) => (): never => {
+    throw new Error(`the spec has no answer for shares.${name}`);
+  };
+  const keeper = {
+    initialize: unscripted('states.initialize'),
+    read: unscripted('states.read'),
+    write: unscripted('states.write'),
+    delete: unscripted('states.delete'),
+  };
+  return {
+    groups: { heartbeat: unscripted('groups.heartbeat'), deleteGroups: unscripted('groups.deleteGroups') },
+    offsets: {
+      describe: unscripted('offsets.describe'),
+      alter: unscripted('offsets.alter'),
+      forget: unscripted('offsets.forget'),
+    },
+    members: { fetch: unscripted('members.fetch'), acknowledge: unscripted('members.acknowledge') },
+    states: { locate: unscripted('states.locate'), here: keeper, anywhere: keeper },
+    ...scripted,
+  };
+}

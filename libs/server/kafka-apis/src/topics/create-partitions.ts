@@ -1,0 +1,58 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { createPartitionsRpc } from '@milena/cluster-protocol';
+import { MAX_NEW_PARTITIONS } from '@milena/controller';
+import { createPartitions, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, failure, success, type Result } from '@milena/model';
+import type { ApiHandler, RequestContext } from '../api-handler';
+
+type RequestedTopic = RequestOf<typeof createPartitions>['topics'][number];
+type TopicResponse = ResponseInputOf<typeof createPartitions>['results'][number];
+
+/** The first version whose clients are refused when they change too much (KIP-599). */
+const QUOTA_REFUSED_SINCE = 3;
+
+/** CreatePartitions: decided by the active controller; the answer comes when this broker's own image has the partitions. */
+export const createPartitionsApi: ApiHandler<typeof createPartitions> = {
+  api: createPartitions,
+  async handle({ topics, validateOnly, timeoutMs }, context) {
+    if (topics.length > MAX_NEW_PARTITIONS) {
+      const refused = failure('POLICY_VIOLATION', `more than ${MAX_NEW_PARTITIONS} topics in one request`);
+      return { throttleTimeMs: 0, results: topics.map(({ name }) => topicResponse(name, refused)) };
+    }
+    const refusals: TopicResponse[] = [];
+    const admitted = topics.filter((topic) => {
+      const result = withinQuota(topic, context);
+      if (!result.ok) refusals.push(topicResponse(topic.name, result));
+      return result.ok;
+    });
+    if (admitted.length === 0) return { throttleTimeMs: 0, results: refusals };
+    const { principal } = context.connection;
+    const wanted = admitted.map(({ name, count, assignments }) => ({
+      name,
+      count,
+      assignments: assignments?.map(({ brokerIds }) => brokerIds),
+    }));
+    const answer = await changeMetadata(context, createPartitionsRpc, {
+      principal,
+      topics: wanted,
+      validateOnly,
+      timeoutMs,
+    });
+    const outcomes = answer.ok ? answer.value.topics : admitted.map(({ name }) => ({ name, result: answer }));
+    return {
+      throttleTimeMs: 0,
+      results: [...refusals, ...outcomes.map(({ name, result }) => topicResponse(name, result))],
+    };
+  },
+};
+
+function withinQuota({ name, count }: RequestedTopic, context: RequestContext): Result<null | void> {
+  const more = count - (context.broker.image().topicByName(name)?.partitionCount ?? count);
+  if (more <= 0) return success(null);
+  return context.throttle.mutate(context, more, context.apiVersion >= QUOTA_REFUSED_SINCE);
+}
+
+function topicResponse(name: string, result: Result<unknown>): TopicResponse {
+  if (result.ok) return { name, errorCode: 0 };
+  return { name, errorCode: errorCode(result.error.code), errorMessage: result.error.message };
+}

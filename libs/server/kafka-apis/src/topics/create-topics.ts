@@ -1,0 +1,88 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { createTopicsRpc } from '@milena/cluster-protocol';
+import { MAX_NEW_PARTITIONS, type CreatedTopic } from '@milena/controller';
+import { createTopics, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { isInternalTopic } from '@milena/metadata';
+import { errorCode, ZERO_UUID, type Failure } from '@milena/model';
+import type { ApiHandler, RequestContext } from '../api-handler';
+
+type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
+type TopicResponse = ResponseInputOf<typeof createTopics>['topics'][number];
+
+/** The first version whose clients are refused when they change too much (KIP-599). */
+const QUOTA_REFUSED_SINCE = 6;
+
+const INTERNAL: Failure = {
+  code: 'INVALID_REQUEST',
+  message: 'internal topics are created by brokers when they need them',
+};
+
+/** CreateTopics: decided by the active controller; the answer comes when this broker's own image has the topics. */
+export const createTopicsApi: ApiHandler<typeof createTopics> = {
+  api: createTopics,
+  async handle({ topics, validateOnly, timeoutMs }, context) {
+    if (topics.length > MAX_NEW_PARTITIONS) {
+      const message = `${topics.length} topics in one request are more than ${MAX_NEW_PARTITIONS}`;
+      const error = { code: 'POLICY_VIOLATION', message } as const;
+      return { topics: topics.map(({ name }) => refused(name, error)) };
+    }
+    const { principal } = context.connection;
+    const refusals: TopicResponse[] = [];
+    const wanted: ReturnType<typeof creatable>[] = [];
+    for (const topic of topics) {
+      const error = isInternalTopic(topic.name) ? INTERNAL : overQuota(topic, context);
+      if (error === undefined) wanted.push(creatable(topic));
+      else refusals.push(refused(topic.name, error));
+    }
+    if (wanted.length === 0) return { topics: refusals };
+    const request = { principal, topics: wanted, validateOnly, timeoutMs };
+    const answer = await changeMetadata(context, createTopicsRpc, request);
+    if (!answer.ok) return { topics: [...refusals, ...wanted.map(({ name }) => refused(name, answer.error))] };
+    const outcomes = answer.value.topics.map(({ name, result }) =>
+      result.ok ? created(name, result.value) : refused(name, result.error),
+    );
+    return { topics: [...refusals, ...outcomes] };
+  },
+};
+
+function overQuota({ numPartitions, assignments }: RequestedTopic, context: RequestContext): Failure | undefined {
+  const asked = numPartitions > 0 ? numPartitions : context.broker.config.server.number('num.partitions');
+  const partitions = assignments.length > 0 ? assignments.length : asked;
+  const admitted = context.throttle.mutate(context, partitions, context.apiVersion >= QUOTA_REFUSED_SINCE);
+  return admitted.ok ? undefined : admitted.error;
+}
+
+function creatable({ name, numPartitions, replicationFactor, assignments, configs }: RequestedTopic) {
+  return {
+    name,
+    partitions: numPartitions,
+    replicationFactor,
+    assignments: assignments.map(({ partitionIndex, brokerIds }) => ({
+      partition: partitionIndex,
+      brokerIds,
+    })),
+    configs: configs.map((config) => ({ name: config.name, value: config.value ?? undefined })),
+  };
+}
+
+function created(name: string, topic: CreatedTopic): TopicResponse {
+  return {
+    name,
+    topicId: topic.topicId ?? ZERO_UUID,
+    errorCode: 0,
+    errorMessage: null,
+    numPartitions: topic.partitions,
+    replicationFactor: topic.replicationFactor,
+    configs: topic.configs.map((line) => ({
+      name: line.name,
+      value: line.value ?? null,
+      readOnly: line.readOnly,
+      configSource: line.source,
+      isSensitive: line.sensitive,
+    })),
+  };
+}
+
+function refused(name: string, { code, message }: Failure): TopicResponse {
+  return { name, errorCode: errorCode(code), errorMessage: message, configs: [] };
+}

@@ -1,0 +1,58 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { deleteTopicsRpc } from '@milena/cluster-protocol';
+import type { DeletedTopic, TopicReference } from '@milena/controller';
+import { deleteTopics, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, success, ZERO_UUID, type Result } from '@milena/model';
+import type { ApiHandler, RequestContext } from '../api-handler';
+
+type TopicResponse = ResponseInputOf<typeof deleteTopics>['responses'][number];
+
+/** The first version whose clients are refused when they change too much (KIP-599). */
+const QUOTA_REFUSED_SINCE = 5;
+
+/** DeleteTopics: decided by the active controller; the answer comes when the topics are gone from this broker's image. */
+export const deleteTopicsApi: ApiHandler<typeof deleteTopics> = {
+  api: deleteTopics,
+  async handle(request, context) {
+    const refusals: DeletedTopic[] = [];
+    const topics: TopicReference[] = [];
+    for (const topic of references(request, context.apiVersion)) {
+      const admitted = withinQuota(topic, context);
+      if (admitted.ok) topics.push(topic);
+      else refusals.push({ ...topic, result: admitted });
+    }
+    const respond = (outcomes: readonly DeletedTopic[]) => ({
+      responses: [...refusals, ...outcomes].map((outcome) => topicResponse(outcome, context.apiVersion)),
+    });
+    if (topics.length === 0) return respond([]);
+    const { principal } = context.connection;
+    const { timeoutMs } = request;
+    const answer = await changeMetadata(context, deleteTopicsRpc, { principal, topics, timeoutMs });
+    return respond(answer.ok ? answer.value.topics : topics.map((topic) => ({ ...topic, result: answer })));
+  },
+};
+
+function withinQuota({ name, topicId }: TopicReference, context: RequestContext): Result<void> {
+  const image = context.broker.image();
+  const topic = topicId === undefined ? image.topicByName(name ?? '') : image.topicById(topicId);
+  if (topic === undefined) return success(undefined);
+  return context.throttle.mutate(context, topic.partitionCount, context.apiVersion >= QUOTA_REFUSED_SINCE);
+}
+
+/** Version 6 names topics by name or by id, earlier ones by name. */
+function references(request: RequestOf<typeof deleteTopics>, version: number): readonly TopicReference[] {
+  if (version < 6) return request.topicNames.map((name) => ({ name }));
+  return request.topics.map(({ name, topicId }) => ({
+    ...(name === null ? {} : { name }),
+    ...(topicId === ZERO_UUID ? {} : { topicId }),
+  }));
+}
+
+function topicResponse({ name, topicId, result }: DeletedTopic, version: number): TopicResponse {
+  return {
+    name: name ?? (version < 6 ? '' : null),
+    topicId: topicId ?? ZERO_UUID,
+    errorCode: result.ok ? 0 : errorCode(result.error.code),
+    errorMessage: result.ok ? null : result.error.message,
+  };
+}

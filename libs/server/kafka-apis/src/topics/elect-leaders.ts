@@ -1,0 +1,44 @@
+import { changeMetadata } from '@milena/broker-lifecycle';
+import { electLeadersRpc } from '@milena/cluster-protocol';
+import type { ElectionType } from '@milena/controller';
+import { electLeaders } from '@milena/kafka-protocol';
+import { errorCode, failure } from '@milena/model';
+import type { NodeApiHandler } from '../api-handler';
+import { errorFields } from '../error-fields';
+
+/** By Kafka's numbers. */
+const ELECTION_TYPES: readonly ElectionType[] = ['PREFERRED', 'UNCLEAN'];
+
+/** ElectLeaders: held by the active controller; answered when this broker's own image has the new leaders. */
+export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
+  api: electLeaders,
+  async handle({ electionType: type, topicPartitions, timeoutMs }, context) {
+    const electionType = ELECTION_TYPES[type];
+    const answer =
+      electionType === undefined
+        ? failure('INVALID_REQUEST', `election type ${type} is not known`)
+        : await changeMetadata(context, electLeadersRpc, {
+            principal: context.connection.principal,
+            electionType,
+            topics: topicPartitions?.map(({ topic, partitions }) => ({ name: topic, partitions })),
+            validateOnly: false,
+            timeoutMs,
+          });
+    if (answer.ok) {
+      const replicaElectionResults = answer.value.topics.map(({ name, partitions }) => ({
+        topic: name,
+        partitionResult: partitions.map(({ partition, result }) => ({
+          partitionId: partition,
+          ...errorFields(result),
+        })),
+      }));
+      return { throttleTimeMs: 0, errorCode: 0, replicaElectionResults };
+    }
+    // Version 0 has no field for an error of the whole request.
+    const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
+      topic,
+      partitionResult: partitions.map((partitionId) => ({ partitionId, ...errorFields(answer) })),
+    }));
+    return { throttleTimeMs: 0, errorCode: errorCode(answer.error.code), replicaElectionResults };
+  },
+};

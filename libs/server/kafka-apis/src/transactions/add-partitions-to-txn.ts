@@ -1,0 +1,68 @@
+import { addPartitionsToTxn, type RequestOf, type ResponseInputOf } from '@milena/kafka-protocol';
+import { errorCode, producerId, type ErrorName } from '@milena/model';
+import type { BrokerContext } from '../broker-context';
+import type { ApiHandler } from '../api-handler';
+import { requestedPartition } from '../requested-topic';
+import { producerError } from './producer-errors';
+
+type Request = RequestOf<typeof addPartitionsToTxn>;
+type Transaction = Request['transactions'][number];
+type TopicResult = NonNullable<ResponseInputOf<typeof addPartitionsToTxn>['resultsByTopicV3AndBelow']>[number];
+
+/** First version with several transactions: brokers of Kafka speak it, clients the ones before. */
+const BATCHES_SINCE = 4;
+const KNOWN_ERRORS = { fencedSince: 2, abortableSince: 5 };
+
+/**
+ * AddPartitionsToTxn: what older clients send before they write. All partitions of a transaction are added or none: when one
+ * does not exist, the others get OPERATION_NOT_ATTEMPTED.
+ */
+export const addPartitionsToTxnApi: ApiHandler<typeof addPartitionsToTxn> = {
+  api: addPartitionsToTxn,
+  async handle(request, { broker, apiVersion }) {
+    if (apiVersion < BATCHES_SINCE) {
+      const transaction = {
+        transactionalId: request.v3AndBelowTransactionalId,
+        producerId: request.v3AndBelowProducerId,
+        producerEpoch: request.v3AndBelowProducerEpoch,
+        verifyOnly: false,
+        topics: request.v3AndBelowTopics,
+      };
+      return { throttleTimeMs: 0, resultsByTopicV3AndBelow: await add(transaction, broker, apiVersion) };
+    }
+    const results = request.transactions.map(async (transaction) => ({
+      transactionalId: transaction.transactionalId,
+      topicResults: await add(transaction, broker, apiVersion),
+    }));
+    return { throttleTimeMs: 0, errorCode: 0, resultsByTransaction: await Promise.all(results) };
+  },
+};
+
+async function add(transaction: Transaction, broker: BrokerContext, version: number): Promise<readonly TopicResult[]> {
+  const { topics, transactionalId, producerEpoch, verifyOnly } = transaction;
+  const image = broker.image();
+  const missing = (name: string, partition: number): ErrorName | undefined => {
+    const found = requestedPartition(image, { name }, partition);
+    return found.ok ? undefined : found.error.code;
+  };
+  const isWhole = topics.every(({ name, partitions }) => partitions.every((each) => missing(name, each) === undefined));
+  const outcome = async (): Promise<ErrorName> => {
+    if (!isWhole) return 'OPERATION_NOT_ATTEMPTED';
+    if (transactionalId === '' || transaction.producerId < 0) return 'INVALID_REQUEST';
+    return broker.transactions.addPartitions({
+      transactionalId,
+      producerId: producerId(transaction.producerId),
+      producerEpoch,
+      verifyOnly,
+      partitions: topics.map(({ name, partitions }) => ({ topic: name, partitions })),
+    });
+  };
+  const error = producerError(await outcome(), version, KNOWN_ERRORS);
+  return topics.map(({ name, partitions }) => ({
+    name,
+    resultsByPartition: partitions.map((partitionIndex) => ({
+      partitionIndex,
+      partitionErrorCode: errorCode((isWhole ? undefined : missing(name, partitionIndex)) ?? error),
+    })),
+  }));
+}

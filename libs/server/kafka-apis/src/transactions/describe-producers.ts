@@ -1,0 +1,53 @@
+import { topicNameRefusal } from '@milena/controller';
+import { describeProducers, type ResponseInputOf } from '@milena/kafka-protocol';
+import type { Result, TopicPartition } from '@milena/model';
+import type { ReplicaManager } from '@milena/replica-manager';
+import type { ProducerEntry } from '@milena/replication';
+import type { ApiHandler } from '../api-handler';
+import { distinctPartitions } from '../distinct-partitions';
+import { errorFields } from '../error-fields';
+import { mapInSlices } from '../map-in-slices';
+
+type PartitionResponse = ResponseInputOf<typeof describeProducers>['topics'][number]['partitions'][number];
+type ProducerResponse = PartitionResponse['activeProducers'][number];
+
+const NO_SEQUENCE = -1;
+
+/** DescribeProducers: who has written to the replicas on this broker lately, leader or not. */
+export const describeProducersApi: ApiHandler<typeof describeProducers> = {
+  api: describeProducers,
+  async handle({ topics }, context) {
+    const { broker } = context;
+    const named = topics.map(({ name, partitionIndexes }) => ({ topic: name, partitions: partitionIndexes }));
+    const described = await mapInSlices(context, distinctPartitions(named), async ([topic, partitions]) => ({
+      name: topic,
+      partitions: await mapInSlices(context, partitions, (partition) =>
+        describe({ topic, partition }, broker.replicaManager),
+      ),
+    }));
+    return { throttleTimeMs: 0, topics: described };
+  },
+};
+
+function describe(topicPartition: TopicPartition, replicas: ReplicaManager): PartitionResponse {
+  const refusal = topicNameRefusal(topicPartition.topic);
+  const known: Result<readonly ProducerEntry[]> =
+    refusal === undefined ? replicas.producers(topicPartition) : { ok: false, error: refusal };
+  return {
+    partitionIndex: topicPartition.partition,
+    ...errorFields(known),
+    activeProducers: known.ok ? known.value.map(producer) : [],
+  };
+}
+
+function producer(entry: ProducerEntry): ProducerResponse {
+  const { producerId, epoch, batches, lastTimestamp, coordinatorEpoch, currentTxnFirstOffset } = entry;
+  return {
+    producerId,
+    producerEpoch: epoch,
+    lastSequence: batches.at(-1)?.lastSequence ?? NO_SEQUENCE,
+    lastTimestamp,
+    coordinatorEpoch,
+    currentTxnStartOffset: currentTxnFirstOffset,
+  };
+}

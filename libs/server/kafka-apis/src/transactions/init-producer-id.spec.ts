@@ -1,0 +1,63 @@
+import { initProducerId } from '@milena/kafka-protocol';
+import { errorCode, failure, producerId, success } from '@milena/model';
+import type { InitProducerRequest } from '@milena/transactions';
+import { FakeBroker } from '../testing/fake-broker';
+
+describe('InitProducerId', () => {
+  const idempotent = { transactionalId: null, transactionTimeoutMs: -1 };
+
+  it.each([0, 1, 2, 5])('gives an idempotent producer a fresh id with epoch 0, version %i', async (version) => {
+    const broker = new FakeBroker();
+    let next = 1000;
+    broker.nextProducerId = () => Promise.resolve(success(producerId(next++)));
+    const first = await broker.answer(initProducerId, version, idempotent);
+    expect(first).toMatchObject({ errorCode: 0, producerId: 1000, producerEpoch: 0 });
+    const again = await broker.answer(initProducerId, version, { ...idempotent, producerId: 1000, producerEpoch: 3 });
+    expect(again).toMatchObject({ producerId: 1001, producerEpoch: 0 });
+  });
+
+  it('gives a transactional producer what its coordinator says, also to one that wants to go on', async () => {
+    const broker = new FakeBroker();
+    const asked: InitProducerRequest[] = [];
+    broker.transactions = {
+      initProducerId: (request) => {
+        asked.push(request);
+        const error = request.transactionalId === 'fenced' ? 'PRODUCER_FENCED' : 'NONE';
+        return Promise.resolve({ error, producerId: producerId(7), producerEpoch: 3 });
+      },
+    };
+    const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000 };
+    expect(await broker.answer(initProducerId, 4, request)).toMatchObject({ producerId: 7, producerEpoch: 3 });
+    await broker.answer(initProducerId, 4, { ...request, producerId: 7, producerEpoch: 2 });
+    expect(asked).toEqual([
+      { transactionalId: 'orders', timeoutMs: 60_000 },
+      { transactionalId: 'orders', timeoutMs: 60_000, expected: { producerId: 7, producerEpoch: 2 } },
+    ]);
+    for (const [version, error] of [
+      [3, 'INVALID_PRODUCER_EPOCH'],
+      [4, 'PRODUCER_FENCED'],
+    ] as const) {
+      const answer = await broker.answer(initProducerId, version, { ...request, transactionalId: 'fenced' });
+      expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
+    }
+  });
+
+  it.each([
+    ['an empty transactional id', { transactionalId: '' }, 'INVALID_REQUEST'],
+    ['a timeout above the largest', { transactionTimeoutMs: 900_001 }, 'INVALID_TRANSACTION_TIMEOUT'],
+    ['no timeout', { transactionTimeoutMs: 0 }, 'INVALID_TRANSACTION_TIMEOUT'],
+    ['an epoch of nobody', { producerEpoch: 3 }, 'INVALID_REQUEST'],
+  ] as const)('refuses %s', async (_name, difference, error) => {
+    const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000, ...difference };
+    const answer = await new FakeBroker().answer(initProducerId, 4, request);
+    expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
+  });
+
+  it('answers what every client retries while no controller gives out ids', async () => {
+    const broker = new FakeBroker();
+    broker.nextProducerId = () => Promise.resolve(failure('REQUEST_TIMED_OUT', 'no controller'));
+    expect(await broker.answer(initProducerId, 1, idempotent)).toMatchObject({
+      errorCode: errorCode('COORDINATOR_LOAD_IN_PROGRESS'),
+    });
+  });
+});

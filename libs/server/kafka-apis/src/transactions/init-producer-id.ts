@@ -1,0 +1,66 @@
+import { initProducerId, type RequestOf } from '@milena/kafka-protocol';
+import {
+  errorCode,
+  errorInfo,
+  failure,
+  NO_EPOCH,
+  NO_PRODUCER_ID,
+  producerId,
+  success,
+  type ErrorName,
+  type Result,
+} from '@milena/model';
+import type { InitProducerRequest } from '@milena/transactions';
+import type { BrokerContext } from '../broker-context';
+import type { ApiHandler } from '../api-handler';
+import { producerErrorCode } from './producer-errors';
+
+/** TRANSACTION_ABORTABLE never comes of it. */
+const KNOWN_ERRORS = { fencedSince: 4, abortableSince: 0 };
+
+/**
+ * InitProducerId. An idempotent producer gets a fresh id with epoch 0, whatever id it had before, as in Kafka; a transactional
+ * one the next epoch of its transactional id, which fences all others.
+ */
+export const initProducerIdApi: ApiHandler<typeof initProducerId> = {
+  api: initProducerId,
+  async handle(request, { broker, apiVersion }) {
+    if (request.transactionalId === null) {
+      const allocated = await broker.producerIds.next();
+      if (!allocated.ok) return failed(errorCode(retriedByOldClients(allocated.error.code)));
+      return { throttleTimeMs: 0, errorCode: 0, producerId: allocated.value, producerEpoch: 0 };
+    }
+    const asked = translated(request, request.transactionalId, broker);
+    if (!asked.ok) return failed(errorCode(asked.error.code));
+    const { error, producerId: id, producerEpoch } = await broker.transactions.initProducerId(asked.value);
+    if (error !== 'NONE') return failed(producerErrorCode(error, apiVersion, KNOWN_ERRORS));
+    return { throttleTimeMs: 0, errorCode: 0, producerId: id, producerEpoch };
+  },
+};
+
+function translated(
+  request: RequestOf<typeof initProducerId>,
+  transactionalId: string,
+  { config }: BrokerContext,
+): Result<InitProducerRequest> {
+  const { transactionTimeoutMs: timeoutMs, producerId: id, producerEpoch } = request;
+  if (transactionalId === '') return failure('INVALID_REQUEST', 'empty transactional id');
+  if (timeoutMs <= 0 || timeoutMs > config.server.number('transaction.max.timeout.ms')) {
+    return failure('INVALID_TRANSACTION_TIMEOUT', `transaction timeout of ${timeoutMs} ms`);
+  }
+  if (id < NO_PRODUCER_ID || (id === NO_PRODUCER_ID) !== (producerEpoch === NO_EPOCH)) {
+    return failure('INVALID_REQUEST', 'a producer id and its epoch belong together');
+  }
+  const isNew = id === NO_PRODUCER_ID;
+  const expected = isNew ? {} : { expected: { producerId: producerId(id), producerEpoch } };
+  return success({ transactionalId, timeoutMs, ...expected });
+}
+
+/** Older clients take any error but this one for final, even one that only says that no controller answers right now. */
+function retriedByOldClients(error: ErrorName): ErrorName {
+  return errorInfo(error).retriable ? 'COORDINATOR_LOAD_IN_PROGRESS' : error;
+}
+
+function failed(code: number) {
+  return { throttleTimeMs: 0, errorCode: code, producerId: -1, producerEpoch: -1 };
+}

@@ -1,0 +1,65 @@
+import { listTransactions, type RequestOf } from '@milena/kafka-protocol';
+import { errorCode, success } from '@milena/model';
+import { patternProblem } from '@milena/patterns';
+import type { Transaction, TransactionStatus } from '@milena/transactions';
+import type { ApiHandler } from '../api-handler';
+import { matchingIds } from './matching-ids';
+
+type Request = RequestOf<typeof listTransactions>;
+
+const STATUSES: readonly TransactionStatus[] = [
+  'Empty',
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'CompleteCommit',
+  'CompleteAbort',
+];
+/** States that Kafka knows and that nothing is ever found in. */
+const NEVER_SEEN: readonly string[] = ['Dead', 'PrepareEpochFence'];
+
+/** ListTransactions: transactional ids coordinated by this broker that pass the filters. */
+export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
+  api: listTransactions,
+  async handle(request, { broker, access }) {
+    const { error, transactions } = broker.transactions.list();
+    const { clock, timers } = broker.platform;
+    const known: readonly string[] = [...STATUSES, ...NEVER_SEEN];
+    const pattern = request.transactionalIdPattern ?? '';
+    const answer = {
+      throttleTimeMs: 0,
+      errorCode: errorCode(error),
+      unknownStateFilters: request.stateFilters.filter((state) => !known.includes(state)),
+      transactionStates: [],
+    };
+    if (error !== 'NONE') return answer;
+    if (patternProblem(pattern) !== undefined) {
+      return { ...answer, errorCode: errorCode('INVALID_REGULAR_EXPRESSION') };
+    }
+    const nowMs = clock.wallMs();
+    const isWanted = filterOf(request, nowMs);
+    // ACLs come first, so that a client cannot have its pattern matched against ids that it may not describe.
+    const wanted = transactions.filter(
+      ({ transactionalId, transaction }) =>
+        isWanted(transaction) && access.may('DESCRIBE', 'TRANSACTIONAL_ID', transactionalId),
+    );
+    const matching = pattern === '' ? success(wanted) : await matchingIds(wanted, pattern, timers);
+    if (!matching.ok) return { ...answer, errorCode: errorCode(matching.error.code) };
+    return {
+      ...answer,
+      transactionStates: matching.value.map(({ transactionalId, transaction: { producerId, status } }) => {
+        return { transactionalId, producerId, transactionState: status };
+      }),
+    };
+  },
+};
+
+function filterOf({ stateFilters, producerIdFilters, durationFilter }: Request, nowMs: number) {
+  const [states, producerIds] = [new Set(stateFilters), new Set(producerIdFilters)];
+  return ({ producerId, status, startedMs }: Transaction): boolean => {
+    if (states.size > 0 && !states.has(status)) return false;
+    if (producerIds.size > 0 && !producerIds.has(producerId)) return false;
+    // An id without a transaction counts as one that runs for ever, as in Kafka.
+    return durationFilter < 0 || nowMs - startedMs > durationFilter;
+  };
+}

@@ -1,0 +1,186 @@
+import { MalformedInput } from '@milena/bytes';
+import type { ServerConfig } from '@milena/config-schema';
+import type { Compaction } from '@milena/log-store';
+import {
+  DiskError,
+  type Clock,
+  type Compressor,
+  type Logger,
+  type Random,
+  type Timer,
+  type Timers,
+} from '@milena/platform';
+import { IoPace } from '../log-dirs/io-pace';
+import type { HostedPartitions } from '../partition/hosted-partitions';
+import type { Partition } from '../partition/partition';
+import { chooseLog, cleanableLog, type CleanableLog } from './choose-log';
+
+/** What a cleaner works with. */
+export interface LogCleanerOptions {
+  readonly hosted: HostedPartitions;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly random: Random;
+  readonly compressor: Compressor;
+  readonly logger: Logger;
+  /** The broker's configuration as it is now. */
+  readonly server: () => ServerConfig;
+  /** Whether a partition is on its way to another directory, and shall not be compacted before it is there. */
+  readonly isMoving: (partition: Partition) => boolean;
+}
+
+/** What the last compaction did, for the metrics. */
+export interface LastCompaction extends Compaction {
+  readonly durationMs: number;
+  /** By how much it was later than the topic allows. */
+  readonly delayMs: number;
+}
+
+/**
+ * Compacts the logs of topics with `cleanup.policy=compact`, leaders and followers alike, the dirtiest first. Looks for work
+ * every `log.cleaner.backoff.ms`, and at once after each log that was done. A log that cannot be read is left alone from
+ * then on; it can still be written to.
+ */
+export class LogCleaner {
+  readonly #pace: IoPace;
+  readonly #running = new Map<Partition, Promise<void>>();
+  readonly #uncleanable = new WeakSet<Partition>();
+  #timer: Timer | undefined;
+  #last: LastCompaction | undefined;
+  #lastLookMs: number;
+  #isClosed = false;
+
+  constructor(private readonly options: LogCleanerOptions) {
+    const { clock, timers, server } = options;
+    const bytesPerSecondMax = (): number => server().number('log.cleaner.io.max.bytes.per.second');
+    this.#pace = new IoPace({ clock, timers, bytesPerSecondMax });
+    this.#lastLookMs = clock.monotonicMs();
+  }
+
+  get last(): LastCompaction | undefined {
+    return this.#last;
+  }
+
+  /** Since somebody looked for logs to compact. */
+  get sinceLookMs(): number {
+    return this.options.clock.monotonicMs() - this.#lastLookMs;
+  }
+
+  /** Partitions here whose logs cannot be compacted. */
+  uncleanable(): readonly Partition[] {
+    return [...this.options.hosted.all()].filter((partition) => this.#uncleanable.has(partition));
+  }
+
+  /** Compacted topics' logs here, as far as they can be compacted. */
+  cleanable(): readonly CleanableLog[] {
+    const { hosted, clock } = this.options;
+    const now = clock.wallMs();
+    return [...hosted.all()].flatMap((partition) => {
+      const { settings, role, log } = partition;
+      const isServed = role.kind === 'leader' || role.kind === 'follower';
+      if (!settings.isCompacted || !isServed || log.failure !== undefined) return [];
+      if (this.#uncleanable.has(partition)) return [];
+      try {
+        return [cleanableLog(partition, now)];
+      } catch (error) {
+        this.#failed(partition, error);
+        return [];
+      }
+    });
+  }
+
+  isCompacting(partition: Partition): boolean {
+    return this.#running.has(partition);
+  }
+
+  start(): void {
+    const backoffMs = this.options.server().number('log.cleaner.backoff.ms');
+    this.#timer = this.options.timers.after(Math.max(1, backoffMs), () => {
+      this.#look();
+      this.start();
+    });
+  }
+
+  /** Compacts what is due without waiting for the backoff; resolves when no compaction is running any more. */
+  async compactNow(): Promise<void> {
+    this.#look();
+    while (this.#running.size > 0) await Promise.all(this.#running.values());
+  }
+
+  /** Ends what runs; resolves when nothing of it is left. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    this.#pace.close();
+    await Promise.all(this.#running.values());
+  }
+
+  #look(): void {
+    const { clock, server } = this.options;
+    this.#lastLookMs = clock.monotonicMs();
+    const config = server();
+    if (this.#isClosed || !config.boolean('log.cleaner.enable')) return;
+    const idle = config.number('log.cleaner.threads') - this.#running.size;
+    for (let count = 0; count < idle; count += 1) {
+      const free = this.cleanable().filter(
+        ({ partition }) =>
+          !this.#running.has(partition) &&
+          partition.directory.room.allowsCompaction() &&
+          !this.options.isMoving(partition),
+      );
+      const next = chooseLog(free);
+      if (next === undefined) return;
+      this.#running.set(next.partition, this.#compact(next, config));
+    }
+  }
+
+  async #compact({ partition, part }: CleanableLog, config: ServerConfig): Promise<void> {
+    const { clock, compressor, random, logger } = this.options;
+    const { log, settings, topicPartition, directory } = partition;
+    const beganMs = clock.monotonicMs();
+    const before = log.firstDirtyOffset;
+    try {
+      const outcome = await log.compact({
+        upTo: part.firstUncleanable,
+        now: clock.wallMs(),
+        deleteRetentionMs: settings.compaction.deleteRetentionMs,
+        offsetMapBytesMax: config.number('log.cleaner.dedupe.buffer.size') / config.number('log.cleaner.threads'),
+        offsetMapLoadFactor: config.number('log.cleaner.io.buffer.load.factor'),
+        hashSeed: random.uint32(),
+        recordsBytesMax: settings.recordsBytesMax,
+        compressor,
+        pause: (bytes) => (directory.room.allowsCompaction() ? this.#pace.pause(bytes) : Promise.resolve(false)),
+      });
+      if (!outcome.ok) this.#failed(partition, outcome.error);
+      else {
+        const durationMs = Math.round(clock.monotonicMs() - beganMs);
+        this.#last = { ...outcome.value, durationMs, delayMs: part.delayMs };
+        const { bytesBefore, bytesAfter } = outcome.value;
+        const { firstDirtyOffset } = log;
+        if (firstDirtyOffset !== before) {
+          logger.info('log compacted', { ...topicPartition, firstDirtyOffset, bytesBefore, bytesAfter, durationMs });
+        }
+      }
+    } catch (error) {
+      this.#failed(partition, error);
+    }
+    this.#running.delete(partition);
+    if (log.firstDirtyOffset === before) return;
+    directory.logs.checkpointSoon();
+    this.#look();
+  }
+
+  /** A full disk will have room again. What else goes wrong would go wrong each time. */
+  #failed(partition: Partition, error: unknown): void {
+    const { logger } = this.options;
+    if (error instanceof DiskError && error.isForWantOfRoom) {
+      logger.warn('no room to compact a log', { ...partition.topicPartition, error });
+      return;
+    }
+    const isExpected = error instanceof DiskError || error instanceof MalformedInput || !(error instanceof Error);
+    if (!isExpected) throw error;
+    this.#uncleanable.add(partition);
+    logger.error('log cannot be compacted: it is left as it is', { ...partition.topicPartition, error });
+    if (error instanceof DiskError) partition.diskFailed(error);
+  }
+}

@@ -1,0 +1,339 @@
+import { serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle';
+import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
+import { isActiveBroker, type MetadataDelta, type MetadataImage } from '@milena/metadata';
+import type { Result } from '@milena/model';
+import type { LogAppend } from '@milena/log-store';
+import type { Connector, Platform, ServiceHost } from '@milena/platform';
+import type { ActiveControllerChannel } from '@milena/raft-driver';
+import { createReplicaLogs, type ReplicaLogs } from './replica-logs';
+import { AlterPartitionSender } from './replication/alter-partition-sender';
+import { admitTransaction, type Admission, type AskCoordinator } from './produce/admit-transaction';
+import type { AppendOutcome, AppendRequest } from './produce/append-request';
+import { appendForBroker, type BrokerAppend } from './produce/append-for-broker';
+import { AppendOrder } from './produce/append-order';
+import { appendToPartitions } from './produce/append-to-partitions';
+import { BrokerTraffic } from './traffic/broker-traffic';
+import { registerCleanerMetrics } from './compaction/cleaner-metrics';
+import { LogCleaner } from './compaction/log-cleaner';
+import { clientFetch } from './fetch/client-fetch';
+import { registerDiskMetrics } from './log-dirs/disk-metrics';
+import { BrokerDirectories } from './log-dirs/broker-directories';
+import { BrokerDirectory, type OpenedDirectory } from './log-dirs/broker-directory';
+import { createLogDirectories, type LogDirectories } from './log-dirs/log-directories';
+import { ReplicaMoves } from './log-dirs/replica-moves';
+import { PlaceSender } from './log-dirs/place-sender';
+import type { FetchOutcome, FetchRequest } from './fetch/fetch-request';
+import { HostedPartitions } from './partition/hosted-partitions';
+import type { Isolation } from './partition/isolation';
+import { LogMaintenance } from './log-maintenance';
+import { ParkedFetches } from './fetch/parked-fetches';
+import type { Partition } from './partition/partition';
+import { PartitionAssignment } from './partition-assignment';
+import type { PartitionEvents } from './partition/partition-events';
+import { PartitionQueries } from './partition/partition-queries';
+import type { PartitionObserver } from './partition/partition-observer';
+import { registerPartitionMetrics } from './partition/partition-metrics';
+import { PendingAcks } from './produce/pending-acks';
+import { prepareEntries } from './produce/prepare-entries';
+import { writeMarkers } from './produce/write-markers';
+import type { PlantedBugs } from './planted-bugs';
+import { createReplicaFetchers } from './replication/create-replica-fetchers';
+import type { ReplicaFetchers } from './replication/replica-fetchers';
+import type { ReplicaManager } from './replica-manager';
+import { registerReplicaMetrics, type InSyncSetChanges } from './replication/replica-metrics';
+import { FollowerSessions } from './replication/follower-sessions';
+import { serveReplicas } from './replication/replica-service';
+import { topicSettings } from './partition/topic-settings';
+import { registerTrafficMetrics } from './traffic/traffic-metrics';
+
+/** What the replicas of a broker are made from. */
+export interface ReplicaManagerOptions {
+  readonly platform: Platform;
+  readonly config: BrokerConfig;
+  readonly principal: string;
+  readonly logDirectories: readonly OpenedDirectory[];
+  readonly unopenedDirectories?: readonly string[];
+  /** Whether the controller is told in which directories replicas are: that of ZooKeeper mode does not want to know. */
+  readonly tellsPlaces: boolean;
+  readonly connector: Connector;
+  readonly serviceHost: ServiceHost;
+  readonly controllerChannel: ActiveControllerChannel;
+  readonly image: () => MetadataImage;
+  readonly brokerEpoch: () => number;
+  readonly plantedBugs: PlantedBugs;
+  /** Asks the coordinator of a transaction before its first records are written to a partition. */
+  readonly askCoordinator: AskCoordinator;
+  /** Follows what becomes of the replicas. */
+  readonly observer: PartitionObserver;
+  readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
+}
+
+/** The replicas of a broker: what API handlers see, and what the broker itself drives. */
+export interface BrokerReplicas extends ReplicaManager {
+  /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
+  lookAtDisks(): void;
+  /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
+  compactLogs(): Promise<void>;
+  /** What administrators are told of the logs. */
+  readonly logs: ReplicaLogs;
+  readonly directories: BrokerDirectories;
+  readonly logDirectories: LogDirectories;
+  start(): void;
+  /** Takes in a new image. */
+  apply(delta: MetadataDelta, image: MetadataImage): void;
+  /** Appends what the broker itself has to say to a partition it leads; see appendForBroker. */
+  appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend>;
+  /** Takes the partitions of a directory offline: it failed, and the broker goes on. */
+  goOffline(directory: BrokerDirectory): void;
+  /** Answers all that waits, stops replication and writes the high watermarks. The log directories stay open. */
+  stop(): Promise<void>;
+}
+
+/** Puts the replicas of a broker together. Registers `ReplicaService` with the service host. */
+export function createReplicaManager(options: ReplicaManagerOptions): BrokerReplicas {
+  return new Replicas(options);
+}
+
+class Replicas implements BrokerReplicas {
+  readonly logs: ReplicaLogs;
+  readonly directories: BrokerDirectories;
+  readonly logDirectories: LogDirectories;
+  readonly #hosted: HostedPartitions;
+  readonly #pendingAcks: PendingAcks;
+  readonly #appendOrder = new AppendOrder();
+  /** Long polls of clients by what they want to read, and of followers. */
+  readonly #clients: Readonly<Record<Isolation, ParkedFetches>>;
+  readonly #followers: FollowerSessions;
+  readonly #sender: AlterPartitionSender;
+  readonly #places: PlaceSender | undefined;
+  readonly #fetchers: ReplicaFetchers;
+  readonly #assignment: PartitionAssignment;
+  readonly #maintenance: LogMaintenance;
+  readonly #cleaner: LogCleaner;
+  readonly #moves: ReplicaMoves;
+  #hasResumedMoves = false;
+  readonly #queries: PartitionQueries;
+  readonly #traffic = new BrokerTraffic();
+  readonly #inSyncSetChanges: InSyncSetChanges;
+
+  constructor(private readonly options: ReplicaManagerOptions) {
+    const { platform, config, image } = options;
+    const { limits, server, clusterId } = config;
+    const { logger } = platform;
+    this.#hosted = new HostedPartitions(image);
+    this.logs = createReplicaLogs(this.#hosted, options.plantedBugs);
+    this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
+    this.#pendingAcks = new PendingAcks(platform, limits.pendingProduceMax);
+    this.#clients = {
+      uncommitted: new ParkedFetches(platform, limits.parkedFetchMax),
+      committed: new ParkedFetches(platform, limits.parkedFetchMax),
+    };
+    this.#followers = new FollowerSessions(new ParkedFetches(platform, limits.parkedFetchMax));
+    const room = {
+      ...platform,
+      reserveBytes: server.number('log.dir.reserve.bytes'),
+      onFull: () => this.#maintenance.expire(),
+    };
+    const directories = options.logDirectories.map((opened) => new BrokerDirectory(opened, room));
+    this.directories = new BrokerDirectories(directories, options.unopenedDirectories);
+    const together = <T>(work: () => T): T => this.#together(work);
+    const sender = { ...options, ...platform, nodeId: config.nodeId };
+    this.#sender = new AlterPartitionSender({ ...sender, together });
+    this.#places = options.tellsPlaces ? new PlaceSender(sender) : undefined;
+    this.#fetchers = createReplicaFetchers({ ...options, together });
+    this.#assignment = this.#createAssignment();
+    this.#maintenance = new LogMaintenance({
+      ...platform,
+      hosted: this.#hosted,
+      directories: this.directories,
+      highWatermarkCheckpointMs: server.number('replica.high.watermark.checkpoint.interval.ms'),
+      retentionCheckMs: server.number('log.retention.check.interval.ms'),
+      inSyncCheckMs: Math.max(1, server.number('replica.lag.time.max.ms') / 2),
+    });
+    const inForce = (): ServerConfig => layeredServerConfig(serverConfigLayers(image(), config));
+    this.#cleaner = new LogCleaner({
+      ...platform,
+      hosted: this.#hosted,
+      server: inForce,
+      isMoving: (partition) => this.#moves.isMoving(partition),
+    });
+    this.#moves = new ReplicaMoves({
+      ...platform,
+      hosted: this.#hosted,
+      bytesPerSecondMax: () => inForce().number('replica.alter.log.dirs.io.max.bytes.per.second') ?? Infinity,
+      isCompacting: (partition) => this.#cleaner.isCompacting(partition),
+      onMoved: (partition) => this.#places?.tell(partition),
+      onDirectoryFailed: options.onDirectoryFailed,
+    });
+    this.logDirectories = createLogDirectories(this.directories, { hosted: this.#hosted, moves: this.#moves, image });
+    const served = { clusterId, hosted: this.#hosted, followers: this.#followers, image, logger, together };
+    serveReplicas(options.serviceHost, {
+      ...served,
+      clock: platform.clock,
+      lagTimeMaxMs: server.number('replica.lag.time.max.ms'),
+    });
+    this.#inSyncSetChanges = this.#registerMetrics();
+  }
+
+  compactLogs(): Promise<void> {
+    return this.#cleaner.compactNow();
+  }
+
+  lookAtDisks(): void {
+    this.#maintenance.expire();
+    for (const { room } of this.directories.online()) room.look();
+  }
+
+  start(): void {
+    for (const { room } of this.directories.all) room.start();
+    this.#maintenance.start();
+    this.#cleaner.start();
+  }
+
+  goOffline(directory: BrokerDirectory): void {
+    this.#together(() => this.#assignment.goOffline(directory));
+  }
+
+  apply(delta: MetadataDelta, image: MetadataImage): void {
+    this.#together(() => this.#assignment.apply(delta, image));
+    if (!this.#hasResumedMoves) this.#moves.resume(this.directories);
+    this.#hasResumedMoves = true;
+  }
+
+  append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void {
+    const { transaction, entries } = request;
+    if (transaction === undefined) return this.#append(request, [], respond);
+    const { admissions, asked } = admitTransaction(this.#hosted, transaction, entries, this.options.askCoordinator);
+    if (asked === undefined) this.#append(request, admissions, respond);
+    else void asked.then((settled) => this.#append(request, settled, respond));
+  }
+
+  #append(
+    request: AppendRequest,
+    admissions: readonly Admission[],
+    respond: (outcomes: readonly AppendOutcome[]) => void,
+  ): void {
+    const { platform, plantedBugs } = this.options;
+    const context = {
+      ...platform,
+      hosted: this.#hosted,
+      pendingAcks: this.#pendingAcks,
+      traffic: this.#traffic,
+      plantedBugs,
+    };
+    const { batches, ready } = prepareEntries(context, request);
+    const partitions = request.entries.map(({ topicPartition }) => topicPartition);
+    this.#appendOrder.run(partitions, ready, () =>
+      this.#together(() => appendToPartitions(context, request, { batches, admissions }, respond)),
+    );
+  }
+
+  appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend> {
+    return this.#together(() => appendForBroker(partition, append));
+  }
+
+  writeMarkers(...[request, respond]: Parameters<ReplicaManager['writeMarkers']>): void {
+    const context = { hosted: this.#hosted, pendingAcks: this.#pendingAcks, clock: this.options.platform.clock };
+    this.#together(() => writeMarkers(context, request, respond));
+  }
+
+  fetch(request: FetchRequest, respond: (outcomes: readonly FetchOutcome[]) => void): void {
+    const maxBytes = Math.min(request.maxBytes, this.options.config.server.number('fetch.max.bytes'));
+    const context = { hosted: this.#hosted, parked: this.#clients, traffic: this.#traffic };
+    const isolation = this.options.plantedBugs.serveOpenTransactions === true ? 'uncommitted' : request.isolation;
+    clientFetch(context, { ...request, isolation, maxBytes }, respond);
+  }
+
+  readonly deleteRecords: ReplicaManager['deleteRecords'] = (deletions) => this.#queries.deleteRecords(deletions);
+  readonly listOffsets: ReplicaManager['listOffsets'] = (queries, respond) =>
+    this.#queries.listOffsets(queries, respond);
+  readonly producers: ReplicaManager['producers'] = (topicPartition) => this.#queries.producers(topicPartition);
+  readonly endOffsetForEpoch: ReplicaManager['endOffsetForEpoch'] = (queries) =>
+    this.#queries.endOffsetForEpoch(queries);
+
+  async stop(): Promise<void> {
+    for (const { room } of this.directories.all) room.close();
+    this.#maintenance.close();
+    const cleaned = this.#cleaner.close();
+    this.#fetchers.close();
+    this.#sender.close();
+    this.#places?.close();
+    for (const partition of this.#hosted.all()) partition.close('NOT_LEADER_OR_FOLLOWER');
+    this.#pendingAcks.close('NOT_LEADER_OR_FOLLOWER');
+    for (const parked of [...Object.values(this.#clients), this.#followers.parked]) parked.close();
+    await cleaned;
+    await this.#moves.close();
+    await this.#maintenance.checkpointHighWatermarks();
+  }
+
+  /** Answers parked fetches only after `work`, so that one answer carries all that one request brought. */
+  #together<T>(work: () => T): T {
+    const { uncommitted, committed } = this.#clients;
+    return this.#followers.parked.together(() => uncommitted.together(() => committed.together(work)));
+  }
+
+  #registerMetrics(): InSyncSetChanges {
+    const { platform, image } = this.options;
+    const { meter } = platform;
+    registerTrafficMetrics(meter, this.#traffic, this.#hosted);
+    registerDiskMetrics(meter, this.directories);
+    registerCleanerMetrics(meter, this.#cleaner, this.directories);
+    registerPartitionMetrics(meter, { hosted: this.#hosted, image });
+    return registerReplicaMetrics(meter, { hosted: this.#hosted, pendingAcks: this.#pendingAcks });
+  }
+
+  #createAssignment(): PartitionAssignment {
+    const { platform, config, image, onDirectoryFailed, plantedBugs } = this.options;
+    const { nodeId, server } = config;
+    const { clock, logger } = platform;
+    const isEligible = (brokerId: number, brokerEpoch: number): boolean => {
+      const broker = image().broker(brokerId);
+      return isActiveBroker(broker) && broker?.epoch === brokerEpoch;
+    };
+    const lagTimeMaxMs = server.number('replica.lag.time.max.ms');
+    return new PartitionAssignment({
+      nodeId,
+      hosted: this.#hosted,
+      directories: this.directories,
+      places: this.#places,
+      fetchers: this.#fetchers,
+      settingsOf: (newest, topic) => topicSettings(newest, topic, serverConfigLayers(newest, config)),
+      partitionOptions: {
+        nodeId,
+        lagTimeMaxMs,
+        isEligible,
+        clock,
+        events: this.#events(),
+        plantedBugs,
+      },
+      logger,
+      onDirectoryFailed,
+    });
+  }
+
+  #events(): PartitionEvents<Partition> {
+    const { observer, platform } = this.options;
+    const { logger } = platform;
+    return {
+      onAppended: (partition, bytes) => this.#followers.grew(partition, bytes),
+      onReadable: (partition, isolation, bytes) => this.#clients[isolation].grew(partition, bytes),
+      onRoleChanged: (partition) => {
+        for (const waiting of [...Object.values(this.#clients), this.#followers]) waiting.changed(partition);
+        observer.roleChanged(partition);
+      },
+      onCommitted: (partition) => observer.committed(partition),
+      onRecordsDeleted: (partition) => this.#followers.changed(partition),
+      onRemoved: (partition) => observer.removed(partition),
+      onProposal: (partition, proposal) => {
+        const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
+        this.#inSyncSetChanges[proposal.kind].add(1);
+        logger.info('in-sync set change proposed', { ...partition.topicPartition, kind: proposal.kind, isr });
+        this.#sender.enqueue(partition, proposal);
+      },
+      onFailed: (partition, error) => {
+        logger.error('log failed, partition is offline', { ...partition.topicPartition, error });
+        this.options.onDirectoryFailed(partition.directory, error);
+      },
+    };
+  }
+}

@@ -1,0 +1,122 @@
+import type { CheckpointedOffset } from '@milena/log-store';
+import type { Clock, Logger, Timer, Timers } from '@milena/platform';
+import type { BrokerDirectories } from './log-dirs/broker-directories';
+import type { HostedPartitions } from './partition/hosted-partitions';
+import type { Partition } from './partition/partition';
+
+/** Between two looks at the age of unsynced records, when some partition has flush.ms and when none has. */
+const FLUSH_SWEEP_MS = { needed: 250, needless: 2_000 } as const;
+
+/** What maintenance works on. */
+export interface LogMaintenanceOptions {
+  readonly hosted: HostedPartitions;
+  readonly directories: BrokerDirectories;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly logger: Logger;
+  /** 0 or less disables the periodic checkpoint. */
+  readonly highWatermarkCheckpointMs: number;
+  readonly retentionCheckMs: number;
+  /** Half of what a follower may lag: how often the in-sync sets are looked at. */
+  readonly inSyncCheckMs: number;
+}
+
+/** What a broker does to its partitions as time passes: checkpoints, syncs by age, retention, in-sync sets. */
+export class LogMaintenance {
+  readonly #timers = new Map<string, Timer>();
+  /** When the oldest record that may be unsynced was seen, for partitions with flush.ms. */
+  readonly #unsyncedSinceMs = new WeakMap<Partition, number>();
+  #isClosed = false;
+
+  constructor(private readonly options: LogMaintenanceOptions) {}
+
+  start(): void {
+    const { highWatermarkCheckpointMs, retentionCheckMs, inSyncCheckMs } = this.options;
+    if (highWatermarkCheckpointMs > 0)
+      this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
+    this.#every('retention', retentionCheckMs, () => this.expire());
+    this.#every('in-sync sets', inSyncCheckMs, () => this.#checkInSyncSets());
+    this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const timer of this.#timers.values()) timer.cancel();
+  }
+
+  /** Writes all high watermarks; a failure is logged, since they are only a starting point after a restart. */
+  async checkpointHighWatermarks(): Promise<void> {
+    const { hosted, directories, logger } = this.options;
+    const offsets = new Map(directories.online().map((directory) => [directory, new Array<CheckpointedOffset>()]));
+    for (const { directory, topicPartition, highWatermark } of hosted.all()) {
+      offsets.get(directory)?.push({ topicPartition, offset: highWatermark });
+    }
+    for (const [{ logs, path }, ofDirectory] of offsets) {
+      try {
+        await logs.checkpointHighWatermarks(ofDirectory);
+      } catch (error) {
+        logger.error('high watermarks not checkpointed', { path, error });
+      }
+    }
+  }
+
+  #every(name: string, intervalMs: number, work: () => void): void {
+    const timer = this.options.timers.after(intervalMs, () => {
+      if (this.#isClosed) return;
+      work();
+      this.#every(name, intervalMs, work);
+    });
+    this.#timers.set(name, timer);
+  }
+
+  /** Deletes what retention lets go. */
+  expire(): void {
+    const { clock, hosted, logger } = this.options;
+    const now = clock.wallMs();
+    for (const partition of hosted.all()) {
+      const { log, topicPartition, role } = partition;
+      if (role.kind === 'offline') continue;
+      try {
+        const segments = partition.deleteOldSegments(now);
+        if (segments > 0)
+          logger.info('old segments deleted', { ...topicPartition, segments, logStart: log.logStartOffset });
+        log.expireProducers(now);
+      } catch (error) {
+        logger.error('retention failed', { ...topicPartition, error });
+      }
+    }
+  }
+
+  #checkInSyncSets(): void {
+    for (const partition of this.options.hosted.all()) partition.shrinkInSyncSet();
+  }
+
+  #flushByAgeAfter(delayMs: number): void {
+    if (!this.#isClosed)
+      this.#timers.set(
+        'flush',
+        this.options.timers.after(delayMs, () => this.#flushByAge()),
+      );
+  }
+
+  #flushByAge(): void {
+    let nextMs: number = FLUSH_SWEEP_MS.needless;
+    const nowMs = this.options.clock.monotonicMs();
+    for (const partition of this.options.hosted.all()) {
+      const { settings, log, role } = partition;
+      if (settings.flushMs === Number.MAX_SAFE_INTEGER) continue;
+      nextMs = FLUSH_SWEEP_MS.needed;
+      if (log.recoveryPoint >= log.logEndOffset || role.kind === 'offline') {
+        this.#unsyncedSinceMs.delete(partition);
+        continue;
+      }
+      const sinceMs = this.#unsyncedSinceMs.get(partition);
+      if (sinceMs === undefined) this.#unsyncedSinceMs.set(partition, nowMs);
+      else if (nowMs - sinceMs >= settings.flushMs) {
+        this.#unsyncedSinceMs.delete(partition);
+        log.flush().catch((error: unknown) => partition.diskFailed(error));
+      }
+    }
+    this.#flushByAgeAfter(nextMs);
+  }
+}

@@ -1,0 +1,148 @@
+import type { LogEntry } from '@milena/coordinator';
+import {
+  CoordinatorLog,
+  createCoordinatorState,
+  recordsOnly,
+  type Coordinator,
+  type CoordinatorLogOptions,
+  type LogPosition,
+} from '@milena/coordinator-runtime';
+import type { Result, Uuid } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import type { Partition } from '@milena/replica-manager';
+import type { ReplicatedState } from '@milena/replicated-state';
+import {
+  decodeShareStateRecord,
+  encodeShareStateRecord,
+  ShareStatesImage,
+  shareStateTombstones,
+  snapshotsOf,
+  type ShareStateDecision,
+  type ShareStateMoment,
+  type ShareStateRecord,
+} from '@milena/share-partitions';
+
+/** Records of one batch, so that none grows beyond what a broker takes. */
+const BATCH_RECORDS_MAX = 500;
+/** Below this many records a log is not worth shortening. */
+const LOG_RECORDS_MIN = 10_000;
+
+/** What the coordinators of a broker have in common. */
+export interface ShareStateParts {
+  readonly platform: Platform;
+  readonly updatesPerSnapshot: number;
+  /** `share.coordinator.write.timeout.ms` */
+  readonly writeTimeoutMs: number;
+  /** Appends to a partition if this broker leads it in the epoch. */
+  readonly append: (
+    partition: Partition,
+    ...appended: Parameters<CoordinatorLogOptions['append']>
+  ) => ReturnType<CoordinatorLogOptions['append']>;
+}
+
+/** The coordinator of one partition of `__share_group_state`, at work. */
+export class ActiveShareStates implements Coordinator<ShareStatesImage> {
+  readonly #log: CoordinatorLog;
+  readonly #kept: ReplicatedState<ShareStatesImage, ShareStateRecord, LogEntry, LogEntry>;
+  #isPruning = false;
+
+  constructor(
+    private readonly parts: ShareStateParts,
+    private readonly partition: Partition,
+    image: ShareStatesImage,
+  ) {
+    const { clock, timers } = parts.platform;
+    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
+    this.#kept = createCoordinatorState({
+      ...{ name: 'share-coordinator', empty: ShareStatesImage.empty, image, log: this.#log, timers },
+      replay: (before, records) => before.replay(records),
+      encode: encodeShareStateRecord,
+      decode: recordsOnly(decodeShareStateRecord),
+    });
+  }
+
+  get committed(): ShareStatesImage {
+    return this.#kept.committed;
+  }
+
+  get committedUpTo(): LogPosition | undefined {
+    return this.#log.committedUpTo;
+  }
+
+  start(leaderEpoch: number): void {
+    this.#kept.onLeader(leaderEpoch);
+  }
+
+  continueIn(leaderEpoch: number): void {
+    this.#kept.onNextEpoch(leaderEpoch);
+  }
+
+  highWatermarkMoved(): void {
+    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
+  }
+
+  close(): void {
+    this.#kept.onResigned();
+  }
+
+  /** Decides at once and answers when that is committed. */
+  decide<Response>(
+    operation: string,
+    decide: (image: ShareStatesImage, moment: ShareStateMoment) => ShareStateDecision<Response>,
+  ): Promise<Result<Response>> {
+    const { platform, updatesPerSnapshot, writeTimeoutMs } = this.parts;
+    const moment = { wallMs: platform.clock.wallMs(), updatesPerSnapshot };
+    const outcome = this.#kept.submit(
+      (image) => {
+        const { records, response } = decide(image, moment);
+        return { records, respond: () => response };
+      },
+      { operation, timeoutMs: writeTimeoutMs },
+    );
+    // Without followers the high watermark has moved inside the append, before the state knew of its batch.
+    this.highWatermarkMoved();
+    return outcome;
+  }
+
+  /** Topics are gone, and what became of their records with them. */
+  async topicsDeleted(topicIds: ReadonlySet<Uuid>): Promise<void> {
+    const gone = [...this.committed.all()].filter(({ key }) => topicIds.has(key.topicId));
+    await this.#writeAll(
+      'states of deleted topics',
+      gone.flatMap(({ key }) => shareStateTombstones(key)),
+    );
+  }
+
+  /** Writes everything anew and deletes what was written before, once the log is much longer than what it tells. */
+  async prune(): Promise<void> {
+    const { log } = this.partition;
+    const recordsMax = Math.max(LOG_RECORDS_MIN, 2 * this.committed.size);
+    if (this.#isPruning || log.logEndOffset - log.logStartOffset <= recordsMax) return;
+    this.#isPruning = true;
+    const end = log.logEndOffset;
+    const isWritten = await this.#writeAll('snapshots of all states', snapshotsOf(this.#kept.latest, this.#wallMs()));
+    this.#isPruning = false;
+    if (!isWritten || this.partition.leaderState === undefined) return;
+    const pruned = this.partition.deleteRecordsBefore(end);
+    if (!pruned.ok) this.#warn('the log was not shortened', pruned.error.message);
+  }
+
+  async #writeAll(operation: string, records: readonly ShareStateRecord[]): Promise<boolean> {
+    const writes: Promise<Result<void>>[] = [];
+    for (let from = 0; from < records.length; from += BATCH_RECORDS_MAX) {
+      const batch = records.slice(from, from + BATCH_RECORDS_MAX);
+      writes.push(this.decide(operation, () => ({ records: batch, response: undefined })));
+    }
+    const failed = (await Promise.all(writes)).find(({ ok }) => !ok);
+    if (failed?.ok === false) this.#warn(`${operation} were not written`, failed.error.message);
+    return failed === undefined;
+  }
+
+  #wallMs(): number {
+    return this.parts.platform.clock.wallMs();
+  }
+
+  #warn(message: string, error: string): void {
+    this.parts.platform.logger.warn(message, { ...this.partition.topicPartition, error });
+  }
+}

@@ -1,0 +1,70 @@
+import { BrokerPeers } from '@milena/broker-lifecycle';
+import { GroupConfigs } from '@milena/coordinator-runtime';
+import type { MetadataDelta } from '@milena/metadata';
+import { observers, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
+import type { BrokerShares } from './broker-shares';
+import { createShareStates, type ShareStatesOptions } from './create-share-states';
+import { DeadLetters } from './dead-letters/dead-letters';
+import { writeLettersHere } from './dead-letters/write-letters-here';
+import { ShareFetches } from './share-fetches';
+import { ShareGroupOffsets } from './share-group-offsets';
+import { ShareGroupService } from './share-group-service';
+import { ShareMembers } from './share-members';
+import { ShareSessions, type ShareSession } from './share-sessions';
+import { SharedPartitions } from './shared-partitions';
+
+/** What share groups are made from. */
+export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'> {
+  readonly groups: ShareGroupCoordinator;
+  readonly replicas: () => Pick<BrokerReplicas, 'append' | 'appendForBroker' | 'listOffsets'>;
+}
+
+/** Share groups as API handlers see them, and as the broker itself drives them. */
+export interface HostedShares extends BrokerShares {
+  readonly observer: PartitionObserver;
+  start(): void;
+  /** Takes in what changed in the metadata, after the replicas have. */
+  apply(delta: MetadataDelta): void;
+  /** Ends when the replicas have ended. */
+  stop(): Promise<void>;
+}
+
+/** Makes all that a broker has to do with share groups. */
+export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
+  const { platform, config, image, groups } = options;
+  const states = createShareStates(options);
+  const peers = new BrokerPeers(options, 'share groups');
+  const configs = new GroupConfigs(config, image);
+  const letters = new DeadLetters({
+    ...options,
+    configs,
+    peers,
+    writeHere: (batch, timeoutMs) => writeLettersHere(options.replicas(), batch, timeoutMs),
+  });
+  const partitions = new SharedPartitions({
+    ...options,
+    configs,
+    states: states.anywhere,
+    onGivenUp: (...given) => letters.write(...given),
+  });
+  const sessionsMax = config.server.number('group.share.max.share.sessions');
+  const onLost = (session: ShareSession): void => members.release(session);
+  const sessions = new ShareSessions(platform.clock, sessionsMax, onLost);
+  const fetches = new ShareFetches(platform, partitions);
+  const members = new ShareMembers({ configs, sessions, partitions, fetches });
+  const { nodeId, clusterId } = config;
+  return {
+    groups: new ShareGroupService(groups, states.anywhere),
+    offsets: new ShareGroupOffsets({ nodeId, clusterId, image, groups, states: states.anywhere, peers }),
+    members,
+    states,
+    observer: observers([states.observer, partitions]),
+    start: () => states.start(),
+    apply: (delta) => states.apply(delta),
+    stop() {
+      peers.close();
+      return states.stop();
+    },
+  };
+}

@@ -1,0 +1,89 @@
+import { MalformedInput } from '@milena/bytes';
+import type { Offset } from '@milena/model';
+import type { Compressor } from '@milena/platform';
+import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milena/record-batch';
+import { onDisk, openRecords, type Partition } from '@milena/replica-manager';
+import type { GivenUpRecords } from '@milena/share-partitions';
+
+/** Letters without contents in one batch. */
+const LETTERS_MAX = 1_000;
+/** Bytes of the log that are read at a time, for letters with contents; one batch is read however large it is. */
+const READ_BYTES = 256 * 1024;
+
+/** What letters are made of. */
+export interface LetterSource {
+  readonly groupId: string;
+  readonly partition: Partition;
+  /** Whether letters have the key and the value of their records; their headers tell where those are, in any case. */
+  readonly copies: boolean;
+  readonly compressor: Compressor;
+}
+
+type Contents = Pick<NewRecord, 'key' | 'value'>;
+
+const NOTHING: Contents = { key: null, value: null };
+
+/** The letters about some records, a bounded number at a time; as Kafka writes them. */
+export async function* letterRecords(
+  source: LetterSource,
+  givenUp: GivenUpRecords,
+): AsyncGenerator<readonly NewRecord[]> {
+  let next = givenUp.firstOffset;
+  while (next <= givenUp.lastOffset) {
+    const { contents, upTo } = (await readContents(source, next)) ?? { upTo: next + LETTERS_MAX };
+    const end = Math.min(upTo, givenUp.lastOffset + 1);
+    const letters: NewRecord[] = [];
+    for (; next < end; next += 1)
+      letters.push({ ...(contents?.get(next) ?? NOTHING), headers: headers(source, givenUp, next) });
+    yield letters;
+  }
+}
+
+function headers({ groupId, partition }: LetterSource, { deliveryCount, isRejected }: GivenUpRecords, offset: number) {
+  const { topicPartition } = partition;
+  const said = {
+    topic: topicPartition.topic,
+    partition: topicPartition.partition,
+    offset,
+    group: groupId,
+    'delivery.count': deliveryCount,
+    message: isRejected ? 'Offset rejected by client.' : 'Offset delivery count exceeded the threshold.',
+  };
+  return Object.entries(said).map(([name, value]) => ({
+    key: `__dlq.errors.${name}`,
+    value: Buffer.from(String(value)),
+  }));
+}
+
+interface ReadContents {
+  readonly contents?: ReadonlyMap<number, Contents>;
+  /** Behind the last offset that was looked at. */
+  readonly upTo: number;
+}
+
+/** Keys and values from an offset on; undefined when they are not wanted, or the log cannot be read there. */
+async function readContents(source: LetterSource, from: number): Promise<ReadContents | undefined> {
+  if (!source.copies) return undefined;
+  try {
+    return await readBatches(source, from);
+  } catch (error) {
+    if (error instanceof MalformedInput) return undefined;
+    throw error;
+  }
+}
+
+async function readBatches({ partition, compressor }: LetterSource, from: number): Promise<ReadContents | undefined> {
+  const contents = new Map<number, Contents>();
+  const range = { from: from as Offset, upTo: partition.log.logEndOffset, maxBytes: READ_BYTES, minOneBatch: true };
+  const read = onDisk(() => partition.log.read(range));
+  const batches = read.ok ? [...batchesOf(read.value.records)] : [];
+  for (const { bytes, header } of batches) {
+    const { recordsBytesMax } = partition.settings;
+    const opened = await openRecords(bytes, { compressor, compression: header.compression, recordsBytesMax });
+    if (!opened.ok) continue;
+    const records = decodeRecords(header.compression === 'none' ? bytes : replaceRecords(bytes, 'none', opened.value));
+    for (const { offset, key, value } of records) contents.set(offset, { key, value });
+  }
+  const last = batches.at(-1);
+  return last && { contents, upTo: last.header.nextOffset };
+}

@@ -1,0 +1,29 @@
+import { writeLettersRpc, type LetterBatch } from '@milena/cluster-protocol';
+import { success, type ErrorName } from '@milena/model';
+import type { ServiceHost } from '@milena/platform';
+import type { ReplicaManager } from '@milena/replica-manager';
+
+/** How long a letter of another broker may take to be committed: a little less than that one waits. */
+const TIMEOUT_MS = 4_000;
+
+/** Writes letters to a partition that this broker leads; resolves when they are committed, or cannot be. */
+export function writeLettersHere(
+  replicas: Pick<ReplicaManager, 'append'>,
+  { topic, partition, topicId, batch }: LetterBatch,
+  timeoutMs = TIMEOUT_MS,
+): Promise<ErrorName> {
+  const entry = { topicPartition: { topic, partition }, topicId, batches: batch };
+  return new Promise((resolve) =>
+    replicas.append({ acks: -1, timeoutMs, entries: [entry] }, ([outcome]) =>
+      resolve(outcome?.error ?? 'UNKNOWN_SERVER_ERROR'),
+    ),
+  );
+}
+
+/** Serves other brokers: `DeadLetterService` on the peer listener. Call before the host starts to listen. */
+export function serveDeadLetters(host: ServiceHost, replicas: () => Pick<ReplicaManager, 'append'>): void {
+  host.unary(writeLettersRpc.method, async (bytes) => {
+    const error = await writeLettersHere(replicas(), writeLettersRpc.decodeRequest(bytes));
+    return success(writeLettersRpc.encodeResponse(error));
+  });
+}

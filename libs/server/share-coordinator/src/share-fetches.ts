@@ -1,0 +1,111 @@
+import type { ErrorName } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import type { AcquiredRange } from '@milena/share-partitions';
+import type { SharedHere, SharedPartitions } from './shared-partitions';
+import type { SessionPartition } from './share-sessions';
+import type { ReadToShare } from './read-to-share';
+
+/** What a member of a share group asks for. */
+export interface ShareFetch {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly partitions: readonly SessionPartition[];
+  readonly maxWaitMs: number;
+  readonly minBytes: number;
+  readonly maxBytes: number;
+  readonly recordsMax: number;
+  readonly batchSize: number;
+  /** Whether not even the rest of a batch may be given beyond `recordsMax`. */
+  readonly isStrict: boolean;
+  /** Aborted when nobody will take an answer any more. */
+  readonly closed: AbortSignal;
+}
+
+/** What a member gets of a partition; only partitions with records or an error are told of. */
+export interface SharedRecordsFetched extends SessionPartition {
+  readonly error: ErrorName;
+  readonly records: Buffer;
+  readonly acquired: readonly AcquiredRange[];
+}
+
+interface Found extends SessionPartition {
+  readonly shared: SharedHere;
+  readonly read: ReadToShare | undefined;
+}
+
+const NOTHING = { records: Buffer.alloc(0), acquired: [] };
+
+/** Gives members of share groups records, or lets them wait for some. */
+export class ShareFetches {
+  #requests = 0;
+
+  constructor(
+    private readonly platform: Pick<Platform, 'clock' | 'timers'>,
+    private readonly partitions: SharedPartitions,
+  ) {}
+
+  /** Answers when there are `minBytes` or an error, or the time is over. */
+  async fetch(fetch: ShareFetch): Promise<readonly SharedRecordsFetched[]> {
+    const { clock } = this.platform;
+    // MaxBytes 0 acquires nothing, so it must not wait: it would take the wake-up of a member that wants records.
+    const untilMs = clock.monotonicMs() + (fetch.maxBytes > 0 ? fetch.maxWaitMs : 0);
+    // Whoever is asked first gives the most: another one each time.
+    const first = (this.#requests += 1) % Math.max(1, fetch.partitions.length);
+    const partitions = [...fetch.partitions.slice(first), ...fetch.partitions.slice(0, first)];
+    for (;;) {
+      if (fetch.closed.aborted) return [];
+      const leftMs = untilMs - clock.monotonicMs();
+      const { found, failed, bytes } = this.#read({ ...fetch, partitions });
+      if (failed.length > 0 || leftMs <= 0 || bytes >= Math.max(1, fetch.minBytes)) {
+        const given = giveOut(fetch, found);
+        if (failed.length + given.length > 0 || leftMs <= 0) return [...failed, ...given];
+      }
+      // What was read was for nobody: there may be more behind it.
+      const isAgain = bytes >= Math.max(1, fetch.minBytes);
+      await this.#wait(found, isAgain ? 0 : leftMs);
+    }
+  }
+
+  #read({ groupId, partitions, maxBytes }: ShareFetch) {
+    const found: Found[] = [];
+    const failed: SharedRecordsFetched[] = [];
+    let bytes = 0;
+    for (const { topicId, partition } of partitions) {
+      const here = this.partitions.find({ groupId, topicId, partition });
+      const read = here.ok && bytes < maxBytes ? here.value.led.read(maxBytes - bytes) : undefined;
+      if (!here.ok) failed.push({ topicId, partition, error: here.error.code, ...NOTHING });
+      else if (typeof read === 'string') failed.push({ topicId, partition, error: read, ...NOTHING });
+      else found.push({ topicId, partition, shared: here.value, read });
+      if (typeof read === 'object') bytes += read.records.length;
+    }
+    return { found, failed, bytes };
+  }
+
+  /** Until somebody may be given records of one of the partitions. */
+  #wait(found: readonly Found[], leftMs: number): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        timer.cancel();
+        for (const { shared } of found) shared.waiting.remove(wake);
+        resolve();
+      };
+      const timer = this.platform.timers.after(leftMs, wake);
+      for (const { shared } of found) shared.waiting.add(wake);
+    });
+  }
+}
+
+function giveOut(fetch: ShareFetch, found: readonly Found[]): SharedRecordsFetched[] {
+  const given: SharedRecordsFetched[] = [];
+  let left = fetch.recordsMax;
+  for (const { topicId, partition, shared, read } of found) {
+    if (read === undefined || left <= 0) continue;
+    const records = shared.led.acquire(read, { ...fetch, recordsMax: left });
+    // There may be more for the next one.
+    shared.waiting.wakeNext();
+    if (records === undefined) continue;
+    given.push({ topicId, partition, error: 'NONE', ...records });
+    for (const { firstOffset, lastOffset } of records.acquired) left -= lastOffset - firstOffset + 1;
+  }
+  return given;
+}

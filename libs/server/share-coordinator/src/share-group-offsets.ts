@@ -1,0 +1,97 @@
+import type { BrokerPeers } from '@milena/broker-lifecycle';
+import { offsetForLeaderEpochRpc, type SharedPartition, type SharedState } from '@milena/cluster-protocol';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@milena/model';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
+import type { ShareStateKeeper } from './share-states';
+
+/** How long the leader of a partition may take to tell where it ends. */
+const END_TIMEOUT_MS = 2_000;
+/** Nobody knows it. */
+const UNKNOWN = -1;
+
+/** Where a share group is in a partition. */
+export interface ShareGroupOffset {
+  /** The first record that is not done with; -1 when the group has not begun. */
+  readonly startOffset: number;
+  readonly leaderEpoch: number;
+  /** Records that are not done with; -1 when that is not known. */
+  readonly lag: number;
+}
+
+/** What offsets are found out with. */
+export interface ShareGroupOffsetsOptions {
+  readonly nodeId: number;
+  readonly clusterId: Uuid;
+  readonly image: () => MetadataImage;
+  readonly groups: ShareGroupCoordinator;
+  readonly states: ShareStateKeeper;
+  readonly peers: Pick<BrokerPeers, 'ask'>;
+}
+
+/** Offsets of share groups, for administrators (KIP-932). */
+export class ShareGroupOffsets {
+  constructor(private readonly options: ShareGroupOffsetsOptions) {}
+
+  /** Where a group is in a partition that it has read. */
+  async describe(key: SharedPartition): Promise<Result<ShareGroupOffset>> {
+    const state = await this.options.states.read({ key, leaderEpoch: UNKNOWN });
+    if (!state.ok) return state;
+    const { startOffset, leaderEpoch } = state.value;
+    return { ok: true, value: { startOffset, leaderEpoch, lag: await this.#lag(key, state.value) } };
+  }
+
+  /** Has a group without members begin elsewhere; also one that did not exist. NON_EMPTY_GROUP otherwise. */
+  async alter(groupId: string, offsets: readonly (SharedPartition & { startOffset: number })[]): Promise<ErrorName> {
+    const { groups, states } = this.options;
+    const { error, members, epoch } = await groups.describeShareGroup(groupId);
+    if (error !== 'NONE' && error !== 'GROUP_ID_NOT_FOUND') return error;
+    if (members.length > 0) return 'NON_EMPTY_GROUP';
+    const partitions = new Map<Uuid, Set<number>>();
+    // Each is a write, so only the last offset of a repeated partition is applied.
+    const distinct = new Map(offsets.map((offset) => [`${offset.topicId} ${offset.partition}`, offset]));
+    for (const { startOffset, ...key } of distinct.values()) {
+      const failed = await states.initialize({ key, stateEpoch: epoch, startOffset });
+      if (failed !== 'NONE') return failed;
+      partitions.set(key.topicId, (partitions.get(key.topicId) ?? new Set()).add(key.partition));
+    }
+    return partitions.size === 0 ? 'NONE' : groups.shareStatesKept(groupId, partitions);
+  }
+
+  /** Has a group without members forget topics. NON_EMPTY_GROUP otherwise, GROUP_ID_NOT_FOUND when there is none. */
+  async forget(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
+    const { groups, states } = this.options;
+    const group = await groups.describeShareGroup(groupId);
+    if (group.error !== 'NONE') return group.error;
+    if (group.members.length > 0) return 'NON_EMPTY_GROUP';
+    for (const topicId of topicIds) {
+      for (const partition of group.states.initialized.get(topicId)?.partitions ?? []) {
+        const failed = await states.delete({ groupId, topicId, partition });
+        if (failed !== 'NONE') return failed;
+      }
+    }
+    return groups.shareTopicsForgotten(groupId, topicIds);
+  }
+
+  async #lag(key: SharedPartition, { startOffset, deliveryCompleteCount }: SharedState): Promise<number> {
+    if (startOffset < 0 || deliveryCompleteCount < 0) return UNKNOWN;
+    const end = await this.#endOffset(key);
+    return end.ok ? Math.max(0, end.value - startOffset - deliveryCompleteCount) : UNKNOWN;
+  }
+
+  /** Where a partition ends, as its leader has it. */
+  async #endOffset({ topicId, partition }: SharedPartition): Promise<Result<number>> {
+    const { image, nodeId, clusterId, peers } = this.options;
+    const known = image().topicById(topicId)?.partition(partition);
+    if (known === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'the partition is gone');
+    const { leader, leaderEpoch } = known;
+    const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
+    const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
+    const request = { clusterId, replicaId: nodeId, brokerEpoch, queries };
+    const answered = await peers.ask(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
+    if (!answered.ok) return answered;
+    const [answer] = answered.value.answers;
+    if (answer?.error !== 'NONE') return failure(answer?.error ?? 'UNKNOWN_SERVER_ERROR', 'no end is known');
+    return { ok: true, value: answer.endOffset };
+  }
+}

@@ -1,0 +1,93 @@
+import type { SharedPartition } from '@milena/cluster-protocol';
+import type { NamedPartitions } from '@milena/group-metadata';
+import type {
+  ConsumerHeartbeatResponse,
+  DeletedGroup,
+  ShareGroupDescription,
+  ShareHeartbeatRequest,
+} from '@milena/groups';
+import type { ErrorName, Uuid } from '@milena/model';
+import type { ShareGroupCoordinator } from './share-group-coordinator';
+import type { ShareStateKeeper } from './share-states';
+
+/** States that are begun or forgotten at a time. */
+const STATES_AT_A_TIME = 50;
+/** The leader of the partition decides where the group begins. */
+const BY_LEADER = -1;
+
+/** What becomes of a group's partitions in the state that is kept of them. */
+export type ChangeState = (key: SharedPartition) => Promise<ErrorName>;
+
+/** Share groups whose coordinator is here, together with what the share coordinator keeps for them. */
+export class ShareGroupService {
+  readonly #beginning = new Map<string, Promise<boolean>>();
+
+  constructor(
+    private readonly groups: ShareGroupCoordinator,
+    private readonly states: ShareStateKeeper,
+  ) {}
+
+  /**
+   * A member joins, is alive or leaves. When the group wants to read what it never read, its state is begun first, and the
+   * member gets its partitions at once, not with its next heartbeat.
+   */
+  async heartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
+    const first = await this.groups.shareHeartbeat(request);
+    if (first.error !== 'NONE' || first.memberEpoch < 0 || !(await this.#beginStates(request.groupId))) return first;
+    const second = await this.groups.shareHeartbeat({ ...request, memberEpoch: first.memberEpoch });
+    if (second.error !== 'NONE') return first;
+    return { ...(first.assigned === undefined ? {} : { assigned: first.assigned }), ...second };
+  }
+
+  /** Deletes groups, and what is kept of the partitions that share groups among them have read. */
+  async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
+    await Promise.all(
+      groupIds.map(async (groupId) => {
+        const { error, members, states } = await this.groups.describeShareGroup(groupId);
+        if (error !== 'NONE' || members.length > 0) return;
+        for (const partitions of [states.initializing, states.initialized]) {
+          await changeStates(groupId, partitions, (key) => this.states.delete(key));
+        }
+      }),
+    );
+    return this.groups.deleteGroups(groupIds);
+  }
+
+  /** Whether states were begun that the group had to wait for. */
+  #beginStates(groupId: string): Promise<boolean> {
+    const before = this.#beginning.get(groupId);
+    if (before !== undefined) return before;
+    const beginning = this.#begin(groupId).finally(() => this.#beginning.delete(groupId));
+    this.#beginning.set(groupId, beginning);
+    return beginning;
+  }
+
+  async #begin(groupId: string): Promise<boolean> {
+    const { epoch, states }: ShareGroupDescription = await this.groups.describeShareGroup(groupId);
+    if (states.initializing.size === 0) return false;
+    const begun = await changeStates(groupId, states.initializing, (key) =>
+      this.states.initialize({ key, stateEpoch: epoch, startOffset: BY_LEADER }),
+    );
+    return begun.size > 0 && (await this.groups.shareStatesKept(groupId, begun)) === 'NONE';
+  }
+}
+
+/** Has something done to the states of partitions, some at a time; those for which it was. */
+export async function changeStates(
+  groupId: string,
+  partitions: NamedPartitions,
+  change: ChangeState,
+): Promise<ReadonlyMap<Uuid, ReadonlySet<number>>> {
+  const keys = [...partitions].flatMap(([topicId, { partitions: ofTopic }]) =>
+    [...ofTopic].map((partition) => ({ groupId, topicId, partition })),
+  );
+  const done = new Map<Uuid, Set<number>>();
+  for (let from = 0; from < keys.length; from += STATES_AT_A_TIME) {
+    const some = keys.slice(from, from + STATES_AT_A_TIME);
+    const errors = await Promise.all(some.map(change));
+    for (const [index, { topicId, partition }] of some.entries()) {
+      if (errors[index] === 'NONE') done.set(topicId, (done.get(topicId) ?? new Set()).add(partition));
+    }
+  }
+  return done;
+}

@@ -1,0 +1,143 @@
+import type { SharedPartition } from '@milena/cluster-protocol';
+import type { GroupConfigs } from '@milena/coordinator-runtime';
+import type { MetadataImage } from '@milena/metadata';
+import { failure, success, type ErrorName, type Result } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import type { Partition, PartitionObserver, PlantedBugs, ReplicaManager } from '@milena/replica-manager';
+import type { GivenUpRecords } from '@milena/share-partitions';
+import { LedSharePartition } from './led-share-partition';
+import { shareRecordSettings, type ShareRecordSettings } from './share-record-settings';
+import type { ShareStateKeeper } from './share-states';
+import { WaitingMembers } from './waiting-members';
+
+/** Backoff after a failed load. A waiting ShareFetch starts the next load as soon as the share partition is forgotten. */
+const LOAD_RETRY_MS = 100;
+
+/** What the shared partitions of a broker work with. */
+export interface SharedPartitionsOptions {
+  readonly platform: Platform;
+  readonly image: () => MetadataImage;
+  readonly configs: GroupConfigs;
+  readonly states: ShareStateKeeper;
+  /** Nobody of a group gets these records any more; that is kept once this is done. */
+  readonly onGivenUp: (groupId: string, partition: Partition, givenUp: readonly GivenUpRecords[]) => Promise<void>;
+  readonly replicas: () => Pick<ReplicaManager, 'listOffsets'>;
+  readonly plantedBugs?: PlantedBugs;
+}
+
+/** A partition in a share group, and who waits for its records. */
+export interface SharedHere {
+  readonly partition: Partition;
+  readonly led: LedSharePartition;
+  readonly waiting: WaitingMembers;
+}
+
+/** The partitions led here that groups share: each is loaded when its first member asks, and forgotten with its last one. */
+export class SharedPartitions implements PartitionObserver {
+  readonly #led = new Map<string, Partition>();
+  readonly #shared = new Map<Partition, Map<string, SharedHere>>();
+
+  constructor(private readonly options: SharedPartitionsOptions) {}
+
+  /** The partition in a group. UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION or NOT_LEADER_OR_FOLLOWER when it is not to be had here. */
+  find(key: SharedPartition): Result<SharedHere> {
+    const partition = this.#led.get(`${key.topicId}:${key.partition}`);
+    if (partition === undefined) return failure(this.#absence(key), 'this broker does not lead the partition');
+    const groups = this.#shared.get(partition) ?? new Map<string, SharedHere>();
+    this.#shared.set(partition, groups);
+    return success(groups.get(key.groupId) ?? this.#share(key, partition, groups));
+  }
+
+  /** Nobody of a group fetches from here any more: the next one is told what is kept then, unless it comes before that is kept. */
+  forgetGroup(groupId: string, isUnused: () => boolean): void {
+    for (const [partition, groups] of this.#shared) {
+      const shared = groups.get(groupId);
+      if (shared === undefined) continue;
+      void shared.led.settled().then(() => {
+        if (isUnused()) this.#forget(partition, groupId, shared);
+      });
+    }
+  }
+
+  roleChanged(partition: Partition): void {
+    const name = `${partition.topicId}:${partition.topicPartition.partition}`;
+    if (partition.leaderState !== undefined) this.#led.set(name, partition);
+    else if (this.#led.get(name) === partition) this.removed(partition);
+    for (const [groupId, shared] of this.#shared.get(partition) ?? []) {
+      if (!shared.led.followLeaderEpoch()) this.#forget(partition, groupId, shared);
+    }
+  }
+
+  committed(partition: Partition): void {
+    for (const { waiting } of this.#shared.get(partition)?.values() ?? []) waiting.wakeNext();
+  }
+
+  removed(partition: Partition): void {
+    this.#led.delete(`${partition.topicId}:${partition.topicPartition.partition}`);
+    for (const [groupId, shared] of this.#shared.get(partition) ?? []) this.#forget(partition, groupId, shared);
+  }
+
+  #share(key: SharedPartition, partition: Partition, groups: Map<string, SharedHere>): SharedHere {
+    const { platform, configs, states, onGivenUp, plantedBugs = {} } = this.options;
+    const waiting = new WaitingMembers();
+    const forget = (): void => this.#forget(partition, key.groupId, shared);
+    const led = new LedSharePartition({
+      platform,
+      key,
+      partition,
+      states,
+      plantedBugs,
+      onGivenUp: (givenUp) => onGivenUp(key.groupId, partition, givenUp),
+      settings: () => shareRecordSettings(configs, key.groupId),
+      firstOffset: (...where) => this.#firstOffset(...where),
+      onFree: () => waiting.wakeNext(),
+      onOutdated: forget,
+    });
+    const shared = { partition, led, waiting };
+    groups.set(key.groupId, shared);
+    void led.load().then((error) => {
+      if (error === 'NONE') return;
+      platform.logger.warn('what a group has read of a partition is not known yet', { ...key, error });
+      platform.timers.after(LOAD_RETRY_MS, forget);
+    });
+    return shared;
+  }
+
+  #forget(partition: Partition, groupId: string, shared: SharedHere): void {
+    const groups = this.#shared.get(partition);
+    if (groups?.get(groupId) !== shared) return;
+    groups.delete(groupId);
+    if (groups.size === 0) this.#shared.delete(partition);
+    shared.led.close();
+    shared.waiting.wakeAll();
+  }
+
+  #firstOffset(
+    { topicPartition, topicId }: Partition,
+    beginsAt: ShareRecordSettings['beginsAt'],
+  ): Promise<Result<number>> {
+    const { platform, replicas } = this.options;
+    const spec = typeof beginsAt === 'number' ? platform.clock.wallMs() - beginsAt : beginsAt;
+    const query = { topicPartition, topicId, currentLeaderEpoch: -1, isolation: 'uncommitted' } as const;
+    return new Promise((resolve) => {
+      replicas().listOffsets(
+        [
+          { ...query, spec },
+          { ...query, spec: 'latest' },
+        ],
+        ([found, latest]) => {
+          // Nothing is as young as that: the group begins with what comes next.
+          const answer = found?.error === 'NONE' && found.offset < 0 ? latest : found;
+          if (answer?.error === 'NONE') resolve(success(answer.offset));
+          else resolve(failure(answer?.error ?? 'UNKNOWN_SERVER_ERROR', 'the beginning is not known yet'));
+        },
+      );
+    });
+  }
+
+  #absence({ topicId, partition }: SharedPartition): ErrorName {
+    const topic = this.options.image().topicById(topicId);
+    if (topic === undefined) return 'UNKNOWN_TOPIC_ID';
+    return topic.partition(partition) === undefined ? 'UNKNOWN_TOPIC_OR_PARTITION' : 'NOT_LEADER_OR_FOLLOWER';
+  }
+}

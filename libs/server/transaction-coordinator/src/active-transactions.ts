@@ -1,0 +1,204 @@
+import type { LogEntry } from '@milena/coordinator';
+import {
+  CoordinatorLog,
+  createCoordinatorState,
+  recordsOnly,
+  type Coordinator,
+  type CoordinatorLogOptions,
+  type LogPosition,
+} from '@milena/coordinator-runtime';
+import { failure, type ProducerId, type Result } from '@milena/model';
+import type { Platform } from '@milena/platform';
+import type { Partition, PlantedBugs } from '@milena/replica-manager';
+import type { ReplicatedState } from '@milena/replicated-state';
+import {
+  abortTimedOut,
+  completeTransaction,
+  decodeTransactionRecord,
+  encodeTransactionRecord,
+  forgetUnused,
+  NEEDS_PRODUCER_ID,
+  TransactionsImage,
+  type Transaction,
+  type TransactionDecision,
+  type TransactionMoment,
+  type TransactionRecord,
+} from '@milena/transactions';
+
+/** How long the answer to a write may take; clients ask again after it. */
+const WRITE_TIMEOUT_MS = 30_000;
+/** Between two tries to note that a transaction is complete. */
+const WRITE_RETRY_MS = 100;
+
+/** A transaction that is decided: markers have to be written. */
+export interface DecidedTransaction {
+  readonly transactionalId: string;
+  readonly transaction: Transaction;
+  /** Of the coordinator that writes the markers. */
+  readonly coordinatorEpoch: number;
+  /** Grows from one decision of this coordinator to the next. */
+  readonly decision: number;
+}
+
+/** What the coordinators of a broker have in common. */
+export interface TransactionParts {
+  readonly platform: Platform;
+  readonly plantedBugs: PlantedBugs;
+  /** `transactional.id.expiration.ms` */
+  readonly expirationMs: number;
+  /** Appends to a partition if this broker leads it in the epoch. */
+  readonly append: (
+    partition: Partition,
+    ...appended: Parameters<CoordinatorLogOptions['append']>
+  ) => ReturnType<CoordinatorLogOptions['append']>;
+  readonly newProducerId: () => Promise<Result<ProducerId>>;
+  /** Has markers written everywhere; resolves to whether that is done. False when `isOver` says that another coordinator takes over. */
+  readonly finish: (decided: DecidedTransaction, isOver: () => boolean) => Promise<boolean>;
+}
+
+/** A decision about transactional ids, made on what is kept of them. */
+export type Decide<Response> = (
+  image: TransactionsImage,
+  moment: TransactionMoment,
+) => TransactionDecision<Response | typeof NEEDS_PRODUCER_ID>;
+
+/** The coordinator of the transactional ids of one partition, at work: what is kept, and transactions that are being ended. */
+export class ActiveTransactions implements Coordinator<TransactionsImage> {
+  readonly #log: CoordinatorLog;
+  readonly #kept: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
+  /** Ids whose transactions were decided here, until their markers are under way. */
+  readonly #decided = new Set<string>();
+  /** Those under way: a completion that is refused leaves its transaction decided, and must not have it ended once more. */
+  readonly #finishing = new Set<Transaction>();
+  #decisions = 0;
+  #isClosed = false;
+
+  constructor(
+    private readonly parts: TransactionParts,
+    private readonly partition: Partition,
+    image: TransactionsImage,
+  ) {
+    const { clock, timers } = parts.platform;
+    this.#log = new CoordinatorLog({ clock, append: (epoch, batches) => parts.append(partition, epoch, batches) });
+    this.#kept = createCoordinatorState({
+      ...{ name: 'transaction-coordinator', empty: TransactionsImage.empty, image, log: this.#log, timers },
+      replay: (before, records) => before.replay(records),
+      encode: encodeTransactionRecord,
+      decode: recordsOnly(decodeTransactionRecord),
+    });
+  }
+
+  get committed(): TransactionsImage {
+    return this.#kept.committed;
+  }
+
+  get committedUpTo(): LogPosition | undefined {
+    return this.#log.committedUpTo;
+  }
+
+  start(leaderEpoch: number): void {
+    this.#kept.onLeader(leaderEpoch);
+    for (const [transactionalId] of this.committed.entries()) this.#decided.add(transactionalId);
+    this.#finishDecided();
+  }
+
+  continueIn(leaderEpoch: number): void {
+    this.#kept.onNextEpoch(leaderEpoch);
+  }
+
+  highWatermarkMoved(): void {
+    const { partition, parts } = this;
+    const isHasty = parts.plantedBugs.decideBeforeHighWatermark === true;
+    const end = isHasty ? partition.log.logEndOffset : partition.highWatermark;
+    for (const batch of this.#log.takeCommitted(end)) this.#kept.onCommitted(batch);
+    this.#finishDecided();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#kept.onResigned();
+  }
+
+  /** Decides at once and answers when that is committed, having got a fresh producer id first where one is needed. */
+  async decide<Response>(operation: string, decide: Decide<Response>): Promise<Result<Response>> {
+    const first = await this.#submit(operation, decide);
+    if (!first.ok) return first;
+    if (first.value !== NEEDS_PRODUCER_ID) return { ok: true, value: first.value };
+    const fresh = await this.parts.newProducerId();
+    if (!fresh.ok) return fresh;
+    const second = await this.#submit(operation, decide, fresh.value);
+    if (!second.ok) return second;
+    if (second.value === NEEDS_PRODUCER_ID) return failure('UNKNOWN_SERVER_ERROR', 'one producer id is enough');
+    return { ok: true, value: second.value };
+  }
+
+  /** Aborts what has been open for too long. */
+  abortTimedOut(): void {
+    void this.#cleanUp('transaction timeout', (image, { wallMs }) => abortTimedOut(image, wallMs));
+  }
+
+  /** Forgets ids that nobody uses. */
+  forgetUnused(): void {
+    const { expirationMs } = this.parts;
+    void this.#cleanUp('transactional id expiration', (image, { wallMs }) =>
+      forgetUnused(image, { wallMs, expirationMs }),
+    );
+  }
+
+  /** What does not succeed is done with the next cleanup. */
+  async #cleanUp(operation: string, decide: Decide<void>): Promise<void> {
+    const done = await this.#submit(operation, decide);
+    if (done.ok || this.#isClosed) return;
+    this.parts.platform.logger.warn('transactions were not cleaned up', { operation, error: done.error.message });
+  }
+
+  #submit<Response>(
+    operation: string,
+    decide: Decide<Response>,
+    freshProducerId?: ProducerId,
+  ): Promise<Result<Response | typeof NEEDS_PRODUCER_ID>> {
+    const wallMs = this.parts.platform.clock.wallMs();
+    const moment = freshProducerId === undefined ? { wallMs } : { wallMs, freshProducerId };
+    let written: readonly TransactionRecord[] = [];
+    const outcome = this.#kept.submit(
+      (image) => {
+        const { records, response } = decide(image, moment);
+        written = records;
+        return { records, respond: () => response };
+      },
+      { operation, timeoutMs: WRITE_TIMEOUT_MS },
+    );
+    for (const record of written) if (record.type === 'Transaction') this.#decided.add(record.transactionalId);
+    // Without followers the high watermark has moved inside the append, before the state knew of its batch.
+    this.highWatermarkMoved();
+    return outcome;
+  }
+
+  /** Whoever asked may have given up waiting: what is committed decides. */
+  #finishDecided(): void {
+    for (const transactionalId of this.#decided) {
+      const transaction = this.committed.find(transactionalId);
+      if (transaction !== this.#kept.latest.find(transactionalId)) continue;
+      this.#decided.delete(transactionalId);
+      const isDecided = transaction?.status === 'PrepareCommit' || transaction?.status === 'PrepareAbort';
+      if (!isDecided || this.#finishing.has(transaction)) continue;
+      this.#finishing.add(transaction);
+      void this.#finish(transactionalId, transaction).finally(() => this.#finishing.delete(transaction));
+    }
+  }
+
+  async #finish(transactionalId: string, transaction: Transaction): Promise<void> {
+    const coordinatorEpoch = this.#kept.epoch;
+    if (coordinatorEpoch === undefined) return;
+    const decided = { transactionalId, transaction, coordinatorEpoch, decision: (this.#decisions += 1) };
+    const isDone = await this.parts.finish(decided, () => this.#isClosed);
+    // Until this is written the producer cannot begin its next transaction.
+    for (let isKnown = !isDone; !isKnown && !this.#isClosed;) {
+      const completed = await this.#submit('transaction completion', (image, { wallMs }) =>
+        completeTransaction(image, { transactionalId, decided: transaction }, wallMs),
+      );
+      isKnown = completed.ok;
+      if (!isKnown) await new Promise<void>((resolve) => this.parts.platform.timers.after(WRITE_RETRY_MS, resolve));
+    }
+  }
+}

@@ -1,0 +1,254 @@
+import { BrokerPeers, type ProducerIds } from '@milena/broker-lifecycle';
+import { addPartitionsRpc, type AddTransactionPartitions, type TransactionEnd } from '@milena/cluster-protocol';
+import { groupWriteError } from '@milena/coordinator';
+import {
+  CoordinatorPartitions,
+  CoordinatorTopic,
+  decodeEntries,
+  type CoordinatorLocation,
+  type CoordinatorTopicOptions,
+} from '@milena/coordinator-runtime';
+import { TRANSACTION_TOPIC } from '@milena/metadata';
+import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
+import type { Connector, Timer } from '@milena/platform';
+import type { BrokerReplicas, PartitionObserver, PlantedBugs } from '@milena/replica-manager';
+import {
+  addPartitions,
+  decodeTransactionRecord,
+  endTransaction,
+  initProducerId,
+  TransactionsImage,
+  verifyPartitions,
+  type EndTransactionRequest,
+  type EndTransactionResponse,
+  type InitProducerRequest,
+  type InitProducerResponse,
+  type Transaction,
+} from '@milena/transactions';
+import { ActiveTransactions, type Decide, type TransactionParts } from './active-transactions';
+import { MarkerWriter } from './marker-writer';
+import type { ListedTransactions, TransactionCoordinators } from './transaction-coordinators';
+import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
+import { WrittenDecisions } from './written-decisions';
+
+/** How long a coordinator on another broker may take. */
+const ASK_TIMEOUT_MS = 3_000;
+
+/** What the coordinators of a broker are made from. */
+export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions {
+  readonly connector: Connector;
+  /** The broker's log directory; the store has a folder of its own in it. */
+  readonly logDirectoryPath: string;
+  /** Asked when the first partition is led here, not before. */
+  readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'writeMarkers'>;
+  readonly groups: OffsetsMarkerWriter;
+  readonly producerIds: ProducerIds;
+  readonly plantedBugs?: PlantedBugs;
+}
+
+/** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
+export interface HostedTransactions extends TransactionCoordinators {
+  readonly observer: PartitionObserver;
+  start(): void;
+  /** Every replica of this broker has been told of. */
+  replicasKnown(): void;
+  /** Ends when the replicas have ended; resolves when the store is closed. */
+  stop(): Promise<void>;
+}
+
+/** Makes the transaction coordinators of a broker. */
+export function createTransactionCoordinators(options: TransactionCoordinatorsOptions): HostedTransactions {
+  return new Transactions(options);
+}
+
+class Transactions implements HostedTransactions {
+  readonly #topic: CoordinatorTopic;
+  readonly #partitions: CoordinatorPartitions<TransactionsImage, ActiveTransactions>;
+  readonly #peers: BrokerPeers;
+  readonly #written = new WrittenDecisions();
+  readonly #cleanups: Timer[] = [];
+  #isStopped = false;
+
+  constructor(private readonly options: TransactionCoordinatorsOptions) {
+    const { platform, config, logDirectoryPath, plantedBugs = {} } = options;
+    this.#peers = new BrokerPeers(options, 'transactions');
+    const minIsr = String(config.server.number('transaction.state.log.min.isr'));
+    this.#topic = new CoordinatorTopic(options, {
+      name: TRANSACTION_TOPIC,
+      keys: 'transaction.state.log',
+      minIsrKey: 'transaction.state.log.min.isr',
+      cleanupPolicy: 'compact',
+      configs: [
+        { name: 'compression.type', value: 'uncompressed' },
+        { name: 'min.insync.replicas', value: minIsr },
+        { name: 'unclean.leader.election.enable', value: 'false' },
+      ],
+    });
+    const parts = this.#createParts();
+    this.#partitions = new CoordinatorPartitions(
+      {
+        platform,
+        plantedBugs,
+        topic: TRANSACTION_TOPIC,
+        what: 'transactional ids',
+        emptyImage: TransactionsImage.empty,
+        replay: (image, entries) => {
+          const records = entries.filter((entry) => 'key' in entry);
+          return image.replay(decodeEntries(records, decodeTransactionRecord, platform.logger));
+        },
+        createCoordinator: (partition, image) => new ActiveTransactions(parts, partition, image),
+      },
+      `${logDirectoryPath}/.transaction-state`,
+    );
+  }
+
+  #createParts(): TransactionParts {
+    const { platform, config, replicas, producerIds, image, plantedBugs = {} } = this.options;
+    const markers = new MarkerWriter({
+      ...platform,
+      nodeId: config.nodeId,
+      image,
+      peers: this.#peers,
+      writeHere: (ends, timeoutMs) => this.writeEnds(ends, timeoutMs),
+    });
+    return {
+      platform,
+      plantedBugs,
+      expirationMs: config.server.number('transactional.id.expiration.ms'),
+      append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
+      newProducerId: () => producerIds.next(),
+      finish: (decided, isOver) => markers.finish(decided, () => isOver() || this.#isStopped),
+    };
+  }
+
+  get observer(): PartitionObserver {
+    return this.#partitions;
+  }
+
+  start(): void {
+    this.#partitions.start();
+    const { server } = this.options.config;
+    const timeouts = server.number('transaction.abort.timed.out.transaction.cleanup.interval.ms');
+    const expiry = server.number('transaction.remove.expired.transaction.cleanup.interval.ms');
+    this.#repeat(0, timeouts, (coordinator) => coordinator.abortTimedOut());
+    this.#repeat(1, expiry, (coordinator) => coordinator.forgetUnused());
+  }
+
+  #repeat(index: number, everyMs: number, run: (coordinator: ActiveTransactions) => void): void {
+    this.#cleanups[index] = this.options.platform.timers.after(everyMs, () => {
+      for (const coordinator of this.#partitions.active()) run(coordinator);
+      this.#repeat(index, everyMs, run);
+    });
+  }
+
+  replicasKnown(): void {
+    this.#partitions.forgetStrays();
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    for (const cleanup of this.#cleanups) cleanup.cancel();
+    this.#peers.close();
+    await this.#partitions.stop();
+  }
+
+  locate(transactionalId: string): Promise<Result<CoordinatorLocation>> {
+    return this.#topic.locate(transactionalId);
+  }
+
+  async initProducerId(request: InitProducerRequest): Promise<InitProducerResponse> {
+    const decided = await this.#decide(request.transactionalId, 'producer initialization', (image, moment) =>
+      initProducerId(image, request, moment),
+    );
+    return decided.ok ? decided.value : nobody(decided.error.code);
+  }
+
+  async addPartitions(request: AddTransactionPartitions): Promise<ErrorName> {
+    if (!this.#knows(request)) return 'COORDINATOR_LOAD_IN_PROGRESS';
+    const decided = await this.#decide(request.transactionalId, 'partitions of a transaction', (image, { wallMs }) =>
+      request.verifyOnly
+        ? { records: [], response: verifyPartitions(image, request) }
+        : addPartitions(image, request, wallMs),
+    );
+    return decided.ok ? decided.value : decided.error.code;
+  }
+
+  /** A partition that this broker has not heard of yet it would take for a deleted one, and never end the transaction there. */
+  #knows({ partitions }: AddTransactionPartitions): boolean {
+    const image = this.options.image();
+    return partitions.every(({ topic, partitions: indexes }) => {
+      const state = image.topicByName(topic);
+      return indexes.every((index) => state?.partition(index) !== undefined);
+    });
+  }
+
+  async endTransaction(request: EndTransactionRequest): Promise<EndTransactionResponse> {
+    const decided = await this.#decide(request.transactionalId, `transaction ${request.outcome}`, (image, moment) =>
+      endTransaction(image, request, moment),
+    );
+    return decided.ok ? decided.value : nobody(decided.error.code);
+  }
+
+  describe(transactionalId: string): Result<Transaction> {
+    const coordinator = this.#coordinator(transactionalId);
+    if (typeof coordinator === 'string') return failure(coordinator, 'coordinated elsewhere');
+    const transaction = coordinator.committed.find(transactionalId);
+    if (transaction !== undefined) return success(transaction);
+    return failure('TRANSACTIONAL_ID_NOT_FOUND', `nothing is known of transactional id '${transactionalId}'`);
+  }
+
+  list(): ListedTransactions {
+    const all = [...this.#partitions.active()].flatMap(({ committed }) => [...committed.entries()]);
+    return {
+      error: this.#partitions.isLoading ? 'COORDINATOR_LOAD_IN_PROGRESS' : 'NONE',
+      transactions: all.map(([transactionalId, transaction]) => ({ transactionalId, transaction })),
+    };
+  }
+
+  async admit(request: AddTransactionPartitions): Promise<ErrorName> {
+    const { config, platform } = this.options;
+    const { clock, timers } = platform;
+    const backoffMs = Math.max(1, config.server.number('add.partitions.to.txn.retry.backoff.ms'));
+    const untilMs = clock.monotonicMs() + config.server.number('add.partitions.to.txn.retry.backoff.max.ms');
+    for (;;) {
+      const error = await this.#askCoordinator(request);
+      const mayAskAgain = !request.verifyOnly && clock.monotonicMs() + backoffMs <= untilMs;
+      if (error !== 'CONCURRENT_TRANSACTIONS' || !mayAskAgain) return error;
+      await new Promise<void>((resolve) => timers.after(backoffMs, resolve));
+    }
+  }
+
+  async #askCoordinator(request: AddTransactionPartitions): Promise<ErrorName> {
+    const located = await this.#topic.locate(request.transactionalId);
+    if (!located.ok) return located.error.code;
+    const { nodeId } = located.value;
+    if (nodeId === this.options.config.nodeId) return this.addPartitions(request);
+    const answered = await this.#peers.ask(nodeId, addPartitionsRpc, request, ASK_TIMEOUT_MS);
+    return answered.ok ? answered.value : answered.error.code;
+  }
+
+  writeEnds(ends: readonly TransactionEnd[], timeoutMs: number): Promise<readonly ErrorName[]> {
+    const { replicas, groups } = this.options;
+    return writeTransactionEnds({ replicas: replicas(), groups, written: this.#written }, ends, timeoutMs);
+  }
+
+  async #decide<Response>(
+    transactionalId: string,
+    operation: string,
+    decide: Decide<Response>,
+  ): Promise<Result<Response>> {
+    const coordinator = this.#coordinator(transactionalId);
+    if (typeof coordinator === 'string') return failure(coordinator, 'coordinated elsewhere');
+    const decided = await coordinator.decide(operation, decide);
+    return decided.ok ? decided : failure(groupWriteError(decided.error.code), decided.error.message);
+  }
+
+  #coordinator(transactionalId: string): ActiveTransactions | ErrorName {
+    if (!this.#topic.exists) return 'COORDINATOR_NOT_AVAILABLE';
+    return this.#partitions.coordinator(this.#topic.partitionFor(transactionalId));
+  }
+}
+
+function nobody(error: ErrorName) {
+  return { error, producerId: NO_PRODUCER_ID, producerEpoch: NO_EPOCH };
+}
