@@ -12,7 +12,23 @@ const everythingBut = (...names) =>
     .filter((name) => !names.includes(name))
     .map((name) => `layer:${name}`);
 
+// The libs of a broker, lowest first. A lib may import only from earlier tiers (libs/server/README.md).
+const brokerTiers = [
+  ['broker-lifecycle'],
+  ['replica-manager'],
+  ['coordinator-runtime'],
+  ['group-coordinator', 'transaction-coordinator', 'share-coordinator'],
+  ['kafka-apis'],
+  ['broker-server'],
+];
+const forbid = (source, targets) => ({
+  sourceTag: `lib:${source}`,
+  notDependOnLibsWithTags: targets.filter((name) => name !== source).map((name) => `lib:${name}`),
+});
+
 const depConstraints = [
+  ...brokerTiers.flatMap((tier, index) => tier.map((name) => forbid(name, brokerTiers.slice(index).flat()))),
+  forbid('controller-process', ['broker-server']),
   ...layers.map((layer) => ({ sourceTag: `layer:${layer}`, onlyDependOnLibsWithTags: upTo(layer) })),
   { sourceTag: 'layer:adapter', onlyDependOnLibsWithTags: ['layer:foundation', 'layer:format', 'layer:adapter'] },
   { sourceTag: 'layer:process', onlyDependOnLibsWithTags: everythingBut('harness', 'app') },

@@ -26,6 +26,16 @@ const planted = [
         items.every((item) => queue.offer(item));
       }`,
   },
+  {
+    rule: '@nx/enforce-module-boundaries',
+    // The import of group-coordinator makes no cycle, so only the tags can reject it.
+    path: 'libs/server/share-coordinator/src/broker-shares.ts',
+    text: `
+      import '@milena/replica-manager';
+      import '@milena/coordinator-runtime';
+      import '@milena/group-coordinator'; // refused
+      import '@milena/kafka-apis'; // refused`,
+  },
 ];
 
 let missed = 0;

@@ -1,6 +1,6 @@
 // Nx plugin that describes every lib and app: its layer, which is the directory it is in (libs/<layer>/<lib>, with apps
-// above all layers), and the targets that all of them have. `targetDefaults` in nx.json defines those targets.
-const { dirname } = require('node:path');
+// above all layers), a tag with its name, and the targets that all of them have. `targetDefaults` in nx.json defines those targets.
+const { basename, dirname } = require('node:path');
 
 const tagOf = (folder) => {
   const [group, layer] = folder.split('/');
@@ -15,6 +15,6 @@ exports.createNodesV2 = [
       const root = dirname(file);
       const target = () => ({ executor: 'nx:run-commands' });
       const targets = { lint: target(), typecheck: target(), test: target() };
-      return [file, { projects: { [root]: { tags: [tagOf(root)], targets } } }];
+      return [file, { projects: { [root]: { tags: [tagOf(root), `lib:${basename(root)}`], targets } } }];
     }),
 ];

@@ -7,6 +7,7 @@ import { circlesIn } from './circles.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const linesMax = 500;
+const libLinesMax = 8_000;
 const filesMax = 25;
 const blobBytesMax = 1024 * 1024;
 const drawers = new Set(['utils', 'util', 'common', 'shared', 'helpers', 'helper', 'types', 'misc']);
@@ -51,6 +52,18 @@ function checkFiles() {
     if (lines > linesMax) report(path, `${lines} lines; ${linesMax} are the limit`);
     if (path !== 'tools/tidy/tidy.mjs' && unfinished.test(text))
       report(path, `unfinished: ${unfinished.exec(text)?.[0]}`);
+  }
+}
+
+/** No lib has more than `libLinesMax` lines of production code. The simulation is test code, so it is exempt. */
+function checkLibSizes() {
+  const production = libSources.filter((path) => !/\.spec\.ts$|\/(testing|test)\//.test(path));
+  for (const [folder] of packages) {
+    if (folder === 'libs/harness/simulation') continue;
+    const lines = production
+      .filter((path) => path.startsWith(`${folder}/`))
+      .reduce((sum, path) => sum + read(path).split('\n').length - 1, 0);
+    if (lines > libLinesMax) report(folder, `has ${lines} lines of production code; the limit is ${libLinesMax}`);
   }
 }
 
@@ -209,6 +222,7 @@ function checkLinks() {
 }
 
 checkFiles();
+checkLibSizes();
 checkLibFolders();
 checkDependencies();
 checkDeadFiles();
