@@ -1,4 +1,4 @@
-// Rules of the house that a machine can check (docs/architecture.md, CONTRIBUTING.md). tools/tidy checks the rest.
+// Rules of the house that a machine can check (docs/internals/architecture.md, CONTRIBUTING.md). tools/tidy checks the rest.
 import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
 import { builtinRules } from 'eslint/use-at-your-own-risk';

@@ -1,5 +1,5 @@
 // Apache Kafka and Milena side by side on this machine, taking turns. Writes its figures to tools/bench/results/compare.json, and
-// with --write docs/performance.md from them.
+// with --write docs/reference/performance.md from them.
 //   COMPARE_ROUNDS (5)
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
@@ -74,7 +74,7 @@ async function keep(figures) {
   writeFileSync(join(folder, 'compare.json'), `${JSON.stringify(results, null, 2)}\n`);
   if (process.argv.includes('--write')) {
     const { page, plot } = performancePage(results);
-    writeFileSync(join(root, 'docs', 'performance.md'), page);
+    writeFileSync(join(root, 'docs', 'reference', 'performance.md'), page);
     writeFileSync(join(root, 'docs', 'images', 'performance.svg'), plot);
   }
 }

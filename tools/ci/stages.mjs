@@ -1,4 +1,4 @@
-// What the CI gate and the full run consist of (docs/testing.md).
+// What the CI gate and the full run consist of (docs/internals/testing.md).
 import { readDurations } from '../conformance/runner/durations.mjs';
 import { commitNumber } from './commit.mjs';
 

@@ -1,5 +1,5 @@
-// Lints proto/ and generates libs/format/proto/src/gen from it, docs/configuration.md from libs/foundation/config-schema, and the
-// table of Kafka's APIs in docs/protocol-coverage.md from those that libs/server/kafka-apis serves. docs/licences.md is from the lock
+// Lints proto/ and generates libs/format/proto/src/gen from it, docs/reference/configuration.md from libs/foundation/config-schema, and the
+// table of Kafka's APIs in docs/reference/protocol-coverage.md from those that libs/server/kafka-apis serves. docs/reference/licences.md is from the lock
 // file, and milena-kafka gets the names of APIs and errors as types. `--check` writes nothing and fails when what is checked in is stale.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

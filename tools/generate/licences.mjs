@@ -1,9 +1,9 @@
-// docs/licences.md from the lock file. Throws on a package that nobody has decided on.
+// docs/reference/licences.md from the lock file. Throws on a package that nobody has decided on.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from './load-source.mjs';
 
-export const licencesPage = join(root, 'docs', 'licences.md');
+export const licencesPage = join(root, 'docs', 'reference', 'licences.md');
 
 const accepted = [
   'MIT',

@@ -1,4 +1,4 @@
-// The table of Kafka's APIs in docs/protocol-coverage.md: what brokers serve, beside what Apache Kafka's do, and what people
+// The table of Kafka's APIs in docs/reference/protocol-coverage.md: what brokers serve, beside what Apache Kafka's do, and what people
 // have to say of it (api-notes.yaml). The README of milena-kafka gets its gaps. The rest of both pages is written by hand.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +6,7 @@ import { format, resolveConfig } from 'prettier';
 import { parse } from 'yaml';
 import { loadSource, root } from './load-source.mjs';
 
-const coveragePage = join(root, 'docs', 'protocol-coverage.md');
+const coveragePage = join(root, 'docs', 'reference', 'protocol-coverage.md');
 const packagePage = join(root, 'apps', 'milena-kafka', 'published', 'README.md');
 
 const apis = 'libs/server/kafka-apis/src';

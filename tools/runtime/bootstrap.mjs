@@ -1,5 +1,5 @@
 // Makes a fresh clone runnable: first the pinned Node into .runtime/, then the locked dependencies with that Node.
-// Node built-ins only, and any Node from 20 on, because nothing else is there yet (docs/decisions/0001-runtime.md).
+// Node built-ins only, and any Node from 20 on, because nothing else is there yet (docs/internals/decisions/0001-runtime.md).
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, linkSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

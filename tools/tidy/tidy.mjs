@@ -191,10 +191,10 @@ function checkDocstrings() {
 
 /** Every decision record is listed in the index. */
 function checkDecisionIndex() {
-  const decisions = read('docs/decisions/README.md');
+  const decisions = read('docs/internals/decisions/README.md');
   for (const path of tracked) {
-    if (/^docs\/decisions\/\d/.test(path) && !decisions.includes(`(${basename(path)})`))
-      report('docs/decisions/README.md', `does not list ${path}`);
+    if (/^docs\/internals\/decisions\/\d/.test(path) && !decisions.includes(`(${basename(path)})`))
+      report('docs/internals/decisions/README.md', `does not list ${path}`);
   }
 }
 

@@ -168,7 +168,7 @@ describe('what separate processes tell of themselves', () => {
     for (const scraped of [controller, ...brokers, ...others]) {
       for (const name of EVERYWHERE) expect([name, scraped.has(name)]).toEqual([name, true]);
     }
-    const documented = readFileSync(join(ROOT, 'docs', 'metrics.md'), 'utf8');
+    const documented = readFileSync(join(ROOT, 'docs', 'reference', 'metrics.md'), 'utf8');
     for (const name of [controller, ...brokers, ...others].flatMap((scraped) => [...scraped.keys()])) {
       if (!/^(?:process|nodejs)_/.test(name)) expect(documented).toContain(`\`${name}\``);
     }

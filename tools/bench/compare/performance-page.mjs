@@ -1,4 +1,4 @@
-// docs/performance.md and its picture, from what `npm run bench -- compare` measured.
+// docs/reference/performance.md and its picture, from what `npm run bench -- compare` measured.
 import { median } from '../../conformance/harness/process.mjs';
 const peers = ['Apache Kafka', 'Milena'];
 /** Of these more is better. */
@@ -30,7 +30,7 @@ Apache Kafka 4.4 with the heap its scripts give it, and Milena, taking turns on 
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 
-![how many times better Milena is](images/performance.svg)
+![how many times better Milena is](../images/performance.svg)
 
 ${machine}; commit ${commit}. To repeat it: \`npm run bench -- compare --write\`, which needs Java, Maven, a C compiler and librdkafka's headers. The clients take a large part of two processors; what brokers could do without them is more. [The goals, and what bounds those that are missed](performance-bounds.md).
 `;

@@ -1,4 +1,4 @@
-// Which controllers have rehearsed elections (docs/decisions/0029), by what they log.
+// Which controllers have rehearsed elections (docs/internals/decisions/0029), by what they log.
 import { until } from '../../conformance/harness/process.mjs';
 
 /** Told of all that a cluster logs, and of each controller that begins anew. */

@@ -11,7 +11,11 @@ export const title =
 export const needs = ['kcat', 'python', 'kafkaTools', 'goClients'];
 export const tier = 'core';
 export const timeoutMs = 360_000;
-export const covers = ['libs/server/kafka-apis/src/', 'tools/conformance/harness/client-matrix/', 'docs/clients.md'];
+export const covers = [
+  'libs/server/kafka-apis/src/',
+  'tools/conformance/harness/client-matrix/',
+  'docs/get-started/clients.md',
+];
 
 const backWithinMs = 60_000;
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
@@ -73,7 +77,7 @@ export async function run(note) {
     await whileOneDies(cluster, matrix, running);
     expect(matrix.failures.length === 0, matrix.failures.join('\n---\n'));
     comparePage(matrix.outcomes);
-    note(`${running.length} clients, as docs/clients.md has it`);
+    note(`${running.length} clients, as docs/get-started/clients.md has it`);
   } catch (error) {
     error.message += `\n${matrix.failures.join('\n---\n')}\n${cluster.recentLog()}`;
     throw error;

@@ -59,7 +59,7 @@ export function createStallMeter() {
 }
 
 /**
- * Formats measurements as the Markdown table of docs/request-costs.md.
+ * Formats measurements as the Markdown table of docs/reference/request-costs.md.
  * @param {{ api: string, request: string, stallMs: number, role: string }[]} rows
  */
 export function stallTable(rows) {

@@ -9,14 +9,14 @@ import { monitorPage, scrape, valueOf } from '../harness/clients/metrics-page.mj
 import { expect, until } from '../harness/process.mjs';
 
 export const title =
-  '/metrics of every process passes the Prometheus linter and matches docs/metrics.md; /healthz and /readyz succeed';
+  '/metrics of every process passes the Prometheus linter and matches docs/reference/metrics.md; /healthz and /readyz succeed';
 export const needs = ['kcat', 'python', 'grpcurl', 'metricsJudge'];
 export const tier = 'rotation';
 export const timeoutMs = 120_000;
-export const covers = ['libs/adapter/telemetry/', 'docs/metrics.md'];
+export const covers = ['libs/adapter/telemetry/', 'docs/reference/metrics.md'];
 
 const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];
-/** Which processes a heading of docs/metrics.md speaks of. */
+/** Which processes a heading of docs/reference/metrics.md speaks of. */
 const rolesOf = {
   Broker: ['broker'],
   Groups: ['broker'],
@@ -34,7 +34,7 @@ const pushed = 'milena_client_metric';
 function documented() {
   const names = new Map();
   let heading;
-  for (const line of readFileSync(join(root, 'docs', 'metrics.md'), 'utf8').split('\n')) {
+  for (const line of readFileSync(join(root, 'docs', 'reference', 'metrics.md'), 'utf8').split('\n')) {
     heading = /^#+ (.*)$/.exec(line)?.[1] ?? heading;
     const [, cell] = /^\| *(`[^|]*) *\|/.exec(line) ?? [];
     if (cell === undefined) continue;
@@ -95,7 +95,7 @@ function namesExist(pages) {
         missing.push(...names.filter((each) => !families.has(each)).map((each) => `${each} (${name})`));
     else {
       const roles = rolesOf[heading];
-      expect(roles !== undefined, `docs/metrics.md has a heading this case does not know: ${heading}`);
+      expect(roles !== undefined, `docs/reference/metrics.md has a heading this case does not know: ${heading}`);
       const told = pages.filter(({ role }) => roles.includes(role));
       const shown = (each) => told.some(({ families }) => families.has(each));
       const unseen = names.filter((each) => each !== pushed && !shown(each));
@@ -110,7 +110,7 @@ function namesAreDocumented(pages) {
   const known = new Set([...documented().values()].flat());
   const shown = new Set(pages.flatMap(({ families }) => [...families.keys()]));
   const strange = [...shown].filter((name) => !known.has(name) && !/^(process|nodejs)_/.test(name));
-  expect(strange.length === 0, `shown, and not in docs/metrics.md: ${strange.join(', ')}`);
+  expect(strange.length === 0, `shown, and not in docs/reference/metrics.md: ${strange.join(', ')}`);
 }
 
 /** Sums over all processes, as an alert rule would. */

@@ -5,7 +5,8 @@ import { adminMethods, grpcRequests } from '../harness/expensive-requests/grpc-r
 import { zookeeperRequests } from '../harness/expensive-requests/zookeeper-requests.mjs';
 import { expect, median } from '../harness/process.mjs';
 
-export const title = 'no ZooKeeper or admin request holds an event loop for longer than docs/request-costs.md allows';
+export const title =
+  'no ZooKeeper or admin request holds an event loop for longer than docs/reference/request-costs.md allows';
 export const needs = [];
 export const tier = 'full';
 export const timeoutMs = 300_000;
@@ -27,7 +28,7 @@ const settings = [
   'offsets.topic.num.partitions=1',
 ];
 
-/** CPU time of the workload in `slowdown` on the machine that docs/request-costs.md was measured on. */
+/** CPU time of the workload in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
 const referenceMs = 40;
 
 /** How many times slower this machine is than the reference; at least 1. The limits grow by that factor. */
@@ -44,7 +45,7 @@ function slowdown() {
 
 /**
  * Measures the requests in order and prints their table. Returns a line for each request that exceeds its limit: 100 ms, or
- * the `allowedMs` of a request that docs/request-costs.md lists as an exception.
+ * the `allowedMs` of a request that docs/reference/request-costs.md lists as an exception.
  */
 async function measureAll({ meter, cluster, note }, apis, requests) {
   const missing = apis.filter((api) => !requests.some((each) => each.api === api));

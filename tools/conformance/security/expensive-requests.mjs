@@ -15,7 +15,7 @@ export const tier = 'full';
 export const timeoutMs = 600_000;
 export const covers = ['libs/format/kafka-protocol/', 'libs/foundation/patterns/', 'libs/server/kafka-apis/src/'];
 
-/** CPU time of the work in `slowdown` on the machine that docs/request-costs.md was measured on. */
+/** CPU time of the work in `slowdown` on the machine that docs/reference/request-costs.md was measured on. */
 const REFERENCE_MS = 10;
 /** Garbage collection and compilation add to some tries only, so the best one counts. */
 const TRIES = 6;

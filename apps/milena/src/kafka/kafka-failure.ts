@@ -17,7 +17,7 @@ const HINTS: Partial<Record<ErrorName, string>> = {
   TOPIC_ALREADY_EXISTS: 'milena topic describe shows it, --if-not-exists takes it as it is',
   GROUP_ID_NOT_FOUND: 'milena group list shows what there is',
   NON_EMPTY_GROUP: 'stop its members first, milena group describe shows them',
-  INVALID_CONFIG: 'docs/configuration.md lists the keys and what they accept',
+  INVALID_CONFIG: 'docs/reference/configuration.md lists the keys and what they accept',
   INVALID_REPLICATION_FACTOR: 'milena broker list shows how many brokers there are',
   NOT_CONTROLLER: 'milena quorum describe shows whether a majority of controllers is up',
   REQUEST_TIMED_OUT: 'milena quorum describe shows whether a majority of controllers is up',

@@ -47,7 +47,7 @@ export interface KeyDefinition {
   readonly sensitive?: true;
   /** Why there is nothing to do for the key. It is checked, kept and shown all the same, and no code can read it. */
   readonly idle?: string;
-  /** One or two sentences for docs/configuration.md. */
+  /** One or two sentences for docs/reference/configuration.md. */
   readonly doc: string;
   /** Why our default or meaning differs from Kafka's, where it does. */
   readonly differs?: string;

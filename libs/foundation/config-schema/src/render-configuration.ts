@@ -4,7 +4,7 @@ import { acceptedText } from './parse-value';
 import { TOPIC_SYNONYMS } from './topic-synonyms';
 import { UNSUPPORTED_KEYS } from './unsupported-keys';
 
-/** The text of docs/configuration.md, made from the definition table. */
+/** The text of docs/reference/configuration.md, made from the definition table. */
 export function renderConfiguration(): string {
   return [
     '# Configuration',
@@ -13,7 +13,7 @@ export function renderConfiguration(): string {
     '',
     "Keys are Kafka's own. A server reads them from `--config <file>` (Java properties), from `KAFKA_*` variables (`.` becomes",
     '`_`, `_` becomes `__`, `-` becomes `___`) and from `--set key=value`; the later of these wins. A misspelt key in a file',
-    'ends the process with exit code 2; an unknown variable only warns. A [security setting without effect](security.md#unsupported-security-settings)',
+    'ends the process with exit code 2; an unknown variable only warns. A [security setting without effect](../security.md#unsupported-security-settings)',
     'always ends the process.',
     '',
     '## Where we differ from Kafka',
@@ -62,7 +62,7 @@ export function renderConfiguration(): string {
     '## Keys without effect',
     '',
     "Kafka's files and tools set them, so they are checked, kept and described as Kafka does it. In a server's file each is",
-    'named in a warning, except that a [security setting](security.md#unsupported-security-settings) stops the start.',
+    'named in a warning, except that a [security setting](../security.md#unsupported-security-settings) stops the start.',
     '',
     ...idleReasons({ ...SERVER_KEYS, ...GROUP_CONFIG_KEYS }),
     '',

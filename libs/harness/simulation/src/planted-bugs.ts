@@ -18,7 +18,7 @@ export interface Plant {
 
 /** A planted bug with the profile whose checkers must catch it. */
 export interface PlantedBug {
-  /** Begins with its number in the catalogue (docs/testing.md) where it has one. */
+  /** Begins with its number in the catalogue (docs/internals/testing.md) where it has one. */
   readonly bug: string;
   readonly profile: ProfileName;
   readonly plant: Plant;

@@ -1,4 +1,4 @@
-# What docs/protocol-coverage.md says of an API beside its versions, which come from the code: `npm run generate` makes the
+# What docs/reference/protocol-coverage.md says of an API beside its versions, which come from the code: `npm run generate` makes the
 # table of it. An API that is served and has nothing to say needs no line; `partial: true` where something of it is missing.
 served:
   Produce:
@@ -127,7 +127,7 @@ served:
   RemoveRaftVoter:
     notes: Carried out by the leader, be it itself that goes
   SaslHandshake:
-    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [security.md](security.md)
+    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [security.md](../security.md)
   SaslAuthenticate:
     notes: likewise
   DescribeAcls:

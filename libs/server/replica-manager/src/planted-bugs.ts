@@ -1,6 +1,6 @@
 import type { PlantedBugs as InSyncSetBugs } from '@milena/replication';
 
-/** Faults a simulator may plant. Each must be caught by a checker (docs/testing.md); production plants none. */
+/** Faults a simulator may plant. Each must be caught by a checker (docs/internals/testing.md); production plants none. */
 export interface PlantedBugs extends InSyncSetBugs {
   /** Bug 5: a follower's fetch acknowledges what `flush.messages` wants it to sync before. */
   readonly fetchBeforeFlush?: boolean;

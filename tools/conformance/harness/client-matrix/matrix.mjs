@@ -7,7 +7,7 @@ import { behaviours } from './behaviours.mjs';
 import { clients } from './clients.mjs';
 import { Missing } from './conversation.mjs';
 
-const page = join(root, 'docs', 'clients.md');
+const page = join(root, 'docs', 'get-started', 'clients.md');
 const marks = [
   '<!-- matrix: written by case `clients/client-matrix` with REWRITE=1 -->\n\n',
   '\n<!-- end of the matrix -->',
@@ -61,5 +61,8 @@ export function comparePage(outcomes) {
   expect(start >= marks[0].length && end >= start, `${page} has no place for the matrix`);
   const table = tableOf(outcomes);
   if (process.env.REWRITE === '1') return writeFileSync(page, `${text.slice(0, start)}${table}${text.slice(end)}`);
-  expect(text.slice(start, end) === table, `docs/clients.md is out of date (REWRITE=1 writes it); seen was\n${table}`);
+  expect(
+    text.slice(start, end) === table,
+    `docs/get-started/clients.md is out of date (REWRITE=1 writes it); seen was\n${table}`,
+  );
 }

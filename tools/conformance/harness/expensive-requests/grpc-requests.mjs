@@ -13,7 +13,7 @@ const KIB = 1024;
 /** Slightly less than the gateway's limit. */
 const adminBytes = 127 * KIB;
 const partitionCount = 10_000;
-/** For the exceptions of docs/request-costs.md: a request that takes about 100 ms, and one that opens or deletes many logs. */
+/** For the exceptions of docs/reference/request-costs.md: a request that takes about 100 ms, and one that opens or deletes many logs. */
 const largeRequest = { allowedMs: 250 };
 const manyLogs = { allowedMs: 1_500, tries: 1 };
 const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));

@@ -10,7 +10,7 @@ const fullBytes = 1_048_000;
 const EPHEMERAL = 1;
 const longPath = '/a'.repeat(fullBytes / 2);
 const deepPath = '/d'.repeat(199);
-/** For the exceptions of docs/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
+/** For the exceptions of docs/reference/request-costs.md: a full packet that takes about 100 ms, and a large transaction. */
 const fullPacket = { allowedMs: 250 };
 const transaction = { allowedMs: 1_500, tries: 1 };
 const times = (count, make) => Array.from({ length: count }, (_, index) => make(index));

@@ -1,6 +1,6 @@
 /**
  * APIs that exceed 100 ms or come too close to it for a reliable test, with their own bound: about twice the measured
- * time. docs/request-costs.md gives the reason for each.
+ * time. docs/reference/request-costs.md gives the reason for each.
  */
 export const ACCEPTED_STALLS_MS = {
   Produce: 1000,

@@ -59,7 +59,7 @@ export const SECURITY_KEYS = {
     update: 'cluster-wide',
     type: 'list',
     default: '',
-    doc: 'Names of the [config providers](config-providers.md) that resolve `${provider:path:key}` in other values. Each needs `config.providers.NAME.class`.',
+    doc: 'Names of the [config providers](../security/config-providers.md) that resolve `${provider:path:key}` in other values. Each needs `config.providers.NAME.class`.',
     differs: 'Read at start only. A variable that cannot be resolved stops the start.',
   },
   'connection.failed.authentication.delay.ms': {
