@@ -9,7 +9,7 @@
 x-environment: &environment
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_CONTROLLER_QUORUM_VOTERS: 101@controller-101:9093,102@controller-102:9093,103@controller-103:9093
-  # Its ports are published on loopback only; docs/security.md has what a network needs.
+  # Its ports are published on loopback only; docs/security/secure-a-cluster.md has what a network needs.
   KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true'
   KAFKA_MONITOR_LISTENERS: HTTP://:9404
   OTEL_EXPORTER_OTLP_ENDPOINT: http://jaeger:4317

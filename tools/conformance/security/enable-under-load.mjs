@@ -11,7 +11,7 @@ import { amended, readProperties, reservePort, withListener, writeProperties } f
 import { makeSecurityFolder } from '../harness/secured/security-folder.mjs';
 
 export const title =
-  'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security.md, and no record fails';
+  'TLS, SASL and ACLs are enabled and certificates rotated under load as in docs/security/, and no record fails';
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;

@@ -15,7 +15,7 @@ const paths = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'b
 /** An identity that requests claim, the only roles that may claim it, and the RPCs with that claim by service. */
 type Claim = readonly [identity: string, roles: readonly ServiceRole[], rpcs: Readonly<Record<string, string>>];
 
-/** Add a new RPC here after checking what its server believes about the sender. docs/security.md has the same table. */
+/** Add a new RPC here after checking what its server believes about the sender. docs/security/tls.md has the same table. */
 const CLAIMS: readonly Claim[] = [
   [
     'a voter or controller',

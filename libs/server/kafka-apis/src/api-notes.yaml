@@ -127,7 +127,7 @@ served:
   RemoveRaftVoter:
     notes: Carried out by the leader, be it itself that goes
   SaslHandshake:
-    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [security.md](../security.md)
+    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [authentication.md](../security/authentication.md)
   SaslAuthenticate:
     notes: likewise
   DescribeAcls:
