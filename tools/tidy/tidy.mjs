@@ -4,6 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { circlesIn } from './circles.mjs';
+import { brokenLinks } from './links.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const linesMax = 500;
@@ -213,12 +214,9 @@ function checkVersion() {
 }
 
 function checkLinks() {
-  for (const path of tracked.filter((each) => each.endsWith('.md'))) {
-    for (const match of read(path).matchAll(/\]\(([^)#\s]+)(?:#[^)]*)?\)/g)) {
-      if (/^[a-z]+:/.test(match[1])) continue;
-      if (!existsSync(join(root, dirname(path), match[1]))) report(path, `broken link ${match[1]}`);
-    }
-  }
+  const files = { read, exists: (path) => existsSync(join(root, path)) };
+  for (const path of tracked.filter((each) => each.endsWith('.md')))
+    for (const link of brokenLinks(path, files)) report(path, `broken link ${link}`);
 }
 
 checkFiles();
