@@ -9,6 +9,7 @@ const steps = Object.entries({
   'buf breaking': 'node tools/check/proto-breaking.mjs',
   'generated files': 'node tools/generate/generate.mjs --check',
   'conformance cases': 'node tools/check/conformance-cases.mjs',
+  'patches of planted bugs': 'node tools/sim/check-patches.mjs',
   'types of tools': 'tsc -p tools',
   format: 'prettier --check --log-level warn .',
   // The rule for layer boundaries reads the project graph that Nx has cached.

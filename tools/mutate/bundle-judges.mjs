@@ -3,18 +3,17 @@ import { globSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { bundleSimulation } from '../sim/bundle-simulation.mjs';
 import { withMutants } from './mutants.mjs';
-import { PLANTED_BUGS, RULES, SIMULATED_RULES, SPECS } from './rules.mjs';
+import { RULES, SIMULATED_RULES, SPECS } from './rules.mjs';
 
 const read = (path) => readFileSync(path, 'utf8');
 
 /** Writes `outfile`, which declares the specs when it is loaded and exports `runSeed`; gives the mutants. */
 export async function bundleJudges(outfile, { simulationOnly }) {
-  const bugs = [...read(PLANTED_BUGS).matchAll(/readonly (\w+)\?/g)].map(([, name]) => name);
   const specs = simulationOnly ? [] : globSync(SPECS).sort();
   const rules = globSync(simulationOnly ? SIMULATED_RULES : RULES).filter((path) => !specs.includes(path));
   const mutants = [];
   const sources = new Map();
-  for (const path of rules.sort()) sources.set(path, withMutants({ path, text: read(path), bugs }, mutants));
+  for (const path of rules.sort()) sources.set(path, withMutants({ path, text: read(path) }, mutants));
   for (const path of specs) sources.set(path, read(path).replaceAll('__dirname', JSON.stringify(dirname(path))));
   const load = ({ path }) => {
     const contents = sources.get(relative('.', path));

@@ -68,23 +68,17 @@ function constantsFor(node) {
   return neutral !== undefined && isPart ? [neutral] : [];
 }
 
-/** No rules: types, constants of a module, assertions, what is logged, and the switches of planted bugs. */
-function isLeftAlone(node, bugs) {
+/** No rules: types, constants of a module, assertions and what is logged. */
+function isLeftAlone(node) {
   if (ts.isTypeNode(node) || (ts.isVariableStatement(node) && ts.isSourceFile(node.parent))) return true;
-  if (ts.isCallExpression(node)) return /^invariant$|\blogger\.\w+$/.test(node.expression.getText());
-  if (ts.isIfStatement(node)) return node.elseStatement === undefined && beginsWithSwitch(node.expression, bugs);
-  return ['===', '!=='].includes(operatorOf(node) ?? '') && beginsWithSwitch(node, bugs);
-}
-
-function beginsWithSwitch(node, bugs) {
-  return bugs.includes(/^(?:this\.#bugs\.)?(\w+) [!=]== true/.exec(node.getText())?.[1]);
+  return ts.isCallExpression(node) && /^invariant$|\blogger\.\w+$/.test(node.expression.getText());
 }
 
 /**
  * The text of a file in which mutant n is at work while `isMutant(n)` says so. The mutants are appended to `mutants` as
- * `{ id, path, line, name }`; a name has no line in it, so that it outlives changes elsewhere. `bugs`: names of planted bugs.
+ * `{ id, path, line, name }`; a name has no line in it, so that it outlives changes elsewhere.
  */
-export function withMutants({ path, text, bugs }, mutants) {
+export function withMutants({ path, text }, mutants) {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);
 
   function add(node, change) {
@@ -99,7 +93,7 @@ export function withMutants({ path, text, bugs }, mutants) {
   }
 
   function rewrite(node) {
-    if (isLeftAlone(node, bugs)) return node.getText();
+    if (isLeftAlone(node)) return node.getText();
     const switches = changesOf(node).map(([change, code]) => `isMutant(${add(node, change)}) ? (${code}) : `);
     let [written, position] = ['', node.getStart()];
     ts.forEachChild(node, (child) => {

@@ -26,6 +26,3 @@ export const SPECS = ['libs/{core/replication,core/controller,engine/log-store}/
 
 /** Seeds of the simulation, by profile. */
 export const SEEDS = { cluster: 12, controller: 6 };
-
-/** Names the switches in the rules that are none of them. */
-export const PLANTED_BUGS = 'libs/core/replication/src/planted-bugs.ts';

@@ -28,6 +28,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { bundleSimulation } from './bundle-simulation.mjs';
 import { checkDeterminism } from './determinism.mjs';
+import { PATCHED_BUGS, patchPlugin } from './patched-sources.mjs';
 import { Reach } from './reach.mjs';
 import { shrinkSeed } from './shrink.mjs';
 import { createWorkers } from './workers.mjs';
@@ -280,8 +281,14 @@ async function runReplay({ parseScenario }) {
   return (report.violation === undefined) === (task.plantedBug === undefined);
 }
 
+/** Whether this run may plant a bug. All other runs use the production code without patches. */
+function needsPatches() {
+  if (flags.replay !== undefined) return readFileSync(flags.replay, 'utf8').includes('"plantedBug"');
+  return flags.planted || flags.regressions || flags.bug !== undefined;
+}
+
 async function main() {
-  await bundleSimulation(bundle);
+  await bundleSimulation(bundle, { plugins: needsPatches() ? [patchPlugin()] : [] });
   const simulation = createRequire(import.meta.url)(bundle);
   const { PROFILES, PLANTED_BUGS, CRASH_SCENARIOS, RARE_STATES } = simulation;
   const names = PROFILES.map(({ name }) => name);
@@ -290,14 +297,15 @@ async function main() {
     return 2;
   }
   const profiles = flags.profile === undefined ? names : [flags.profile];
-  const bugs = PLANTED_BUGS.filter(({ bug, profile }) => profiles.includes(profile) && bug.includes(flags.bug ?? ''));
+  const allBugs = [...PATCHED_BUGS.filter(({ profile }) => profile !== undefined), ...PLANTED_BUGS];
+  const bugs = allBugs.filter(({ bug, profile }) => profiles.includes(profile) && bug.includes(flags.bug ?? ''));
   if (flags.bug !== undefined && bugs.length === 0) {
     console.error(`sim: no planted bug of ${profiles.join(' and ')} has a name with "${flags.bug}"`);
     return 2;
   }
   if (flags.replay !== undefined) return (await runReplay(simulation)) ? 0 : 1;
   if (flags.shrink) return (await runShrink(simulation, bugs, profiles)) ? 0 : 1;
-  if (flags.planted) return (await runPlanted(bugs, PLANTED_BUGS)) ? 0 : 1;
+  if (flags.planted) return (await runPlanted(bugs, allBugs)) ? 0 : 1;
   if (flags.determinism) {
     const options = { bundle, processes: whole('workers'), scriptOf: simulation.scriptOf, commit };
     return (await checkDeterminism(seedsToRun(profiles), options)) ? 0 : 1;

@@ -1,5 +1,10 @@
 // One process of tools/sim: runs the seeds it is sent, one at a time, and answers with their reports.
 import { createRequire } from 'node:module';
+import { PATCHED_BUGS } from './patched-sources.mjs';
+
+/** The name of the patch that is switched on in the current run, if any. */
+let activePatch;
+Object.assign(globalThis, { isPlanted: (bug) => bug === activePatch });
 
 const { runSeed, CRASH_SCENARIOS, countEffects, playCrash } = createRequire(import.meta.url)(process.argv[2]);
 const LEVELS = ['debug', 'info', 'warn', 'error'];
@@ -14,6 +19,7 @@ function text({ atMs, level, message, facts }) {
 }
 
 async function play(task) {
+  activePatch = PATCHED_BUGS.find(({ bug }) => bug === task.plantedBug)?.bug;
   const { options, lines } = recorder(task);
   const report = await (task.crashPoints === undefined ? playSeed(task, options) : playScenario(task, options));
   process.send?.({ ...report, ...(report.violation && lines.length > 0 && { log: lines }) });
@@ -40,7 +46,7 @@ function playScenario({ crashPoints, at, mode }, options) {
 
 async function playSeed({ profile, seed, plantedBug, script, withChoices }, onLog) {
   const options = {
-    ...(plantedBug !== undefined && { plantedBug }),
+    ...(plantedBug !== undefined && activePatch === undefined && { plantedBug }),
     ...(script !== undefined && { script }),
     ...onLog,
   };

@@ -14,11 +14,8 @@ export class EffectsGatherer {
   private stopped = false;
   private lastLeadership: Leadership | undefined;
 
-  /** `persisted` is what the file holds; `releaseBeforePersist` is planted bug 1. */
-  constructor(
-    private persisted: QuorumState,
-    private readonly releaseBeforePersist: boolean,
-  ) {}
+  /** `persisted` is what the file holds. */
+  constructor(private persisted: QuorumState) {}
 
   wantPersisted(state: QuorumState): void {
     this.persist = sameQuorumState(state, this.persisted) ? undefined : state;
@@ -59,7 +56,6 @@ export class EffectsGatherer {
       leadership: sameLeadership(leadership, this.lastLeadership) ? undefined : leadership,
       stopped: this.stopped,
       nextTickMs: Number.isFinite(nextTickMs) ? nextTickMs : undefined,
-      releaseBeforePersist: this.releaseBeforePersist,
     };
     if (this.persist !== undefined) this.persisted = this.persist;
     this.lastLeadership = leadership;

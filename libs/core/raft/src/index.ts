@@ -39,7 +39,6 @@ export type { KraftUpgrade } from './voters/kraft-upgrade';
 export { continuesSnapshot } from './replication/epoch-ends';
 export { checkNewSnapshot } from './snapshots/new-snapshot-check';
 export type { ControlRecord, RaftBatch, RaftBatches } from './raft-batches';
-export type { PlantedBugs } from './planted-bugs';
 export { DEFAULT_RAFT_SETTINGS, type BootstrapVoters, type RaftOptions, type RaftSettings } from './raft-options';
 export type { Leadership, LogFlush, OutgoingAnswer, OutgoingRequest, RaftEffects, RoleName } from './raft-effects';
 export type { Appended, Raft, WrittenVoterSet } from './raft';

@@ -5,7 +5,6 @@ import { EffectsGatherer } from './effects-gatherer';
 import { ElectionTiming } from './elections/election-timing';
 import type { ResponseFacts } from './messages';
 import { Outbox } from './outbox';
-import type { PlantedBugs } from './planted-bugs';
 import { Quorum } from './quorum';
 import type { Leadership } from './raft-effects';
 import type { RaftBatches } from './raft-batches';
@@ -15,8 +14,6 @@ import type { ReplicaKey } from './voters/replica-key';
 import type { Role } from './role';
 import type { SnapshotFetch } from './snapshots/snapshot-fetch';
 import { VoterSetHistory } from './voters/voter-set-history';
-
-const NO_JITTER: Pick<Random, 'below'> = { below: () => 0 };
 
 /** Epochs up to here are believed at once, so that a new replica joins a quorum of any age. */
 const EPOCH_ROOM = 2 ** 30;
@@ -41,7 +38,6 @@ export class RaftContext {
   readonly clock: Clock;
   readonly random: Random;
   readonly timing: ElectionTiming;
-  readonly bugs: PlantedBugs;
   readonly bootstrapServers: readonly Endpoint[];
   /** Whether the first leader writes the bootstrap voters to the log. */
   readonly writesVoters: boolean;
@@ -72,18 +68,14 @@ export class RaftContext {
     this.batches = options.batches;
     this.clock = options.clock;
     this.random = options.random;
-    this.bugs = options.plantedBugs ?? {};
-    this.timing = new ElectionTiming(this.bugs.electWithoutJitter === true ? NO_JITTER : options.random, this.settings);
+    this.timing = new ElectionTiming(options.random, this.settings);
     this.bootstrapServers = options.bootstrapServers ?? [];
     this.writesVoters = options.bootstrap.source === 'checkpoint';
     this.endpoint = options.endpoint;
     this.autoJoin = options.autoJoin ?? false;
     this.softwareVersion = options.softwareVersion;
-    this.history =
-      this.bugs.applyVotersOnCommit === true
-        ? new VoterSetHistory(options.bootstrap.voters, () => this.highWatermark ?? 0)
-        : new VoterSetHistory(options.bootstrap.voters);
-    this.effects = new EffectsGatherer(options.restored, this.bugs.replyToVoteBeforePersist === true);
+    this.history = new VoterSetHistory(options.bootstrap.voters);
+    this.effects = new EffectsGatherer(options.restored);
     this.durable = new DurableEnd(options.log.startOffset());
     this.outbox = new Outbox(this.settings.requestTimeoutMs, this.settings.retryBackoffMs, (request) => {
       this.effects.send(request);
@@ -94,7 +86,7 @@ export class RaftContext {
         roleEnded(this, before);
       },
       persist: (state) => {
-        this.effects.wantPersisted(this.bugs.forgetVote === true ? { ...state, votedId: NO_NODE } : state);
+        this.effects.wantPersisted(state);
       },
       highWatermark: () => this.highWatermark,
     });
@@ -175,7 +167,6 @@ export class RaftContext {
     const { quorum } = this;
     if (epoch < quorum.epoch) return true;
     if (!this.isPlausible(epoch)) return false;
-    if (this.bugs.ignoreNewerEpoch === true && quorum.role.name === 'leader') return true;
     const known = leaderId === NO_NODE || leaderId === this.self.id ? undefined : leaderId;
     if (epoch === quorum.epoch) {
       if (known === undefined) return true;

@@ -75,6 +75,4 @@ export interface RaftEffects {
   readonly stopped: boolean;
   /** Monotonic time at which `tick` must be called at the latest, unless an input comes before; undefined: never. */
   readonly nextTickMs: number | undefined;
-  /** For the simulator only (planted bug 1): true lets requests and answers leave before `persist` is durable. */
-  readonly releaseBeforePersist: boolean;
 }

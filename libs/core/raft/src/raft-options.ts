@@ -1,6 +1,5 @@
 import type { Endpoint, Uuid } from '@milena/model';
 import type { Clock, Random } from '@milena/platform';
-import type { PlantedBugs } from './planted-bugs';
 import type { QuorumState } from './quorum-state';
 import type { RaftBatches } from './raft-batches';
 import type { RaftLog } from './raft-log';
@@ -88,5 +87,4 @@ export interface RaftOptions {
   readonly clock: Clock;
   readonly random: Random;
   readonly settings?: Partial<RaftSettings>;
-  readonly plantedBugs?: PlantedBugs;
 }

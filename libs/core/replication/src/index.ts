@@ -1,6 +1,5 @@
 export { InSyncSet, type AfterFailure, type IsrDecision, type IsrProposal, type ProposedMember } from './in-sync-set';
 export { LeaderState, type LeaderOptions, type PartitionUpdate } from './leader-state';
-export type { PlantedBugs } from './planted-bugs';
 export { ReplicaProgress, type FollowerFetch } from './replica-progress';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';
 export {

@@ -1,6 +1,5 @@
-import { addOffset, invariant, type Offset } from '@milena/model';
+import { invariant, type Offset } from '@milena/model';
 import { InSyncSet, type IsrProposal, type IsrDecision } from './in-sync-set';
-import type { PlantedBugs } from './planted-bugs';
 import { ReplicaProgress, type FollowerFetch } from './replica-progress';
 
 /** What a broker starts to lead a partition with. */
@@ -23,8 +22,6 @@ export interface LeaderOptions {
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean;
   /** Monotonic milliseconds. */
   readonly nowMs: number;
-  /** Deliberate faults that prove the simulator's checkers; production passes nothing. */
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** What the metadata log says about a partition whose leader and leader epoch did not change. */
@@ -45,7 +42,6 @@ export class LeaderState {
   readonly epochStartOffset: Offset;
   readonly #options: LeaderOptions;
   readonly #isr: InSyncSet;
-  readonly #bugs: PlantedBugs;
   #minInsyncReplicas: number;
   #replicas: readonly number[];
   #followers = new Map<number, ReplicaProgress>();
@@ -57,12 +53,11 @@ export class LeaderState {
     invariant(isr.includes(localId), 'a leader is a member of its ISR', { localId, isr });
     invariant(highWatermark <= epochStartOffset, 'high watermark beyond the log', { highWatermark, epochStartOffset });
     this.#options = options;
-    this.#bugs = options.plantedBugs ?? {};
     this.leaderEpoch = leaderEpoch;
     this.epochStartOffset = epochStartOffset;
     this.#isr = new InSyncSet(leaderEpoch, isr, options.partitionEpoch);
     this.#minInsyncReplicas = options.minInsyncReplicas;
-    this.#highWatermark = this.#bugs.commitOnElection === true ? epochStartOffset : highWatermark;
+    this.#highWatermark = highWatermark;
     this.#localEndOffset = this.#highWatermark;
     this.#replicas = options.replicas;
     this.#trackFollowers(options.nowMs);
@@ -92,7 +87,7 @@ export class LeaderState {
 
   /** min.insync.replicas, but never more than the partition has replicas. */
   get effectiveMinIsr(): number {
-    return Math.min(this.#bugs.ignoreMinIsr === true ? 1 : this.#minInsyncReplicas, this.#replicas.length);
+    return Math.min(this.#minInsyncReplicas, this.#replicas.length);
   }
 
   /** Whether acks=all may be promised. */
@@ -139,7 +134,6 @@ export class LeaderState {
         candidate = follower.logEndOffset;
       }
     }
-    if (this.#bugs.countOneRecordMore === true && candidate < this.#localEndOffset) candidate = addOffset(candidate, 1);
     if (candidate <= this.#highWatermark) return false;
     this.#highWatermark = candidate;
     return true;
@@ -147,9 +141,7 @@ export class LeaderState {
 
   /** Whether the high watermark waits for this follower: a member of the maximal ISR, or just about to become one. */
   #counts(follower: ReplicaProgress, leaderEndOffset: Offset, nowMs: number): boolean {
-    const { countCommittedIsrOnly, forgetLaggingMembers } = this.#bugs;
-    if (countCommittedIsrOnly === true) return this.isr.includes(follower.replicaId);
-    if (this.maximalIsr.includes(follower.replicaId) && forgetLaggingMembers !== true) return true;
+    if (this.maximalIsr.includes(follower.replicaId)) return true;
     const { isEligible, lagTimeMaxMs } = this.#options;
     return (
       follower.isCaughtUp(leaderEndOffset, nowMs, lagTimeMaxMs) && isEligible(follower.replicaId, follower.brokerEpoch)
@@ -163,10 +155,7 @@ export class LeaderState {
       return undefined;
     const { logEndOffset, brokerEpoch } = follower;
     // Beyond the epoch's start as well: before that the high watermark may lag behind what former leaders acknowledged.
-    const { admitLaggingFollowers, admitBeforeEpochStart } = this.#bugs;
-    const isBehind = logEndOffset < this.#highWatermark;
-    const isBeforeEpoch = logEndOffset < this.epochStartOffset && admitBeforeEpochStart !== true;
-    if ((isBehind || isBeforeEpoch) && admitLaggingFollowers !== true) return undefined;
+    if (logEndOffset < this.#highWatermark || logEndOffset < this.epochStartOffset) return undefined;
     if (!this.#options.isEligible(replicaId, brokerEpoch)) return undefined;
     return this.#isr.propose('expand', this.#members([...this.isr, replicaId]));
   }

@@ -70,13 +70,8 @@ export class SharePartition {
    * Whether a member can acquire records from `nextOffset`. The limits apply only to new records: in-flight records that are
    * available again can always be acquired, because only their redelivery brings the partition back below the limits.
    */
-  canAcquire(limits: SharePartitionLimits): boolean {
-    return this.nextOffset < this.#runs.endOffset || this.canAcquireNew(limits);
-  }
-
-  /** Whether the limits allow more records to be in flight. */
-  canAcquireNew({ locksMax }: SharePartitionLimits): boolean {
-    return newRecordsMax(this.#runs, locksMax) > 0;
+  canAcquire({ locksMax }: SharePartitionLimits): boolean {
+    return this.nextOffset < this.#runs.endOffset || newRecordsMax(this.#runs, locksMax) > 0;
   }
 
   /** When the first lock ends, on the monotonic clock; undefined while nobody has anything. */

@@ -1,14 +1,10 @@
-import type { PlantedBugs as BrokerBugs } from '@milena/broker-server';
-import type { PlantedBugs as RaftBugs } from '@milena/raft';
 import type { PortBug } from './nodes/planted-ports';
 import type { ShimBug } from './nodes/planted-shim';
 import type { ZookeeperModeBug } from './nodes/planted-zookeeper-mode';
 import type { ProfileName } from './profile-name';
 
-/** A bug as it is planted: an option of the servers that no configuration reaches, or a port that lies. */
+/** The faulty port that the simulation gives to the servers in order to plant a bug. */
 export interface Plant {
-  readonly raft?: RaftBugs;
-  readonly broker?: BrokerBugs;
   readonly port?: PortBug;
   /** As that, of the brokers. */
   readonly brokerPort?: PortBug;
@@ -24,27 +20,11 @@ export interface PlantedBug {
   readonly plant: Plant;
 }
 
-/** Every planted bug. `npm run sim -- --planted` fails when one of them is not caught. */
+/**
+ * The bugs that are planted in ports. Bugs in production code are patches, in `tools/sim/patches`.
+ * `npm run sim -- --planted` fails when a bug of either kind is not caught.
+ */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
-  inRaft('1 vote answered before it is durable', { replyToVoteBeforePersist: true }),
-  inRaft('2 vote granted to a stale log', { grantVoteToStaleLog: true }),
-  inRaft('3 older epoch committed by counting', { commitOlderEpochByCounting: true }),
-  inRaft('4 leader counts itself before its own sync', { leaderCountsBeforeFlush: true }),
-  inRaft('follower acknowledges before its sync', { fetchBeforeFlush: true }),
-  inRaft('vote not persisted', { forgetVote: true }),
-  inRaft('two votes in one epoch', { grantVoteTwice: true }),
-  inRaft('epoch not bumped after resigning', { keepEpochAfterResigning: true }),
-  inRaft('no check-quorum', { skipCheckQuorum: true }),
-  inRaft('leader deaf to newer epochs', { ignoreNewerEpoch: true }),
-  inRaft('no jitter', { electWithoutJitter: true }),
-  inRaft('reads without a majority', { readWithoutMajority: true }),
-  inRaft('log cleaned beyond its snapshot', { cleanBeyondSnapshot: true }),
-  inRaft('rotten batches believed', { believeWhatIsRead: true }),
-  // trustEpochAtLogStart is too rare here; the random runs of raft catch it.
-  inRaft('durable end kept over a snapshot', { keepDurableEndOverInstall: true }),
-  inRaft('voter change applied on commit', { applyVotersOnCommit: true }),
-  inRaft('voter changes overlap', { overlapVoterChanges: true }),
-  inRaft('removed leader counts itself', { countSelfAfterRemoval: true }),
   inPort('quorum', 'snapshot with a record too many', 'snapshots hold their last record twice'),
   inPort('quorum', '25 snapshot named before it is durable', 'snapshots are not synced'),
   inPort('quorum', '27 failed sync retried and believed', 'failed syncs are retried'),
@@ -69,35 +49,17 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   inZookeeperMode('lost watches', 'watches are not told'),
   inZookeeperMode('LeaderAndIsr out of order', 'the former leader comes last'),
   inZookeeperMode('StopReplica of a topic made again', 'replicas are stopped by name'),
-  inBroker('5 follower acknowledges before its sync', { fetchBeforeFlush: true }),
-  inBroker('6 who is being added to the in-sync set is not waited for', { countCommittedIsrOnly: true }),
-  inBroker('7 acknowledged before the high watermark passes', { acknowledgeBeforeHighWatermark: true }),
-  inBroker('7 commit answered before the high watermark passes', { answerCommitsBeforeHighWatermark: true }),
-  inBroker('the high watermark is a record ahead of a follower', { countOneRecordMore: true }),
-  inBroker('8 leader epoch of a fetch unchecked', { ignoreLeaderEpochs: true }),
   inBrokerPort('a follower keeps its divergent tail', 'logs are cut at their own end'),
-  inBroker('9 log cut to the high watermark', { truncateToHighWatermark: true }),
-  inBroker('10 a new leader takes its log for committed', { commitOnElection: true }),
-  inBroker('11 a follower joins that lacks what is committed', { admitLaggingFollowers: true }),
-  inBroker('a follower joins before the start of the epoch', { admitBeforeEpochStart: true }),
-  inBroker('members that fell behind are not waited for', { forgetLaggingMembers: true }),
   inPort('cluster', '12 a former life joins the in-sync set', 'epochs of proposed members are not compared'),
   inPort('cluster', '13 every restart counts as orderly', 'restarts count as orderly'),
-  inBroker('15 min.insync.replicas ignored', { ignoreMinIsr: true }),
   inBrokerPort('16 duplicates are looked for in one batch', 'one batch of a producer is remembered'),
   inBrokerPort('followers do not learn of producers', 'followers forget producers'),
   inBrokerPort('17 producers forgotten over a restart', 'producer snapshots are empty'),
   inBrokerPort('18 a batch is taken for an aborted one', 'aborted batches are remembered'),
-  inBroker('19 transaction decided before the high watermark passes', { decideBeforeHighWatermark: true }),
-  inBroker('share group: no redelivery at the record lock limit', { blockRedeliveryAtLockLimit: true }),
-  inBroker('share group: redelivery is not throttled', { skipRedeliveryThrottling: true }),
-  inBroker('share group: record locks expire early', { expireRecordLocksEarly: true }),
   inBrokerPort('share group: a failed state write is confirmed', 'failed share state writes are confirmed'),
   inBrokerPort('share group: a released record is skipped', 'a release counts as an accept'),
   inBrokerPort('share group: a rejected record is redelivered', 'a reject counts as a release'),
-  inBroker('a new coordinator lacks the end of the log', { coordinateWithoutTail: true }),
   inBrokerPort('20 a late marker ends the next transaction', 'markers end transactions of their own epoch'),
-  inBroker('21 open transactions read as if committed', { serveOpenTransactions: true }),
   inBrokerPort('22 aborted by producer id without epoch', 'aborts end whatever their producer has open'),
   inBrokerPort('a zombie producer adds partitions', 'AddPartitionsToTxn ignores the producer epoch'),
   inBrokerPort('a zombie producer ends a transaction', 'EndTxn ignores the producer epoch'),
@@ -111,19 +73,10 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   inBrokerPort('24 partitions given before they are let go of', 'members have let go of everything'),
   inBrokerPort('26 logs unchecked after a crash', 'logs are not checked after a crash'),
   inBrokerPort('27 failed sync of a replica retried and believed', 'failed syncs are retried'),
-  inBroker('the first replica leads after an outage, not the longest log', { allLogsEndAlike: true }),
 ];
-
-function inBroker(bug: string, broker: BrokerBugs): PlantedBug {
-  return { bug, profile: 'cluster', plant: { broker } };
-}
 
 function inBrokerPort(bug: string, brokerPort: PortBug): PlantedBug {
   return { bug, profile: 'cluster', plant: { brokerPort } };
-}
-
-function inRaft(bug: string, raft: RaftBugs): PlantedBug {
-  return { bug, profile: 'quorum', plant: { raft } };
 }
 
 function inPort(profile: PlantedBug['profile'], bug: string, port: PortBug): PlantedBug {

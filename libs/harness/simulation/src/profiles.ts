@@ -12,7 +12,7 @@ import type { SeedReport } from './seed-report';
 
 /** Settings of one seed's run besides the seed. */
 export interface RunOptions {
-  /** Name of a planted bug. */
+  /** Name of one of `PLANTED_BUGS`. */
   readonly plantedBug?: PlantedBug['bug'];
   /** Sees what the nodes log. */
   readonly onLog?: LogSink;

@@ -29,7 +29,6 @@ import {
   type BrokerDirectory,
   type BrokerReplicas,
   type OpenedDirectory,
-  type PlantedBugs,
 } from '@milena/replica-manager';
 import { createBrokerShares, serveDeadLetters, serveShareStates, type HostedShares } from '@milena/share-coordinator';
 import {
@@ -80,8 +79,6 @@ export interface BrokerServerOptions {
    * replicas, and has itself fenced so that others lead them.
    */
   readonly staysWithoutLogs?: boolean;
-  /** Deliberate faults that prove the simulator's checkers; production passes nothing. */
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** A broker minus its sockets. */
@@ -133,7 +130,7 @@ class Broker implements BrokerServer {
   #directoryFailure: Error | undefined;
 
   constructor(private readonly options: BrokerServerOptions) {
-    const { platform, config, metadataLog, controllerChannel, plantedBugs = {} } = options;
+    const { platform, config, metadataLog, controllerChannel } = options;
     const { nodeId, clusterId } = config;
     const principal = `User:broker-${nodeId}`;
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
@@ -169,7 +166,6 @@ class Broker implements BrokerServer {
       principal,
       image,
       brokerEpoch,
-      plantedBugs,
       tellsPlaces: options.registrar === undefined,
       observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
       askCoordinator: (beginning) => askCoordinator(this.#transactions, beginning),

@@ -7,5 +7,5 @@ export {
   type BrokerContext,
   type RequestHandler,
 } from '@milena/kafka-apis';
-export type { AppendOutcome, PlantedBugs } from '@milena/replica-manager';
+export type { AppendOutcome } from '@milena/replica-manager';
 export { createBrokerServer, type BrokerServer, type BrokerServerOptions } from './broker-server';

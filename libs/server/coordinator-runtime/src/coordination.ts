@@ -1,6 +1,6 @@
 import type { LogEntry } from '@milena/coordinator';
 import type { Platform } from '@milena/platform';
-import type { Partition, PlantedBugs } from '@milena/replica-manager';
+import type { Partition } from '@milena/replica-manager';
 import type { LogPosition } from './log-position';
 
 /** A coordinator at work on a partition that this broker leads. */
@@ -22,8 +22,6 @@ export interface Coordinator<Image> {
 /** What is coordinated on the partitions of a topic: how their records make a state, and who works with it. */
 export interface Coordination<Image extends { readonly size: number }, Active extends Coordinator<Image>> {
   readonly platform: Platform;
-  /** For simulators only. */
-  readonly plantedBugs: PlantedBugs;
   readonly topic: string;
   /** `groups`, `transactional ids`; for logs. */
   readonly what: string;

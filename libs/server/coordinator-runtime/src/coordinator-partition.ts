@@ -1,4 +1,4 @@
-import { ZERO_OFFSET, type ErrorName, type Offset } from '@milena/model';
+import type { ErrorName, Offset } from '@milena/model';
 import type { Partition } from '@milena/replica-manager';
 import type { Coordination, Coordinator } from './coordination';
 import { KeptImage, type ReadImage } from './kept-image';
@@ -122,8 +122,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
   }
 
   async #load(loading: Loading<Image, Active>): Promise<void> {
-    const isHasty = this.coordination.plantedBugs.coordinateWithoutTail === true;
-    const read = await this.#kept.readUpTo(isHasty ? ZERO_OFFSET : loading.upTo);
+    const read = await this.#kept.readUpTo(loading.upTo);
     if (read === undefined || this.#loading !== loading) return;
     loading.read = read;
     this.#activateIfReady();

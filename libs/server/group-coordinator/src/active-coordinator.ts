@@ -20,9 +20,9 @@ import {
   type RequestedWrite,
   type Respond,
 } from '@milena/groups';
-import { success, type ErrorName } from '@milena/model';
+import type { ErrorName } from '@milena/model';
 import { DeadlineTimer, type Platform } from '@milena/platform';
-import { TransactionGuard, type Partition, type PlantedBugs } from '@milena/replica-manager';
+import { TransactionGuard, type Partition } from '@milena/replica-manager';
 import type { ReplicatedState } from '@milena/replicated-state';
 import { refuseMarker, type OfferedMarker } from '@milena/replication';
 import type { ConsumerSurroundings } from './consumer-surroundings';
@@ -41,8 +41,6 @@ export interface CoordinatorParts {
     ...appended: Parameters<CoordinatorLogOptions['append']>
   ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly count: (event: GroupEvent, amount: number) => void;
-  /** For simulators only. */
-  readonly plantedBugs: PlantedBugs;
 }
 
 /** A way to ask the coordinator something that it may answer later. */
@@ -156,8 +154,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   #write({ operation, records, settled }: RequestedWrite): void {
     const timeoutMs = this.parts.commitTimeoutMs;
     const written = this.#kept.submit(() => ({ records, respond: () => undefined }), { operation, timeoutMs });
-    const isHasty = this.parts.plantedBugs.answerCommitsBeforeHighWatermark === true;
-    void (isHasty ? Promise.resolve(success(undefined)) : written).then((outcome) => {
+    void written.then((outcome) => {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();
     });

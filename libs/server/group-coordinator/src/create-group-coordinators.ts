@@ -52,7 +52,7 @@ import {
 } from '@milena/groups';
 import { OFFSETS_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
-import { agreed, type BrokerReplicas, type PartitionObserver, type PlantedBugs } from '@milena/replica-manager';
+import { agreed, type BrokerReplicas, type PartitionObserver } from '@milena/replica-manager';
 import type { OfferedMarker } from '@milena/replication';
 import { ActiveCoordinator, type Ask, type CoordinatorParts } from './active-coordinator';
 import { ConsumerSurroundings } from './consumer-surroundings';
@@ -66,7 +66,6 @@ export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
   readonly logDirectoryPath: string;
   /** Asked when the first partition is led here, not before. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'logs'>;
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
@@ -91,7 +90,7 @@ class Coordinators implements HostedCoordinators {
   readonly #partitions: CoordinatorPartitions<GroupsImage, ActiveCoordinator>;
 
   constructor(options: GroupCoordinatorsOptions) {
-    const { platform, config, replicas, logDirectoryPath, plantedBugs = {} } = options;
+    const { platform, config, replicas, logDirectoryPath } = options;
     this.#topic = new CoordinatorTopic(options, {
       name: OFFSETS_TOPIC,
       keys: 'offsets.topic',
@@ -112,11 +111,9 @@ class Coordinators implements HostedCoordinators {
       commitTimeoutMs: config.server.number('offsets.commit.timeout.ms'),
       append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
       count,
-      plantedBugs,
     };
     const groups: Coordination<GroupsImage, ActiveCoordinator> = {
       platform,
-      plantedBugs,
       topic: OFFSETS_TOPIC,
       what: 'groups',
       emptyImage: GroupsImage.empty,

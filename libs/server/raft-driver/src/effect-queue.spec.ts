@@ -10,7 +10,7 @@ const state = (leaderEpoch: number): QuorumState => ({
 });
 
 /** Effects that are told apart by the id of their answer. */
-function effects(id: number, persist?: QuorumState, releaseBeforePersist = false): RaftEffects {
+function effects(id: number, persist?: QuorumState): RaftEffects {
   const response = { type: 'vote' as const, error: 'NONE' as const, epoch: 1, leaderId: NO_NODE, voteGranted: true };
   return {
     persist,
@@ -22,7 +22,6 @@ function effects(id: number, persist?: QuorumState, releaseBeforePersist = false
     leadership: undefined,
     stopped: false,
     nextTickMs: undefined,
-    releaseBeforePersist,
   };
 }
 
@@ -38,7 +37,6 @@ function setUp() {
       return new Promise((resolve, reject) => writes.push({ resolve, reject }));
     },
     carryOut: (each) => say('do', each),
-    release: (each) => say('release', each),
     onFatal: (error) => log.push(`fatal ${String(error)}`),
   });
   const settle = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve));
@@ -97,15 +95,8 @@ it('keeps the order when carrying out effects brings new ones', () => {
       if (id === 1) queue.push(effects(2));
       log.push(id);
     },
-    release: () => {},
     onFatal: () => {},
   });
   queue.push(effects(1));
   expect(log).toEqual([1, 2]);
-});
-
-it('with planted bug 1 lets answers leave before the write', () => {
-  const { queue, log } = setUp();
-  queue.push(effects(1, state(5), true));
-  expect(log).toEqual(['release 1', 'write 5']);
 });

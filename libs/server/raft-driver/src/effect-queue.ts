@@ -16,8 +16,6 @@ export interface EffectQueueOptions {
   persist(state: QuorumState): Promise<void>;
   /** Everything of the effects but the write. Must not be called again from inside; the queue sees to that. */
   carryOut(effects: RaftEffects): void;
-  /** For planted bug 1: requests and answers alone, before the write. */
-  release(effects: RaftEffects): void;
   onFatal(error: unknown): void;
 }
 
@@ -25,7 +23,7 @@ export interface EffectQueueOptions {
  * Makes an empty queue. While one write runs, later effects gather; of several states among them only the last is written,
  * because each replaces the one before and none of the effects between is visible to anybody yet.
  */
-export function createEffectQueue({ persist, carryOut, release, onFatal }: EffectQueueOptions): EffectQueue {
+export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOptions): EffectQueue {
   let waiting: RaftEffects[] = [];
   let busy = false;
   let closed = false;
@@ -72,12 +70,7 @@ export function createEffectQueue({ persist, carryOut, release, onFatal }: Effec
   return {
     push(effects) {
       if (closed) return;
-      if (effects.releaseBeforePersist) {
-        release(effects);
-        waiting.push({ ...effects, requests: [], answers: [] });
-      } else {
-        waiting.push(effects);
-      }
+      waiting.push(effects);
       if (!busy) drain();
     },
     async idle() {

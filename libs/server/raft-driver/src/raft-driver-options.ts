@@ -1,7 +1,7 @@
 import type { LogConfig } from '@milena/log-store';
 import type { Endpoint, Uuid } from '@milena/model';
 import type { CallContext, Connector, Platform, ServiceHost } from '@milena/platform';
-import type { PlantedBugs, RaftSettings } from '@milena/raft';
+import type { RaftSettings } from '@milena/raft';
 import type { MetadataRetention } from './log/clean-log';
 
 /** A voter of the static set, whose log directory nobody told us. */
@@ -66,6 +66,4 @@ export interface RaftDriverOptions {
    * driver answers and sends nothing from then on; what it was asked is not to be believed done.
    */
   onFatal(error: unknown): void;
-  /** For the simulator only. */
-  readonly plantedBugs?: PlantedBugs;
 }

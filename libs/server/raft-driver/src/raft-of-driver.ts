@@ -7,8 +7,7 @@ export function raftOfDriver(
   driver: RaftDriverOptions,
   stored: Pick<RaftOptions, 'log' | 'restored' | 'bootstrap'>,
 ): Raft {
-  const { platform, clusterId, nodeId, directoryId, endpoint, bootstrapServers, settings, plantedBugs, autoJoin } =
-    driver;
+  const { platform, clusterId, nodeId, directoryId, endpoint, bootstrapServers, settings, autoJoin } = driver;
   const { clock, random } = platform;
   return createRaft({
     ...stored,
@@ -20,7 +19,6 @@ export function raftOfDriver(
     ...(endpoint === undefined ? {} : { endpoint }),
     ...(bootstrapServers === undefined ? {} : { bootstrapServers }),
     ...(settings === undefined ? {} : { settings }),
-    ...(plantedBugs === undefined ? {} : { plantedBugs }),
     ...(autoJoin === undefined ? {} : { autoJoin }),
     ...(driver.softwareVersion === undefined ? {} : { softwareVersion: driver.softwareVersion }),
   });

@@ -95,7 +95,6 @@ class Pump implements RaftPump {
     const { clock, timers, logger } = driver.platform;
     const raftLog = createMetadataRaftLog(log, snapshots, {
       onSnapshotAsked: (id) => this.#snapshots.verify(id),
-      ...(driver.plantedBugs && { plantedBugs: driver.plantedBugs }),
     });
     this.#raft = raftOfDriver(driver, { log: raftLog, restored: options.restored, bootstrap: options.bootstrap });
     this.#leadership = this.#raft.leadership;
@@ -244,7 +243,6 @@ class Pump implements RaftPump {
         this.#raft.stateStored(clock.monotonicMs() - beganMs);
       },
       carryOut: (effects) => this.#carryOut(effects),
-      release: (effects) => this.#sendOut(effects),
       onFatal: (error) => this.#fail(error),
     });
   }
@@ -304,7 +302,6 @@ class Pump implements RaftPump {
       raft: this.#raft,
       mayFetchAgain: this.#options.mayFetchAgain,
       retention: { ...DEFAULT_METADATA_RETENTION, ...driver.retention },
-      ...(driver.plantedBugs === undefined ? {} : { plantedBugs: driver.plantedBugs }),
       onInstalled: (id, isInstalled) =>
         this.#input(() => (isInstalled ? this.#raft.snapshotInstalled(id) : this.#raft.snapshotRefused(id))),
       onFatal: (error) => this.#fail(error),

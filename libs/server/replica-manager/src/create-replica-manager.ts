@@ -36,7 +36,6 @@ import { registerPartitionMetrics } from './partition/partition-metrics';
 import { PendingAcks } from './produce/pending-acks';
 import { prepareEntries } from './produce/prepare-entries';
 import { writeMarkers } from './produce/write-markers';
-import type { PlantedBugs } from './planted-bugs';
 import { createReplicaFetchers } from './replication/create-replica-fetchers';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import type { ReplicaManager } from './replica-manager';
@@ -60,7 +59,6 @@ export interface ReplicaManagerOptions {
   readonly controllerChannel: ActiveControllerChannel;
   readonly image: () => MetadataImage;
   readonly brokerEpoch: () => number;
-  readonly plantedBugs: PlantedBugs;
   /** Asks the coordinator of a transaction before its first records are written to a partition. */
   readonly askCoordinator: AskCoordinator;
   /** Follows what becomes of the replicas. */
@@ -121,7 +119,7 @@ class Replicas implements BrokerReplicas {
     const { limits, server, clusterId } = config;
     const { logger } = platform;
     this.#hosted = new HostedPartitions(image);
-    this.logs = createReplicaLogs(this.#hosted, options.plantedBugs);
+    this.logs = createReplicaLogs(this.#hosted);
     this.#queries = new PartitionQueries(this.#hosted, platform.compressor);
     this.#pendingAcks = new PendingAcks(platform, limits.pendingProduceMax);
     this.#clients = {
@@ -213,13 +211,12 @@ class Replicas implements BrokerReplicas {
     admissions: readonly Admission[],
     respond: (outcomes: readonly AppendOutcome[]) => void,
   ): void {
-    const { platform, plantedBugs } = this.options;
+    const { platform } = this.options;
     const context = {
       ...platform,
       hosted: this.#hosted,
       pendingAcks: this.#pendingAcks,
       traffic: this.#traffic,
-      plantedBugs,
     };
     const { batches, ready } = prepareEntries(context, request);
     const partitions = request.entries.map(({ topicPartition }) => topicPartition);
@@ -240,8 +237,7 @@ class Replicas implements BrokerReplicas {
   fetch(request: FetchRequest, respond: (outcomes: readonly FetchOutcome[]) => void): void {
     const maxBytes = Math.min(request.maxBytes, this.options.config.server.number('fetch.max.bytes'));
     const context = { hosted: this.#hosted, parked: this.#clients, traffic: this.#traffic };
-    const isolation = this.options.plantedBugs.serveOpenTransactions === true ? 'uncommitted' : request.isolation;
-    clientFetch(context, { ...request, isolation, maxBytes }, respond);
+    clientFetch(context, { ...request, maxBytes }, respond);
   }
 
   readonly deleteRecords: ReplicaManager['deleteRecords'] = (deletions) => this.#queries.deleteRecords(deletions);
@@ -283,7 +279,7 @@ class Replicas implements BrokerReplicas {
   }
 
   #createAssignment(): PartitionAssignment {
-    const { platform, config, image, onDirectoryFailed, plantedBugs } = this.options;
+    const { platform, config, image, onDirectoryFailed } = this.options;
     const { nodeId, server } = config;
     const { clock, logger } = platform;
     const isEligible = (brokerId: number, brokerEpoch: number): boolean => {
@@ -304,7 +300,6 @@ class Replicas implements BrokerReplicas {
         isEligible,
         clock,
         events: this.#events(),
-        plantedBugs,
       },
       logger,
       onDirectoryFailed,

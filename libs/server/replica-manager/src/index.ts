@@ -13,7 +13,6 @@ export { observers, type PartitionObserver } from './partition/partition-observe
 export { readRecords } from './partition/read-records';
 export type { RecordDeletion } from './partition/record-deletion';
 export { agreed, TransactionGuard } from './partition/transaction-guard';
-export type { PlantedBugs } from './planted-bugs';
 export type { TransactionBeginning } from './produce/admit-transaction';
 export type { AppendEntry, AppendOutcome, AppendRequest, RequiredAcks } from './produce/append-request';
 export type { MarkerEntry } from './produce/write-markers';

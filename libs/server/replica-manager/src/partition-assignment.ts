@@ -28,7 +28,7 @@ export interface PartitionAssignmentOptions {
   /** What all partitions of this broker share. */
   readonly partitionOptions: Pick<
     PartitionOptions<Partition>,
-    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock' | 'events' | 'plantedBugs'
+    'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock' | 'events'
   >;
   readonly logger: Logger;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;

@@ -2,7 +2,6 @@ import type { ReplicaLogState } from '@milena/cluster-protocol';
 import { offset, type Offset, type TopicPartition } from '@milena/model';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
-import type { PlantedBugs } from './planted-bugs';
 
 const EPOCH_STARTS_MAX = 16;
 
@@ -15,11 +14,10 @@ export interface ReplicaLogs {
 }
 
 /** What the replicas of a broker say of their logs. */
-export function createReplicaLogs(hosted: HostedPartitions, bugs: PlantedBugs = {}): ReplicaLogs {
+export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   const stateOf = (partition: Partition): ReplicaLogState => ({
     ...logOf(partition),
     isWhole: partition.isWhole,
-    ...(bugs.allLogsEndAlike === true ? { lastEpoch: 0, logEndOffset: offset(1) } : {}),
   });
   return {
     list(after, limit) {

@@ -9,7 +9,7 @@ import {
 import { SHARE_STATE_TOPIC, type MetadataDelta } from '@milena/metadata';
 import type { Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
-import type { BrokerReplicas, PartitionObserver, PlantedBugs } from '@milena/replica-manager';
+import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import { decodeShareStateRecord, shareKey, ShareStatesImage } from '@milena/share-partitions';
 import { ActiveShareStates, type ShareStateParts } from './active-share-states';
 import { KeptAnywhere } from './kept-anywhere';
@@ -26,7 +26,6 @@ export interface ShareStatesOptions extends CoordinatorTopicOptions {
   readonly logDirectoryPath: string;
   /** Asked when the first partition is led here, not before. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker'>;
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** The share coordinators of a broker: what the rest of it sees, and what the broker itself drives. */
@@ -53,7 +52,7 @@ class Coordinators implements HostedShareStates {
   #pruning: Timer | undefined;
 
   constructor(private readonly options: ShareStatesOptions) {
-    const { platform, config, logDirectoryPath, replicas, plantedBugs = {} } = options;
+    const { platform, config, logDirectoryPath, replicas } = options;
     const { server, nodeId } = config;
     this.#topic = new CoordinatorTopic(options, {
       name: SHARE_STATE_TOPIC,
@@ -76,7 +75,6 @@ class Coordinators implements HostedShareStates {
     this.#partitions = new CoordinatorPartitions(
       {
         platform,
-        plantedBugs,
         topic: SHARE_STATE_TOPIC,
         what: 'states of shared partitions',
         emptyImage: ShareStatesImage.empty,

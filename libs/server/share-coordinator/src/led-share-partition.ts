@@ -1,7 +1,7 @@
 import type { SharedPartition } from '@milena/cluster-protocol';
 import { success, type ErrorName, type Result } from '@milena/model';
 import { DeadlineTimer, type Platform } from '@milena/platform';
-import type { Partition, PlantedBugs } from '@milena/replica-manager';
+import type { Partition } from '@milena/replica-manager';
 import {
   SharePartition,
   stateBatchesFromWire,
@@ -29,7 +29,6 @@ export interface LedSharePartitionOptions {
   readonly onFree: () => void;
   /** Another one is to take its place: the group has begun anew, or the partition has another leader. */
   readonly onOutdated: () => void;
-  readonly plantedBugs: PlantedBugs;
 }
 
 /** What a member asks for. */
@@ -102,7 +101,7 @@ export class LedSharePartition {
 
   /** Reads what somebody may be given next; undefined when there is nothing. */
   read(bytes: number): ReadToShare | ErrorName | undefined {
-    const { partition, settings, plantedBugs } = this.options;
+    const { partition, settings } = this.options;
     const shared = this.#shared;
     if (shared === undefined) return undefined;
     const { logStartOffset } = partition.log;
@@ -110,7 +109,6 @@ export class LedSharePartition {
     const from = shared.nextOffset;
     const { isolation, ...limits } = settings();
     if (from >= partition.readableEnd(isolation) || !shared.canAcquire(limits)) return undefined;
-    if (plantedBugs.blockRedeliveryAtLockLimit === true && !shared.canAcquireNew(limits)) return undefined;
     const read = readToShare(partition, { from, isolation, bytes });
     if (!read.ok) return read.error.code;
     return read.value.batches.length === 0 ? undefined : read.value;
@@ -120,10 +118,9 @@ export class LedSharePartition {
   acquire(read: ReadToShare, wanted: SharedRecordsWanted): GivenRecords | undefined {
     const shared = this.#shared;
     if (shared === undefined) return undefined;
-    const { settings, plantedBugs } = this.options;
+    const { settings } = this.options;
     const { lockMs, ...limits } = settings();
-    const untilMs = this.#nowMs() + (plantedBugs.expireRecordLocksEarly === true ? lockMs / 10 : lockMs);
-    if (plantedBugs.skipRedeliveryThrottling === true) limits.deliveriesMax = Infinity;
+    const untilMs = this.#nowMs() + lockMs;
     const from = shared.nextOffset;
     const acquired = shared.acquire({ ...wanted, untilMs, from, batches: read.batches }, limits);
     this.#timer.schedule();

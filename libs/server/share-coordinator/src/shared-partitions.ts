@@ -3,7 +3,7 @@ import type { GroupConfigs } from '@milena/coordinator-runtime';
 import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type ErrorName, type Result } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { Partition, PartitionObserver, PlantedBugs, ReplicaManager } from '@milena/replica-manager';
+import type { Partition, PartitionObserver, ReplicaManager } from '@milena/replica-manager';
 import type { GivenUpRecords } from '@milena/share-partitions';
 import { LedSharePartition } from './led-share-partition';
 import { shareRecordSettings, type ShareRecordSettings } from './share-record-settings';
@@ -22,7 +22,6 @@ export interface SharedPartitionsOptions {
   /** Nobody of a group gets these records any more; that is kept once this is done. */
   readonly onGivenUp: (groupId: string, partition: Partition, givenUp: readonly GivenUpRecords[]) => Promise<void>;
   readonly replicas: () => Pick<ReplicaManager, 'listOffsets'>;
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** A partition in a share group, and who waits for its records. */
@@ -78,7 +77,7 @@ export class SharedPartitions implements PartitionObserver {
   }
 
   #share(key: SharedPartition, partition: Partition, groups: Map<string, SharedHere>): SharedHere {
-    const { platform, configs, states, onGivenUp, plantedBugs = {} } = this.options;
+    const { platform, configs, states, onGivenUp } = this.options;
     const waiting = new WaitingMembers();
     const forget = (): void => this.#forget(partition, key.groupId, shared);
     const led = new LedSharePartition({
@@ -86,7 +85,6 @@ export class SharedPartitions implements PartitionObserver {
       key,
       partition,
       states,
-      plantedBugs,
       onGivenUp: (givenUp) => onGivenUp(key.groupId, partition, givenUp),
       settings: () => shareRecordSettings(configs, key.groupId),
       firstOffset: (...where) => this.#firstOffset(...where),

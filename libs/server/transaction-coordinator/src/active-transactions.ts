@@ -9,7 +9,7 @@ import {
 } from '@milena/coordinator-runtime';
 import { failure, type ProducerId, type Result } from '@milena/model';
 import type { Platform } from '@milena/platform';
-import type { Partition, PlantedBugs } from '@milena/replica-manager';
+import type { Partition } from '@milena/replica-manager';
 import type { ReplicatedState } from '@milena/replicated-state';
 import {
   abortTimedOut,
@@ -43,7 +43,6 @@ export interface DecidedTransaction {
 /** What the coordinators of a broker have in common. */
 export interface TransactionParts {
   readonly platform: Platform;
-  readonly plantedBugs: PlantedBugs;
   /** `transactional.id.expiration.ms` */
   readonly expirationMs: number;
   /** Appends to a partition if this broker leads it in the epoch. */
@@ -107,10 +106,7 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
   }
 
   highWatermarkMoved(): void {
-    const { partition, parts } = this;
-    const isHasty = parts.plantedBugs.decideBeforeHighWatermark === true;
-    const end = isHasty ? partition.log.logEndOffset : partition.highWatermark;
-    for (const batch of this.#log.takeCommitted(end)) this.#kept.onCommitted(batch);
+    for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
     this.#finishDecided();
   }
 

@@ -11,7 +11,7 @@ import {
 import { TRANSACTION_TOPIC } from '@milena/metadata';
 import { failure, NO_EPOCH, NO_PRODUCER_ID, success, type ErrorName, type Result } from '@milena/model';
 import type { Connector, Timer } from '@milena/platform';
-import type { BrokerReplicas, PartitionObserver, PlantedBugs } from '@milena/replica-manager';
+import type { BrokerReplicas, PartitionObserver } from '@milena/replica-manager';
 import {
   addPartitions,
   decodeTransactionRecord,
@@ -43,7 +43,6 @@ export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions 
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'writeMarkers'>;
   readonly groups: OffsetsMarkerWriter;
   readonly producerIds: ProducerIds;
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
@@ -70,7 +69,7 @@ class Transactions implements HostedTransactions {
   #isStopped = false;
 
   constructor(private readonly options: TransactionCoordinatorsOptions) {
-    const { platform, config, logDirectoryPath, plantedBugs = {} } = options;
+    const { platform, config, logDirectoryPath } = options;
     this.#peers = new BrokerPeers(options, 'transactions');
     const minIsr = String(config.server.number('transaction.state.log.min.isr'));
     this.#topic = new CoordinatorTopic(options, {
@@ -88,7 +87,6 @@ class Transactions implements HostedTransactions {
     this.#partitions = new CoordinatorPartitions(
       {
         platform,
-        plantedBugs,
         topic: TRANSACTION_TOPIC,
         what: 'transactional ids',
         emptyImage: TransactionsImage.empty,
@@ -103,7 +101,7 @@ class Transactions implements HostedTransactions {
   }
 
   #createParts(): TransactionParts {
-    const { platform, config, replicas, producerIds, image, plantedBugs = {} } = this.options;
+    const { platform, config, replicas, producerIds, image } = this.options;
     const markers = new MarkerWriter({
       ...platform,
       nodeId: config.nodeId,
@@ -113,7 +111,6 @@ class Transactions implements HostedTransactions {
     });
     return {
       platform,
-      plantedBugs,
       expirationMs: config.server.number('transactional.id.expiration.ms'),
       append: (partition, leaderEpoch, batches) => replicas().appendForBroker(partition, { leaderEpoch, batches }),
       newProducerId: () => producerIds.next(),

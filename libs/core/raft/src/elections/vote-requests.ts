@@ -43,7 +43,7 @@ function rank(context: RaftContext, request: Pick<VoteRequest, 'lastOffset' | 'l
 }
 
 function isUpToDate(context: RaftContext, request: VoteRequest): boolean {
-  return context.bugs.grantVoteToStaleLog === true || rank(context, request) >= 0;
+  return rank(context, request) >= 0;
 }
 
 function grantsPreVote(context: RaftContext, request: VoteRequest): boolean {
@@ -63,7 +63,7 @@ function grantsPreVote(context: RaftContext, request: VoteRequest): boolean {
  * the other's pre-vote without asking: who stands itself refuses only logs behind its own.
  */
 function meetRival(context: RaftContext, role: Prospective, { candidate, ...request }: VoteRequest): void {
-  if (context.bugs.electWithoutJitter === true || !context.history.latest.includes(candidate)) return;
+  if (!context.history.latest.includes(candidate)) return;
   const order = rank(context, request);
   if (order > 0 || (order === 0 && candidate.id > context.self.id)) role.outranked = true;
   else role.ballot.recount(candidate.id);
@@ -76,8 +76,7 @@ function meetRival(context: RaftContext, role: Prospective, { candidate, ...requ
 function grantsVote(context: RaftContext, request: VoteRequest): boolean {
   const { role, votedFor, leaderId } = context.quorum;
   if (role.name !== 'unattached' && role.name !== 'prospective') return false;
-  if (votedFor !== undefined && context.bugs.grantVoteTwice !== true)
-    return matchesReplica(votedFor, request.candidate) && isUpToDate(context, request);
+  if (votedFor !== undefined) return matchesReplica(votedFor, request.candidate) && isUpToDate(context, request);
   if (leaderId !== undefined || !isUpToDate(context, request)) return false;
   context.quorum.grantVote(request.candidate, context.nowMs);
   return true;

@@ -1,7 +1,6 @@
 import type { OffsetAndEpoch } from '@milena/model';
 import { endOffsetForEpoch } from './epoch-ends';
 import type { DivergingEpoch, FetchRequest } from '../messages';
-import type { PlantedBugs } from '../planted-bugs';
 import type { RaftLog } from '../raft-log';
 
 /** What a leader has for a replica whose log ends at some offset behind a record of some epoch. */
@@ -20,11 +19,7 @@ export type FetchDecision =
 export function decideFetch(
   log: RaftLog,
   { fetchOffset, lastFetchedEpoch }: Pick<FetchRequest, 'fetchOffset' | 'lastFetchedEpoch'>,
-  bugs: PlantedBugs = {},
 ): FetchDecision {
-  if (bugs.trustEpochAtLogStart === true && fetchOffset > 0 && fetchOffset === log.startOffset()) {
-    return { type: 'records' };
-  }
   const latest = log.latestSnapshot();
   if (latest !== undefined && needsSnapshot(log, fetchOffset, lastFetchedEpoch)) {
     return { type: 'snapshot', snapshotId: latest };

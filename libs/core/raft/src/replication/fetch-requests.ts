@@ -22,7 +22,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
     confirmReads(progress, request);
     progress.softwareVersion = request.softwareVersion;
   }
-  if (decideFetch(context.log, request, context.bugs).type !== 'records') {
+  if (decideFetch(context.log, request).type !== 'records') {
     // Whatever it acknowledged in this epoch, its log no longer holds: its disk was lost.
     if (progress !== undefined) progress.logEndOffset = undefined;
     context.effects.answer(requestId, response(context, request));
@@ -74,7 +74,7 @@ function response(context: RaftContext, request: FetchRequest): FetchResponse {
   const { log, settings } = context;
   const { fetchOffset } = request;
   const empty = bare(context, 'NONE');
-  const decision = decideFetch(log, request, context.bugs);
+  const decision = decideFetch(log, request);
   switch (decision.type) {
     case 'records':
       return fetchOffset >= log.endOffset()
@@ -127,16 +127,14 @@ export function dismissParkedFetches(context: RaftContext, leader: Leader): void
  * counts as far as it is flushed.
  */
 export function maybeAdvanceHighWatermark(context: RaftContext, leader: Leader): void {
-  const { bugs, log, durable } = context;
-  const ownEnd = bugs.leaderCountsBeforeFlush === true ? log.endOffset() : durable.offset;
+  const ownEnd = context.durable.offset;
   const ends = context.history.latest.voters.map(({ key }): Offset | undefined => {
     const progress = leader.voter(key);
     return progress === undefined ? ownEnd : progress.logEndOffset;
   });
-  if (bugs.countSelfAfterRemoval === true && !context.quorum.isVoter) ends.push(ownEnd);
   const committed = majorityOffset(ends);
   if (committed === undefined) return;
-  if (committed <= leader.epochStartOffset && bugs.commitOlderEpochByCounting !== true) return;
+  if (committed <= leader.epochStartOffset) return;
   if (leader.highWatermark !== undefined && committed <= leader.highWatermark) return;
   leader.highWatermark = committed;
   context.raiseHighWatermark(committed);

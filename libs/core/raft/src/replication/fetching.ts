@@ -16,7 +16,7 @@ import { beginSnapshotFetch, dropSnapshotFetch, nextPiece } from '../snapshots/s
 export function pollFetch(context: RaftContext): number {
   const { quorum, log, durable, outbox } = context;
   if (durable.isTruncating || context.installing !== undefined) return Infinity;
-  const isFlushed = durable.offset >= log.endOffset() || context.bugs.fetchBeforeFlush === true;
+  const isFlushed = durable.offset >= log.endOffset();
   // A voter's fetch offset says that everything before it is on its disk.
   if (context.mayVote && !isFlushed) return Infinity;
   const readyAtMs = outbox.readyAtMs(NO_NODE, 'fetch');

@@ -8,7 +8,7 @@ import {
   type Offset,
   type Result,
 } from '@milena/model';
-import { answerParkedFetches, maybeAdvanceHighWatermark } from './fetch-requests';
+import { answerParkedFetches } from './fetch-requests';
 import { DYNAMIC_VOTERS, SUPPORTED_KRAFT_VERSIONS } from '../voters/kraft-versions';
 import type { BeginQuorumEpochRequest } from '../messages';
 import type { OutgoingRequest } from '../raft-effects';
@@ -38,7 +38,6 @@ export function becomeLeader(context: RaftContext, grantingVoterIds: readonly nu
   }
   log.append(context.batches.encodeControl({ baseOffset: leader.epochStartOffset, epoch: leader.epoch, records }));
   context.wantFlush();
-  if (context.bugs.leaderCountsBeforeFlush === true) maybeAdvanceHighWatermark(context, leader);
 }
 
 /** The bootstrap voters when the log holds none yet, and in any case the leader's own entry as it should be. */
@@ -71,7 +70,6 @@ export function appendAsLeader(
   const lastOffset = offset(log.endOffset() - 1);
   invariant(lastOffset >= baseOffset, 'a batch has records', { baseOffset });
   context.wantFlush();
-  if (context.bugs.leaderCountsBeforeFlush === true) maybeAdvanceHighWatermark(context, role);
   answerParkedFetches(context, role);
   return success({ baseOffset, lastOffset });
 }
@@ -109,7 +107,6 @@ export function pollLeader(context: RaftContext, leader: Leader): number {
 /** Check-quorum: when a leader that no majority fetches from must step down (KAFKA-15489). Never for the only voter. */
 function contactDeadlineMs(context: RaftContext, leader: Leader): number {
   const voters = context.history.latest;
-  if (context.bugs.skipCheckQuorum === true) return Infinity;
   const contacts = voters.voters
     .map(({ key }) => {
       const progress = leader.voter(key);

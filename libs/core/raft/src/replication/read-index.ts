@@ -63,7 +63,7 @@ export function isAskedToConfirm(
 /** Answers the questions that are confirmed, or whose time is up; returns when the next one's is. */
 export function pollReads(context: RaftContext, leader: Leader): number {
   if (leader.reads.size === 0) return Infinity;
-  const confirmed = context.bugs.readWithoutMajority === true ? Infinity : confirmedRound(context, leader);
+  const confirmed = confirmedRound(context, leader);
   let nextMs = Infinity;
   for (const { requestId, round, readIndex = leader.highWatermark, deadlineMs } of leader.reads.values()) {
     if (round <= confirmed && readIndex !== undefined) {

@@ -1,6 +1,5 @@
 import { offset, ZERO_OFFSET, type OffsetAndEpoch } from '@milena/model';
 import type { FetchResponse, FetchSnapshotResponse, RaftRequest, RaftResponse } from '../messages';
-import type { PlantedBugs } from '../planted-bugs';
 import { TestCluster, testVoter, type TestClusterOptions } from '../testing/test-cluster';
 import type { TestNode } from '../testing/test-node';
 import { encodeTextBatch } from '../testing/transcripts/text-batches';
@@ -29,14 +28,10 @@ class Follower {
 
   constructor(
     script: (request: RaftRequest, asked: readonly string[]) => RaftResponse | undefined,
-    {
-      log = [],
-      flushMs = 1,
-      ...options
-    }: Pick<TestClusterOptions, 'flushMs' | 'plantedBugs'> & { readonly log?: readonly number[] } = {},
+    { log = [], flushMs = 1 }: Pick<TestClusterOptions, 'flushMs'> & { readonly log?: readonly number[] } = {},
   ) {
     const settings = { requestTimeoutMs: 300 };
-    this.cluster = new TestCluster({ voters: 3, seed: 1, flushMs, settings, ...options });
+    this.cluster = new TestCluster({ voters: 3, seed: 1, flushMs, settings });
     this.node = this.cluster.node(1);
     for (const [baseOffset, epoch] of log.entries()) {
       this.node.log.append(encodeTextBatch({ baseOffset, epoch, values: ['own'] }));
@@ -92,14 +87,10 @@ test('what was flushed of a longer log before says nothing of what comes behind 
     if (request.type !== 'fetch' || request.fetchOffset === 6) return undefined;
     return fetched(request.fetchOffset === 7 ? { snapshotId: id } : { records: behind });
   };
-  const asked = (plantedBugs: PlantedBugs) => {
-    const follower = new Follower(script, { flushMs: 100, log: [1, 1, 1, 1, 1, 1, 1], plantedBugs });
-    follower.cluster.runUntil(() => follower.asked.at(-1) === 'fetch 5');
-    follower.cluster.run(90);
-    return follower.asked.slice(2);
-  };
-  expect(asked({})).toEqual(['fetch 5']);
-  expect(asked({ keepDurableEndOverInstall: true })).toEqual(['fetch 5', 'fetch 6']);
+  const follower = new Follower(script, { flushMs: 100, log: [1, 1, 1, 1, 1, 1, 1] });
+  follower.cluster.runUntil(() => follower.asked.at(-1) === 'fetch 5');
+  follower.cluster.run(90);
+  expect(follower.asked.slice(2)).toEqual(['fetch 5']);
 });
 
 test('after a piece was lost it goes on where its bytes end', () => {

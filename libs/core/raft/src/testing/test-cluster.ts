@@ -1,6 +1,5 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
 import type { RaftRequest, RaftResponse } from '../messages';
-import type { PlantedBugs } from '../planted-bugs';
 import type { RaftSettings } from '../raft-options';
 import { replicaKey, type ReplicaKey } from '../voters/replica-key';
 import { VoterSet, type Voter } from '../voters/voter-set';
@@ -26,7 +25,6 @@ export interface TestClusterOptions {
   readonly persistMs?: number;
   readonly flushMs?: number;
   readonly settings?: Partial<RaftSettings>;
-  readonly plantedBugs?: PlantedBugs;
   readonly observer?: NodeObserver;
 }
 
@@ -72,7 +70,6 @@ export class TestCluster {
           controllers: [...voters.ids, ...joiners].map(testEndpoint),
           autoJoin: options.autoJoin ?? false,
           settings: options.settings ?? {},
-          plantedBugs: options.plantedBugs ?? {},
           persistMs: options.persistMs ?? 1,
           flushMs: (joiners.includes(id) ? options.joinerFlushMs : undefined) ?? options.flushMs ?? 1,
         },

@@ -24,10 +24,7 @@ export interface NodeObserver {
 }
 
 /** Settings of one node. */
-export type TestNodeOptions = Pick<
-  RaftOptions,
-  'self' | 'endpoint' | 'bootstrap' | 'settings' | 'plantedBugs' | 'autoJoin'
-> & {
+export type TestNodeOptions = Pick<RaftOptions, 'self' | 'endpoint' | 'bootstrap' | 'settings' | 'autoJoin'> & {
   /** Whom it asks for the leader while it knows no voters. */
   readonly servers: readonly Endpoint[];
   /** Whom it asks when its disk was replaced, for the first voters may be gone by then. */
@@ -195,10 +192,8 @@ export class TestNode implements NetworkPeer {
     if (newest === undefined) return 'has no snapshot';
     // A driver that installs one leaves the log to the install.
     if (this.raft !== undefined && newest.offset > (this.raft.highWatermark ?? 0)) return 'is installing a snapshot';
-    const isBeyond = this.options.plantedBugs?.cleanBeyondSnapshot === true;
-    const id = isBeyond ? { offset: this.raft?.highWatermark ?? newest.offset, epoch: 0 } : newest;
-    this.log.cleanTo(id);
-    return `log starts at ${id.offset}`;
+    this.log.cleanTo(newest);
+    return `log starts at ${newest.offset}`;
   }
 
   serve(request: RaftRequest, reply: (response: RaftResponse) => void): void {
@@ -287,12 +282,11 @@ export class TestNode implements NetworkPeer {
         this.carryOut(effects);
         continue;
       }
-      if (effects.releaseBeforePersist) this.carryOut(effects);
       this.isPersisting = true;
       this.inThisLife(this.options.persistMs, () => {
         this.file = persist;
         this.isPersisting = false;
-        if (!effects.releaseBeforePersist) this.carryOut(effects);
+        this.carryOut(effects);
         this.release();
       });
     }

@@ -55,7 +55,7 @@ function timeoutOf(request: VoterChangeRequest, { requestTimeoutMs }: RaftSettin
 }
 
 function refusal(context: RaftContext, request: VoterChangeRequest): RefusedChange | undefined {
-  const { clusterId, history, quorum, bugs } = context;
+  const { clusterId, history, quorum } = context;
   if (request.clusterId !== undefined && request.clusterId !== clusterId) {
     return refusedChange('INCONSISTENT_CLUSTER_ID', 'the request is meant for another cluster');
   }
@@ -66,7 +66,7 @@ function refusal(context: RaftContext, request: VoterChangeRequest): RefusedChan
   if (request.voter.directoryId === undefined) {
     return refusedChange('INVALID_REQUEST', 'the request does not name the directory id of the voter');
   }
-  if (bugs.overlapVoterChanges === true || !history.isWritten) return specificRefusal(context, request);
+  if (!history.isWritten) return specificRefusal(context, request);
   if (quorum.role.change !== undefined) {
     return refusedChange('REQUEST_TIMED_OUT', 'another change of the voter set is under way');
   }

@@ -13,15 +13,11 @@ interface WrittenVoters {
 export class VoterSetHistory {
   private written: WrittenVoters[] = [];
 
-  /** `bootstrap` rules before the first record. Only what lies below `ruledUpTo` rules; given for planted bugs. */
-  constructor(
-    private readonly bootstrap: VoterSet,
-    private readonly ruledUpTo: () => number = () => Infinity,
-  ) {}
+  /** `bootstrap` rules before the first record. */
+  constructor(private readonly bootstrap: VoterSet) {}
 
   get latest(): VoterSet {
-    const limit = this.ruledUpTo();
-    return this.written.findLast((entry) => entry.offset < limit)?.voters ?? this.bootstrap;
+    return this.written.at(-1)?.voters ?? this.bootstrap;
   }
 
   /** The voter set that ruled before the latest one was written. */

@@ -4,7 +4,6 @@ import {
   DEFAULT_BROKER_LIMITS,
   type ApiPorts,
   type BrokerServer,
-  type PlantedBugs,
 } from '@milena/broker-server';
 import type { MetadataImage } from '@milena/metadata';
 import { DEFAULT_LOG_CONFIG, openLogDirectory, type LogDirectory, type PartitionLog } from '@milena/log-store';
@@ -80,7 +79,6 @@ export interface BrokerNodeOptions {
   readonly controllers: readonly Endpoint[];
   readonly follow: FollowMetadata;
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
-  readonly plantedBugs: PlantedBugs;
   /** A bug of one of its ports. */
   readonly port?: PortBug | undefined;
   /** What happens to its proposals on their way to the controller. */
@@ -266,7 +264,6 @@ export class BrokerNode implements WatchedBroker {
         return createApiHandler({ ...context, groups, shares, transactions }, API_PORTS);
       },
       onFatal,
-      plantedBugs: this.options.plantedBugs,
     });
     this.#broker = broker;
     const clients = network.server(KAFKA_PORT);

@@ -69,6 +69,6 @@ function createBrokers(
   const syncLatencyMs = slowDisks ? { min: 1, max: 30 } : { min: 0.2, max: 3 };
   const lateMarkerRate = world.choices.setting('late markers', pickOne(world.random.fork('markers'), STRAY_RATES), [0]);
   const shared = { world, clusterId, controllers, strayProposals, lateMarkerRate, syncLatencyMs, beforeChange };
-  const bugs = { plantedBugs: plant.broker ?? {}, port: plant.brokerPort };
-  return [1, 2, 3].map((nodeId) => new BrokerNode({ ...shared, ...bugs, nodeId, follow: followQuorum(controllers) }));
+  const port = plant.brokerPort;
+  return [1, 2, 3].map((nodeId) => new BrokerNode({ ...shared, port, nodeId, follow: followQuorum(controllers) }));
 }

@@ -253,7 +253,6 @@ export class ControllerNode {
       endpoint: this.endpoint,
       ...habits.driver,
       onFatal: (error) => this.machine.ends(life, error),
-      ...(plant.raft && { plantedBugs: plant.raft }),
     });
     const seen = checkers.committedPrefix.follow(`${this.endpoint.host} of ${Math.round(world.time.nowMs())} ms`);
     this.driver = driver;

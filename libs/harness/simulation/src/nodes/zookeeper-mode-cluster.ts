@@ -88,7 +88,7 @@ export class ZookeeperModeCluster {
       const onRename = (path: string): void => kept.renames(nodeId, broker.machine.disk, path);
       const broker = new BrokerNode({
         ...{ world, clusterId, nodeId, syncLatencyMs, follow, onRename },
-        ...{ controllers: [], plantedBugs: {} },
+        controllers: [],
       });
       return broker;
     });

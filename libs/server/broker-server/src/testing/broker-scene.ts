@@ -20,14 +20,7 @@ import {
   memoryCompressor,
 } from '@milena/platform/testing';
 import { decodeRecords, encodeBatch, batchesOf } from '@milena/record-batch';
-import type {
-  AppendOutcome,
-  FetchOutcome,
-  OffsetAnswer,
-  OpenedDirectory,
-  PlantedBugs,
-  RequiredAcks,
-} from '@milena/replica-manager';
+import type { AppendOutcome, FetchOutcome, OffsetAnswer, OpenedDirectory, RequiredAcks } from '@milena/replica-manager';
 import { createBrokerServer } from '../broker-server';
 import type { SceneBroker } from './scene-broker';
 import { ScriptedController } from './scripted-controller';
@@ -49,7 +42,6 @@ export interface SceneOptions {
   readonly meter?: Meter;
   /** Kafka keys of all brokers. */
   readonly config?: Readonly<Record<string, string>>;
-  readonly plantedBugs?: PlantedBugs;
   readonly staysWithoutLogs?: boolean;
   /** Log directories of each broker, on one disk; the first has the coordinators' state. */
   readonly directories?: readonly string[];
@@ -176,7 +168,6 @@ export class BrokerScene {
       onConfigured: (inForce) => connectionsMax.push(inForce.number('max.connections')),
       onFatal: (error) => fatal.push(error),
       staysWithoutLogs: this.options.staysWithoutLogs ?? false,
-      ...(this.options.plantedBugs === undefined ? {} : { plantedBugs: this.options.plantedBugs }),
     });
     host.start();
     const broker: SceneBroker = {

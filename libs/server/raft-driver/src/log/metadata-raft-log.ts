@@ -1,7 +1,7 @@
 import { MalformedInput } from '@milena/bytes';
 import type { PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, offset, type Offset, type OffsetAndEpoch } from '@milena/model';
-import type { PlantedBugs, RaftLog } from '@milena/raft';
+import type { RaftLog } from '@milena/raft';
 import { batchesOf, verifyCrc } from '@milena/record-batch';
 import { voterSet } from './metadata-raft-batches';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
@@ -11,7 +11,6 @@ import { UnusableMetadataLog } from './unusable-metadata-log';
 export interface MetadataRaftLogOptions {
   /** Somebody begins to fetch a snapshot. */
   onSnapshotAsked?(id: OffsetAndEpoch): void;
-  readonly plantedBugs?: PlantedBugs;
 }
 
 /**
@@ -22,7 +21,7 @@ export interface MetadataRaftLogOptions {
 export function createMetadataRaftLog(
   log: PartitionLog,
   snapshots: SnapshotStore,
-  { onSnapshotAsked, plantedBugs = {} }: MetadataRaftLogOptions = {},
+  { onSnapshotAsked }: MetadataRaftLogOptions = {},
 ): RaftLog {
   return {
     startOffset: () => log.logStartOffset,
@@ -38,7 +37,7 @@ export function createMetadataRaftLog(
     read(from, maxBytes) {
       const read = log.read({ from, upTo: log.logEndOffset, maxBytes, minOneBatch: true });
       if (!read.ok) throw new UnusableMetadataLog(log.folder, `reading from offset ${from}, ${read.error.message}`);
-      if (plantedBugs.believeWhatIsRead !== true && !isSound(log, from, read.value.records))
+      if (!isSound(log, from, read.value.records))
         throw new UnusableMetadataLog(log.folder, `a batch from offset ${from} on is damaged`);
       return read.value.records;
     },

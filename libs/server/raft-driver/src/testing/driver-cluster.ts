@@ -25,7 +25,6 @@ import {
   type VirtualTime,
   memoryCompressor,
 } from '@milena/platform/testing';
-import type { PlantedBugs } from '@milena/raft';
 import type { MetadataRetention } from '../log/clean-log';
 import { type FirstVoter, formatStorage, metadataFolder } from '../storage/format-storage';
 import { readMetaProperties } from '../storage/meta-properties';
@@ -106,7 +105,6 @@ export interface DriverClusterOptions {
   readonly persistsCommittedOffset?: boolean;
   readonly voterAccess?: VoterAccess;
   readonly seed?: number;
-  readonly plantedBugs?: PlantedBugs;
   readonly logger?: Logger;
   /** Size at which a segment of the log is rolled; 1 MiB. */
   readonly segmentBytes?: number;
@@ -192,7 +190,6 @@ export class DriverCluster {
       onFatal: (error) => fatal.push(error),
       reserveBytes: this.options.reserveBytes ?? 0,
       ...(this.options.retention === undefined ? {} : { retention: this.options.retention }),
-      ...(this.options.plantedBugs === undefined ? {} : { plantedBugs: this.options.plantedBugs }),
     });
     const listener = new RecordingListener();
     driver.subscribe(listener);

@@ -14,11 +14,11 @@ export interface LeaderStart {
 
 /** The leader's state for the epoch that `state` begins. */
 export function newLeaderState(
-  options: Pick<PartitionOptions<unknown>, 'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock' | 'plantedBugs'>,
+  options: Pick<PartitionOptions<unknown>, 'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock'>,
   state: PartitionState,
   start: LeaderStart,
 ): LeaderState {
-  const { nodeId, lagTimeMaxMs, isEligible, clock, plantedBugs } = options;
+  const { nodeId, lagTimeMaxMs, isEligible, clock } = options;
   const { leaderEpoch, partitionEpoch, replicas, isr } = state;
   invariant(leaderEpoch >= start.latestEpoch, 'a leader epoch is never older than its log', { leaderEpoch, ...start });
   return new LeaderState({
@@ -30,7 +30,6 @@ export function newLeaderState(
     isr,
     lagTimeMaxMs,
     isEligible,
-    plantedBugs,
     nowMs: clock.monotonicMs(),
   });
 }

@@ -3,7 +3,6 @@ import type { MissingRecords, PartitionLog } from '@milena/log-store';
 import type { Clock } from '@milena/platform';
 import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import type { PartitionEvents } from './partition-events';
-import type { PlantedBugs } from '../planted-bugs';
 import type { TopicSettings } from './topic-settings';
 
 /** What a partition is made from. */
@@ -23,5 +22,4 @@ export interface PartitionOptions<Partition> {
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean;
   readonly clock: Clock;
   readonly events: PartitionEvents<Partition>;
-  readonly plantedBugs: PlantedBugs;
 }

@@ -161,7 +161,7 @@ export class Partition {
   /** Why this broker cannot serve as the leader of `currentLeaderEpoch`; NO_EPOCH skips the check of the epoch. */
   leaderError(currentLeaderEpoch: number): ErrorName | undefined {
     if (this.#role.kind === 'offline' || this.#role.kind === 'incomplete') return 'KAFKA_STORAGE_ERROR';
-    if (currentLeaderEpoch !== NO_EPOCH && this.#options.plantedBugs.ignoreLeaderEpochs !== true) {
+    if (currentLeaderEpoch !== NO_EPOCH) {
       if (currentLeaderEpoch < this.#leader.leaderEpoch) return 'FENCED_LEADER_EPOCH';
       if (currentLeaderEpoch > this.#leader.leaderEpoch) return 'UNKNOWN_LEADER_EPOCH';
     }
@@ -179,8 +179,6 @@ export class Partition {
       this.#lead(state);
     } else if (!isSameEpoch) {
       this.#stopLeading('NOT_LEADER_OR_FOLLOWER');
-      if (this.#options.plantedBugs.truncateToHighWatermark === true && !this.truncateTo(this.#highWatermark).ok)
-        return;
       this.#options.events.onRoleChanged(this);
     }
   }
@@ -309,8 +307,7 @@ export class Partition {
   }
 
   /** Settles once this replica may acknowledge all of its log; undefined when it may already. */
-  acknowledgeable = (): Promise<void> | undefined =>
-    this.#options.plantedBugs.fetchBeforeFlush === true ? undefined : this.#acknowledged.settled();
+  acknowledgeable = (): Promise<void> | undefined => this.#acknowledged.settled();
 
   /** A follower fetched: moves the high watermark and may propose to take it into the ISR. */
   followerFetched(fetch: { replicaId: number; brokerEpoch: number; fetchOffset: Offset }): void {

@@ -10,7 +10,6 @@ import { failedAppend } from './failed-append';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { AckWait, PendingAcks } from './pending-acks';
-import type { PlantedBugs } from '../planted-bugs';
 
 /** What produce requests work on. */
 export interface AppendContext {
@@ -18,7 +17,6 @@ export interface AppendContext {
   readonly pendingAcks: PendingAcks;
   readonly traffic: BrokerTraffic;
   readonly tracer: Tracer;
-  readonly plantedBugs: PlantedBugs;
 }
 
 /** What was found out about the entries of a request, in their order. */
@@ -60,15 +58,15 @@ function appendAll(context: AppendContext, request: AppendRequest, { batches, ad
     outcomes.push(outcome);
     if (outcome.error !== 'NONE') context.traffic.produceFailed(partition?.topicPartition.topic);
     if (partition === undefined || endOffset === undefined) continue;
-    const wait = waitFor(partition, request.acks, context.plantedBugs);
+    const wait = waitFor(partition, request.acks);
     if (wait.reached < endOffset) waits.push({ index, queue: wait.queue, endOffset });
   }
   return { outcomes, waits };
 }
 
 /** Which offset an acknowledgement waits for, and in which queue. */
-function waitFor(partition: Partition, acks: RequiredAcks, plantedBugs: PlantedBugs) {
-  if (acks === -1 && plantedBugs.acknowledgeBeforeHighWatermark !== true) {
+function waitFor(partition: Partition, acks: RequiredAcks) {
+  if (acks === -1) {
     return { reached: partition.highWatermark, queue: partition.replicatedAcks };
   }
   return { reached: partition.acknowledgedEnd, queue: partition.localAcks };

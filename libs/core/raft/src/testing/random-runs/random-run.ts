@@ -1,5 +1,4 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
-import type { PlantedBugs } from '../../planted-bugs';
 import { ClusterInvariants } from '../cluster-invariants';
 import { RandomVoterChanges } from './random-voter-changes';
 import { RandomUpgrade } from './random-upgrade';
@@ -30,7 +29,7 @@ const STEPS = 60;
  * voters that come, go and lose their disks, static voters that become dynamic ones. Safety is checked after every event; at the end all is healed and the replicas
  * must agree soon. Throws SafetyViolation.
  */
-export function randomRun(seed: number, plantedBugs: PlantedBugs = {}): RunSummary {
+export function randomRun(seed: number): RunSummary {
   const random = createSeededRandom(seed).fork('run');
   const isDynamic = random.chance(0.5);
   const upgrade = new RandomUpgrade(seed);
@@ -58,7 +57,6 @@ export function randomRun(seed: number, plantedBugs: PlantedBugs = {}): RunSumma
       fetchMaxBytes: 200,
       fetchSnapshotMaxBytes: snapshots.pieceBytes,
     },
-    plantedBugs,
     observer: {
       effects: () => undefined,
       received: () => undefined,

@@ -83,13 +83,6 @@ describe('produce with acks=all', () => {
     expect(gap.error).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect(scene.readable(1)).toEqual(['a', 'b', 'c']);
   });
-
-  test('the planted bug answers before the followers have it', async () => {
-    const scene = await threeReplicas({ plantedBugs: { acknowledgeBeforeHighWatermark: true } });
-    scene.network.block('host2', 'host1');
-    scene.network.block('host3', 'host1');
-    expect(scene.produce(1, ['a']).outcome?.error).toBe('NONE');
-  });
 });
 
 describe('min.insync.replicas', () => {
