@@ -1,12 +1,12 @@
 // How long administrators wait when the active controller goes: three real controllers with default timeouts, brokers that
 // keep no logs, and a caller who creates topics at all controllers without pause, again after a millisecond when refused.
 // The clock runs from the signal, or from the moment its network is cut, to the first create that another controller has
-// committed. Controllers have time to rehearse elections before, as they do when they have followed for some seconds.
+// committed.
 //   CONTROLLER_FAILOVER_ROUNDS (30)      CONTROLLER_FAILOVER_PARTITIONS (0): loaded before
+import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
 import { spread, until } from '../conformance/harness/process.mjs';
 import { disturbances, failController, sayWhatIsMissing } from './outside/fail-controller.mjs';
-import { Rehearsals } from './outside/rehearsals.mjs';
 import { startOutside } from './outside/start-outside.mjs';
 
 const rounds = Number(process.env.CONTROLLER_FAILOVER_ROUNDS ?? '30');
@@ -15,6 +15,8 @@ const partitions = Number(process.env.CONTROLLER_FAILOVER_PARTITIONS ?? '0');
 export const title = `failover of the active controller, ${rounds} rounds each, ${partitions} partitions loaded`;
 
 const width = 1_000;
+/** Pause between rounds, so that the start of a controller does not compete with the next failover for CPU. */
+const settleMs = 1_000;
 
 /** Waits until every controller follows or leads, level with the log. */
 function allLevel(listeners) {
@@ -30,8 +32,7 @@ function allLevel(listeners) {
 }
 
 export async function run(print) {
-  const rehearsals = new Rehearsals();
-  const cluster = await startCluster({ controllers: 3, brokers: 1, log: (chunk) => rehearsals.take(String(chunk)) });
+  const cluster = await startCluster({ controllers: 3, brokers: 1 });
   const ids = cluster.ids('controller');
   const listeners = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
   const { clusterId } = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners.join());
@@ -45,7 +46,10 @@ export async function run(print) {
       const times = [];
       for (let done = 0; done < rounds; done += 1) {
         const { leaderId } = await allLevel(listeners);
-        times.push(await failController({ cluster, outside, ids, rehearsals }, { leaderId, how }));
+        times.push(await failController({ cluster, outside, ids }, { leaderId, how }));
+        // The quorum can still report a low lag for a controller that is restarting.
+        await cluster.isReady('controller', leaderId, 60_000);
+        await delay(settleMs);
       }
       print(`${how}: ${spread(times)}`);
     }

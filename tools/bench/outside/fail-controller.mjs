@@ -17,17 +17,15 @@ export function sayWhatIsMissing(print) {
 
 /**
  * Sends the signal `how` to the controller `leaderId`, or cuts its network (`cut`). Milliseconds until another one has
- * committed a create. The others have rehearsed elections before. A process that ended is started again; one that came back
+ * committed a create. A process that ended is started again; one that came back
  * must not have changed anything.
  */
-export async function failController({ cluster, outside, ids, rehearsals }, { leaderId, how }) {
-  await rehearsals.of(ids.filter((id) => id !== leaderId));
+export async function failController({ cluster, outside, ids }, { leaderId, how }) {
   const pid = cluster.pid('controller', leaderId);
   const { ms, isRefused, isFree } = await outside.ask('fail', { pid, how, index: ids.indexOf(leaderId), withinMs });
   expect(Number.isFinite(ms), `${how}: nobody took over within ${withinMs} ms`);
   if (endsProcess(how)) {
     await cluster.exited('controller', leaderId, 20_000);
-    rehearsals.startsAgain(leaderId);
     cluster.restart('controller', leaderId);
     return ms;
   }

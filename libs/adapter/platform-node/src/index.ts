@@ -5,5 +5,4 @@ export { createNodeRandom } from './node-random';
 export { nodeTimers } from './node-timers';
 export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
-export { scratchDisk } from './scratch-disk';
 export { deriveScramKeys, scramHashes } from './scram-keys';

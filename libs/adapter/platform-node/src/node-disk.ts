@@ -38,8 +38,7 @@ function unlessMissing<T>(operation: string, path: string, call: () => T, otherw
   }
 }
 
-/** Opens a file as `Disk.open` says. */
-export function openDescriptor(path: string, options: OpenOptions = {}): number {
+function openDescriptor(path: string, options: OpenOptions = {}): number {
   return diskCall('open', path, () => openSync(path, openFlags(options), 0o644));
 }
 

@@ -1,9 +1,8 @@
-import { join } from 'node:path';
 import { metadataLogConfig, type NodeConfig } from '@milena/config';
 import { createControllerServer, znodeWriteLimits, type ControllerServer } from '@milena/controller-server';
 import { invariant, MILENA_VERSION, type Endpoint } from '@milena/model';
 import { NodeSecurity } from '@milena/node-security';
-import type { Platform, Timer } from '@milena/platform';
+import type { Platform } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createRaftDriver, metadataFolder, ownMetaProperties, readBootstrapCheckpoint } from '@milena/raft-driver';
 import {
@@ -15,14 +14,10 @@ import {
   type HealthService,
 } from '@milena/rpc';
 import type { ServiceNode } from '@milena/service-process';
-import { rehearse } from './rehearsal/rehearse';
-import { RehearsalSchedule } from './rehearsal/rehearsal-schedule';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 
 /** Name under which the health service speaks for all services. */
 const WHOLE_SERVER = '';
-/** How often it is looked whether there is time for a rehearsal. */
-const REHEARSAL_LOOK_MS = 500;
 /** How long calls under way may take to end when the server stops. */
 const DRAIN_MS = 200;
 
@@ -110,7 +105,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
   const { clusterId } = storage;
   const node = { platform, connector, metadataLog, clusterId: () => Promise.resolve(clusterId) };
   const adminClients = serveAdminClients({ config, security, clusterId, node, controller, server });
-  return new RunningController(node, { server, health, controller, adminClients, config, bind: listener.bind });
+  return new RunningController(node, { server, health, controller, adminClients, bind: listener.bind });
 }
 
 interface Parts {
@@ -118,29 +113,16 @@ interface Parts {
   readonly health: HealthService;
   readonly controller: ControllerServer;
   readonly adminClients: AdminClients;
-  readonly config: NodeConfig;
   readonly bind: Endpoint;
 }
 
 class RunningController implements ControllerProcess {
-  #timer: Timer | undefined;
   #isStopping = false;
-  readonly #rehearsal: RehearsalSchedule;
 
   constructor(
     readonly node: ServiceNode,
     private readonly parts: Parts,
-  ) {
-    const { clock, logger } = node.platform;
-    const { server, metadataFolder: logFolder } = parts.config;
-    const folder = join(metadataFolder(logFolder), 'rehearsal');
-    this.#rehearsal = new RehearsalSchedule({
-      clock,
-      logger,
-      followedEpoch: () => this.#followedEpoch(),
-      rehearse: (isWanted) => rehearse({ folder, server, isWanted }),
-    });
-  }
+  ) {}
 
   async start(): Promise<void> {
     const { server, controller, bind } = this.parts;
@@ -151,7 +133,6 @@ class RunningController implements ControllerProcess {
     if (this.#isStopping) return;
     await this.node.metadataLog.start();
     this.parts.health.setServing(WHOLE_SERVER, () => this.isReady());
-    this.#lookForRehearsal();
   }
 
   isReady(): boolean {
@@ -167,24 +148,10 @@ class RunningController implements ControllerProcess {
 
   async stop(): Promise<void> {
     this.#isStopping = true;
-    this.#timer?.cancel();
     this.parts.health.setServing(WHOLE_SERVER, false);
     this.parts.controller.stop();
     await this.node.metadataLog.stop();
     await this.parts.adminClients.stop(DRAIN_MS);
     await this.parts.server.stop(DRAIN_MS);
-    await this.#rehearsal.stop();
-  }
-
-  #lookForRehearsal(): void {
-    if (this.#isStopping || this.#rehearsal.isOver) return;
-    this.#rehearsal.look();
-    this.#timer = this.node.platform.timers.after(REHEARSAL_LOOK_MS, () => this.#lookForRehearsal());
-  }
-
-  /** Epoch in which this controller follows another; undefined when it leads, or is not ready. */
-  #followedEpoch(): number | undefined {
-    const { leaderId, epoch } = this.node.metadataLog.leader();
-    return this.isReady() && leaderId !== this.parts.config.nodeId ? epoch : undefined;
   }
 }
