@@ -1,4 +1,4 @@
-import { NO_NODE, type Endpoint } from '@milena/model';
+import { exponentialBackoffMs, NO_NODE, type Endpoint } from '@milena/model';
 import type { RaftRequest } from './messages';
 import type { OutgoingRequest } from './raft-effects';
 
@@ -75,7 +75,7 @@ export class Outbox {
   /** Pauses the lane: the first backoff, doubled for each failure in a row up to `maxMs`. */
   failed({ nodeId, request }: OutgoingRequest, nowMs: number, maxMs: number): void {
     const lane = this.lane(nodeId, request.type);
-    lane.notBeforeMs = nowMs + Math.min(maxMs, this.backoffMs * 2 ** Math.min(lane.failures, 16));
+    lane.notBeforeMs = nowMs + exponentialBackoffMs({ initialMs: this.backoffMs, maxMs }, Math.min(lane.failures, 16));
     lane.failures += 1;
   }
 

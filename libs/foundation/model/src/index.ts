@@ -37,5 +37,6 @@ export { CLUSTER_ID_CHARACTERS_MAX, isClusterId } from './cluster-id';
 export { addressBytes } from './address-bytes';
 export { isInRange, isRange } from './address-range';
 export { endpointText, parseEndpoint, parseReachableEndpoint, type Endpoint } from './endpoint';
+export { exponentialBackoffMs, type Backoff } from './exponential-backoff';
 export { KeyCounts } from './key-counts';
 export { MILENA_VERSION } from './version';

@@ -1,13 +1,13 @@
 import { registerBrokerRpc } from '@milena/cluster-protocol';
 import type { RegisterBrokerRequest } from '@milena/controller';
-import { success, type ErrorName, type Failure, type Result } from '@milena/model';
+import { exponentialBackoffMs, success, type ErrorName, type Failure, type Result } from '@milena/model';
 import type { Clock, Logger, Timer, Timers } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
 
 const CALL_TIMEOUT_MS = 5_000;
-const BACKOFF_MS = { first: 20, max: 500 };
+const BACKOFF = { initialMs: 20, maxMs: 500 };
 
 /** Refusals that the same request will always meet. */
 const FINAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
@@ -87,7 +87,7 @@ export class BrokerRegistrar implements Registrar {
   }
 
   #pauseBefore(attempt: number): Promise<void> {
-    const delayMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** Math.min(attempt, 10));
+    const delayMs = exponentialBackoffMs(BACKOFF, attempt);
     return new Promise((end) => {
       this.#pause = { timer: this.options.timers.after(delayMs, end), end };
     });

@@ -1,4 +1,4 @@
-import { endpointText, randomUuid, type Endpoint } from '@milena/model';
+import { endpointText, exponentialBackoffMs, randomUuid, type Endpoint } from '@milena/model';
 import {
   callIdInSeries,
   type CallOptions,
@@ -14,7 +14,7 @@ import type { MetadataLog } from '../metadata-log';
 /** How long one attempt waits: a machine that went down says nothing, and the next controller knows what came of the call. */
 const ATTEMPT_MS_MAX = 5_000;
 /** Pauses grow slowly: an election takes some tens of milliseconds, and the pause in which it ends is added to that. */
-const BACKOFF_MS = { first: 6, growth: 1.25, max: 250 };
+const BACKOFF = { initialMs: 6, multiplier: 1.25, maxMs: 250 };
 
 /** Calls of the active controller. */
 export interface ControllerCalls {
@@ -128,7 +128,7 @@ export function createActiveControllerChannel(
 }
 
 function pause({ timers, random }: Pick<Platform, 'timers' | 'random'>, attempt: number): Promise<void> {
-  const limit = Math.min(BACKOFF_MS.first * BACKOFF_MS.growth ** attempt, BACKOFF_MS.max);
+  const limit = exponentialBackoffMs(BACKOFF, attempt);
   return new Promise((resolve) => timers.after(limit / 2 + random.below(Math.ceil(limit / 2)), resolve));
 }
 

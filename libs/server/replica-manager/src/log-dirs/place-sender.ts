@@ -1,12 +1,13 @@
 import { callController } from '@milena/broker-lifecycle';
 import { assignDirectoriesRpc } from '@milena/cluster-protocol';
 import type { AssignDirectoriesRequest } from '@milena/controller';
+import { exponentialBackoffMs } from '@milena/model';
 import type { Logger, Timer, Timers } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { Partition } from '../partition/partition';
 
 const CALL_TIMEOUT_MS = 5_000;
-const BACKOFF_MS = { first: 50, max: 5_000 };
+const BACKOFF = { initialMs: 100, maxMs: 5_000 };
 /** What one batch of metadata has room for. */
 const ASSIGNMENTS_MAX = 2_000;
 
@@ -73,7 +74,7 @@ export class PlaceSender {
   }
 
   #backoffMs(): number {
-    return this.#failures === 0 ? 0 : Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** Math.min(this.#failures, 10));
+    return this.#failures === 0 ? 0 : exponentialBackoffMs(BACKOFF, this.#failures - 1);
   }
 
   #request(partitions: readonly Partition[]): AssignDirectoriesRequest {

@@ -1,14 +1,14 @@
 import { callController } from '@milena/broker-lifecycle';
 import { alterPartitionRpc } from '@milena/cluster-protocol';
 import type { AlterPartitionOutcome, AlterPartitionRequest, AlterPartitionResponse } from '@milena/controller';
-import { type ErrorName, type Result, type Uuid } from '@milena/model';
+import { exponentialBackoffMs, type ErrorName, type Result, type Uuid } from '@milena/model';
 import type { Logger, Timer, Timers } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { IsrProposal } from '@milena/replication';
 import type { Partition } from '../partition/partition';
 
 const CALL_TIMEOUT_MS = 5_000;
-const BACKOFF_MS = { first: 50, max: 1_000 };
+const BACKOFF = { initialMs: 50, maxMs: 1_000 };
 
 /** What the sender is made from. */
 export interface AlterPartitionSenderOptions {
@@ -72,7 +72,7 @@ export class AlterPartitionSender {
   }
 
   #nextBackoffMs(): number {
-    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** this.#failures);
+    const backoffMs = exponentialBackoffMs(BACKOFF, this.#failures);
     this.#failures += 1;
     return backoffMs;
   }

@@ -1,4 +1,4 @@
-import { offset, type Result } from '@milena/model';
+import { exponentialBackoffMs, offset, type Result } from '@milena/model';
 import {
   outOfRangeAction,
   truncationOffset,
@@ -64,7 +64,8 @@ export class FetchedPartition {
       this.#failures = 0;
       return 'again';
     }
-    this.#readyAtMs = nowMs + Math.min(this.backoffMaxMs, FIRST_BACKOFF_MS * 2 ** this.#failures);
+    const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.backoffMaxMs };
+    this.#readyAtMs = nowMs + exponentialBackoffMs(backoff, this.#failures);
     this.#failures += 1;
     return 'later';
   }

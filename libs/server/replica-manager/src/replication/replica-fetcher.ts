@@ -1,5 +1,5 @@
 import { replicaFetchRpc } from '@milena/cluster-protocol';
-import { invariant, type Endpoint, type Offset, type Uuid } from '@milena/model';
+import { exponentialBackoffMs, invariant, type Endpoint, type Offset, type Uuid } from '@milena/model';
 import type { Channel, ChannelFailure, ChannelStream, Clock, Connector, Logger, Timer, Timers } from '@milena/platform';
 import type { ReplicaFetchResponse } from '@milena/replication';
 import type { FetchedPartition } from './fetched-partition';
@@ -155,7 +155,8 @@ export class ReplicaFetcher {
   }
 
   #backOff(): void {
-    const backoffMs = Math.min(this.options.limits.backoffMaxMs, FIRST_BACKOFF_MS * 2 ** this.#failures);
+    const backoff = { initialMs: FIRST_BACKOFF_MS, maxMs: this.options.limits.backoffMaxMs };
+    const backoffMs = exponentialBackoffMs(backoff, this.#failures);
     this.#failures += 1;
     this.#pauseFor(backoffMs, 0);
   }
