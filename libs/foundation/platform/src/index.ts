@@ -53,6 +53,7 @@ export {
   type ReadMetric,
 } from './meter';
 export type { Platform } from './platform';
+export { BatchingSender } from './batching-sender';
 export { BoundedQueue } from './bounded-queue';
 export { ONLY_TURN, RequestPipeline, type RequestPipelineOptions, type Turn } from './request-pipeline';
 export { TimeSlicer } from './time-slicer';

@@ -1,8 +1,8 @@
 import { callController } from '@milena/broker-lifecycle';
 import { assignDirectoriesRpc } from '@milena/cluster-protocol';
 import type { AssignDirectoriesRequest } from '@milena/controller';
-import { exponentialBackoffMs } from '@milena/model';
-import type { Logger, Timer, Timers } from '@milena/platform';
+import type { Result } from '@milena/model';
+import { BatchingSender, type Logger, type Timers } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { Partition } from '../partition/partition';
 
@@ -26,55 +26,33 @@ export interface PlaceSenderOptions {
  * when a directory fails, it must know whom to elect others for.
  */
 export class PlaceSender {
-  readonly #waiting = new Set<Partition>();
-  #isUnderWay = false;
-  #isClosed = false;
-  #failures = 0;
-  #pause: Timer | undefined;
+  readonly #sender: BatchingSender<Partition, undefined, Result<unknown>>;
 
-  constructor(private readonly options: PlaceSenderOptions) {}
-
-  /** Tells soon where the replica is then. */
-  tell(partition: Partition): void {
-    this.#waiting.add(partition);
-    // Not at once: one batch of metadata may bring many.
-    if (!this.#isUnderWay && this.#pause === undefined) this.#sendAfter(0);
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#pause?.cancel();
-    this.#waiting.clear();
-  }
-
-  #sendAfter(delayMs: number): void {
-    if (this.#isClosed) return;
-    this.#pause = this.options.timers.after(delayMs, () => {
-      this.#pause = undefined;
-      void this.#send();
+  constructor(private readonly options: PlaceSenderOptions) {
+    const { controllerChannel, timers, logger } = options;
+    this.#sender = new BatchingSender({
+      timers,
+      backoff: BACKOFF,
+      batchEntriesMax: ASSIGNMENTS_MAX,
+      send: (batch): Promise<Result<unknown>> =>
+        callController(controllerChannel, assignDirectoriesRpc, this.#request([...batch.keys()]), CALL_TIMEOUT_MS),
+      onResponse: (batch, response, backoffs) => {
+        if (response.ok) return 'continue';
+        const { code, message } = response.error;
+        if (backoffs === 0) logger.warn('places of replicas not noted yet', { error: code, message });
+        for (const partition of batch.keys()) this.#sender.requeue(partition, undefined);
+        return 'back off';
+      },
     });
   }
 
-  async #send(): Promise<void> {
-    const told = [...this.#waiting].slice(0, ASSIGNMENTS_MAX);
-    for (const partition of told) this.#waiting.delete(partition);
-    this.#isUnderWay = true;
-    const { controllerChannel, logger } = this.options;
-    const answer = await callController(controllerChannel, assignDirectoriesRpc, this.#request(told), CALL_TIMEOUT_MS);
-    this.#isUnderWay = false;
-    if (this.#isClosed) return;
-    if (answer.ok) this.#failures = 0;
-    else {
-      const { code, message } = answer.error;
-      if (this.#failures === 0) logger.warn('places of replicas not noted yet', { error: code, message });
-      for (const partition of told) this.#waiting.add(partition);
-      this.#failures += 1;
-    }
-    if (this.#waiting.size > 0) this.#sendAfter(this.#backoffMs());
+  /** Tells soon where the replica is then. */
+  tell(partition: Partition): void {
+    this.#sender.enqueue(partition, undefined);
   }
 
-  #backoffMs(): number {
-    return this.#failures === 0 ? 0 : exponentialBackoffMs(BACKOFF, this.#failures - 1);
+  close(): void {
+    this.#sender.close();
   }
 
   #request(partitions: readonly Partition[]): AssignDirectoriesRequest {

@@ -1,8 +1,8 @@
 import { callController } from '@milena/broker-lifecycle';
 import { alterPartitionRpc } from '@milena/cluster-protocol';
 import type { AlterPartitionOutcome, AlterPartitionRequest, AlterPartitionResponse } from '@milena/controller';
-import { exponentialBackoffMs, type ErrorName, type Result, type Uuid } from '@milena/model';
-import type { Logger, Timer, Timers } from '@milena/platform';
+import type { ErrorName, Result, Uuid } from '@milena/model';
+import { BatchingSender, type Logger, type Timers } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { IsrProposal } from '@milena/replication';
 import type { Partition } from '../partition/partition';
@@ -27,54 +27,30 @@ export interface AlterPartitionSenderOptions {
  * Bounded by the partitions this broker leads, since each has at most one proposal.
  */
 export class AlterPartitionSender {
-  #waiting = new Map<Partition, IsrProposal>();
-  #isUnderWay = false;
-  #isClosed = false;
-  #failures = 0;
-  #pause: Timer | undefined;
+  readonly #sender: BatchingSender<Partition, IsrProposal, Result<AlterPartitionResponse>>;
 
-  constructor(private readonly options: AlterPartitionSenderOptions) {}
-
-  /** Sends a proposal soon; a newer one of the same partition replaces one that has not left. */
-  enqueue(partition: Partition, proposal: IsrProposal): void {
-    this.#waiting.set(partition, proposal);
-    // Not inside the fetch that caused it: its other partitions may have proposals too.
-    if (!this.#isUnderWay && this.#pause === undefined) this.#sendAfter(0);
-  }
-
-  close(): void {
-    this.#isClosed = true;
-    this.#pause?.cancel();
-    this.#waiting.clear();
-  }
-
-  #sendAfter(delayMs: number): void {
-    if (this.#isClosed) return;
-    this.#pause = this.options.timers.after(delayMs, () => {
-      this.#pause = undefined;
-      void this.#send();
+  constructor(private readonly options: AlterPartitionSenderOptions) {
+    const { controllerChannel, timers, together } = options;
+    this.#sender = new BatchingSender({
+      timers,
+      backoff: BACKOFF,
+      send: (proposals) =>
+        callController(controllerChannel, alterPartitionRpc, this.#request(proposals), CALL_TIMEOUT_MS),
+      onResponse: (proposals, response, backoffs) => {
+        together(() => this.#settle(proposals, response));
+        // After a failed request, the backoff continues until the queue is empty.
+        return response.ok && backoffs === 0 ? 'continue' : 'back off';
+      },
     });
   }
 
-  async #send(): Promise<void> {
-    const proposals = this.#waiting;
-    if (proposals.size === 0) return;
-    this.#waiting = new Map();
-    this.#isUnderWay = true;
-    const { controllerChannel } = this.options;
-    const request = this.#request(proposals);
-    const response = await callController(controllerChannel, alterPartitionRpc, request, CALL_TIMEOUT_MS);
-    this.#isUnderWay = false;
-    if (this.#isClosed) return;
-    this.options.together(() => this.#settle(proposals, response));
-    if (this.#waiting.size === 0) this.#failures = 0;
-    else this.#sendAfter(response.ok && this.#failures === 0 ? 0 : this.#nextBackoffMs());
+  /** Sends a proposal soon; a newer one of the same partition replaces one that has not left. */
+  enqueue(partition: Partition, proposal: IsrProposal): void {
+    this.#sender.enqueue(partition, proposal);
   }
 
-  #nextBackoffMs(): number {
-    const backoffMs = exponentialBackoffMs(BACKOFF, this.#failures);
-    this.#failures += 1;
-    return backoffMs;
+  close(): void {
+    this.#sender.close();
   }
 
   #request(proposals: ReadonlyMap<Partition, IsrProposal>): AlterPartitionRequest {
@@ -119,7 +95,6 @@ export class AlterPartitionSender {
   }
 
   #failed(partition: Partition, proposal: IsrProposal, error: ErrorName): void {
-    const retry = partition.proposalFailed(proposal, error);
-    if (retry && !this.#waiting.has(partition)) this.#waiting.set(partition, proposal);
+    if (partition.proposalFailed(proposal, error)) this.#sender.requeue(partition, proposal);
   }
 }
