@@ -2,7 +2,11 @@
 // above all layers), a tag with its name, and the targets that all of them have. `targetDefaults` in nx.json defines those targets.
 const { basename, dirname } = require('node:path');
 
+/** The adapters that may import core libs. eslint.config.mjs has the rule for their tag. */
+const SECURITY_ADAPTERS = ['libs/adapter/authentication', 'libs/adapter/audit-log'];
+
 const tagOf = (folder) => {
+  if (SECURITY_ADAPTERS.includes(folder)) return 'layer:security-adapter';
   const [group, layer] = folder.split('/');
   return `layer:${group === 'apps' ? 'app' : layer}`;
 };

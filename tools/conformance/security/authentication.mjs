@@ -23,6 +23,8 @@ export const timeoutMs = 300_000;
 export const covers = [
   'libs/core/security/',
   'libs/process/node-security/',
+  'libs/adapter/authentication/',
+  'libs/adapter/audit-log/',
   'libs/adapter/tls/',
   'tools/conformance/harness/secured/',
 ];

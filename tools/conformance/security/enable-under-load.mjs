@@ -15,7 +15,12 @@ export const title =
 export const needs = ['kcat', 'python'];
 export const tier = 'rotation';
 export const timeoutMs = 180_000;
-export const covers = ['libs/core/security/', 'libs/process/node-security/', 'libs/adapter/tls/'];
+export const covers = [
+  'libs/core/security/',
+  'libs/process/node-security/',
+  'libs/adapter/authentication/',
+  'libs/adapter/tls/',
+];
 
 const [topic, partitions] = ['steady', 6];
 const command = async (words, options) =>

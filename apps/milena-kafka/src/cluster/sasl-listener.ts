@@ -1,6 +1,6 @@
 import { saslFindings } from '@milena/config';
 import type { ServerConfig } from '@milena/config-schema';
-import { Logins, Passwords } from '@milena/node-security/portable';
+import { Logins, Passwords } from '@milena/authentication';
 import type { Logger } from '@milena/platform';
 
 /** Name and security protocol of the client listener when `sasl.enabled.mechanisms` is set. */

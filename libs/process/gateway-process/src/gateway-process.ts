@@ -1,9 +1,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { AllowedHosts } from '@milena/authentication';
 import type { NodeConfig } from '@milena/config';
 import { admissionLimits, ConnectionAdmission } from '@milena/connection-admission';
 import { createGatewayServer, REQUEST_BYTES_MAX, type GatewayServer } from '@milena/gateway-server';
 import { endpointText, invariant, type Endpoint } from '@milena/model';
-import { AllowedHosts, NodeSecurity } from '@milena/node-security';
+import { NodeSecurity } from '@milena/node-security';
 import type { Platform, Timer } from '@milena/platform';
 import { createNodePlatform } from '@milena/platform-node';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';

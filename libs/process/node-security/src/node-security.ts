@@ -1,15 +1,14 @@
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { AuditLog } from '@milena/audit-log';
+import { Logins, Passwords } from '@milena/authentication';
 import { servicesUseTls, type NodeConfig } from '@milena/config';
 import type { SharedPort } from '@milena/connection-admission';
 import type { CallContext, Logger } from '@milena/platform';
 import type { GrpcConnectorOptions, GrpcServerOptions } from '@milena/rpc';
 import { mayCall, principalMapper, roleUri, serverRole, type Audit } from '@milena/security';
 import { clientOptions, createHandshake, KeyStores, type Handshake, type SslKeys } from '@milena/tls';
-import { AuditLog } from './audit-log';
 import { callingListener, checkOwnRoles } from './check-own-roles';
-import { Logins } from './logins';
-import { Passwords } from './passwords';
 
 const SERVICE_TLS_VERSION = 'TLSv1.3';
 

@@ -1,6 +1,7 @@
+import { AllowedHosts } from '@milena/authentication';
 import type { NodeConfig } from '@milena/config';
 import { endpointText, MILENA_VERSION, type Endpoint } from '@milena/model';
-import { AllowedHosts, NodeSecurity } from '@milena/node-security';
+import { NodeSecurity } from '@milena/node-security';
 import type { Logger } from '@milena/platform';
 import {
   createMonitorServer,

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { verifyAuditLog } from '@milena/node-security';
+import { verifyAuditLog } from '@milena/audit-log';
 import { CommandFailure } from '../../command-failure';
 
 /** `milena audit verify`. Fails unless the chain begins with the first record, or continues from the hash `since`. */

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { encodeMetadataRecord, type ScramMechanism } from '@milena/metadata';
-import { SCRAM_SHAPE } from '@milena/node-security';
+import { SCRAM_SHAPE } from '@milena/authentication';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
 import { CommandFailure } from '../../command-failure';
 

@@ -1,0 +1,1 @@
+export { AuditLog, verifyAuditLog } from './audit-log';

@@ -1,3 +1,0 @@
-// SASL authentication without native packages, for milena-kafka.
-export { Logins } from '../logins';
-export { Passwords } from '../passwords';
