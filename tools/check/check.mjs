@@ -6,6 +6,7 @@ import { performance } from 'node:perf_hooks';
 const steps = Object.entries({
   types: 'tsc -b --stopBuildOnErrors',
   tidy: 'node tools/tidy/tidy.mjs',
+  'unused code': 'knip --no-progress',
   'buf breaking': 'node tools/check/proto-breaking.mjs',
   'generated files': 'node tools/generate/generate.mjs --check',
   'conformance cases': 'node tools/check/conformance-cases.mjs',

@@ -83,9 +83,8 @@ function checkLibFolders() {
 
 const folderOf = new Map([...packages].map(([folder, { name }]) => [name, folder]));
 
-/** Every workspace import is declared in package.json and in the tsconfig references, and every declaration is used. */
+/** Every import is declared in the workspace's package.json and tsconfig references. knip reports unused dependencies. */
 function checkDependencies() {
-  const external = new Set();
   for (const [folder, manifest] of packages) {
     const used = new Set();
     const inside = tracked.filter((path) => path.startsWith(`${folder}/`) && path.endsWith('.ts'));
@@ -107,20 +106,19 @@ function checkDependencies() {
         const target = folderOf.get(name);
         if (target === undefined) report(folder, `imports ${name}, which is not a lib`);
         else if (!references.has(target)) report(`${folder}/tsconfig.json`, `lacks a reference to ${target}`);
-      } else external.add(name);
+      }
       if (!declared.has(name) && !isRootDevelopmentDependency(name))
         report(`${folder}/package.json`, `does not declare ${name}`);
     }
-    for (const name of declared)
-      if (!used.has(name)) report(`${folder}/package.json`, `declares ${name} but never imports it`);
     for (const target of references) {
       if (!used.has(packages.get(target)?.name))
         report(`${folder}/tsconfig.json`, `references ${target} but never imports it`);
     }
   }
   const rootManifest = JSON.parse(read('package.json'));
+  const inWorkspaces = new Set([...packages.values()].flatMap(({ dependencies }) => Object.keys(dependencies ?? {})));
   for (const name of Object.keys(rootManifest.dependencies)) {
-    if (!external.has(name)) report('package.json', `depends on ${name}, which nothing imports`);
+    if (!inWorkspaces.has(name)) report('package.json', `pins ${name}, which no workspace declares`);
   }
   for (const [name, version] of Object.entries({ ...rootManifest.dependencies, ...rootManifest.devDependencies })) {
     if (!/^\d+\.\d+\.\d+$/.test(version)) report('package.json', `${name} is not pinned exactly`);
@@ -146,13 +144,6 @@ const relativeImports = new Map(
       .filter((target) => target !== undefined),
   ]),
 );
-
-/** A source file that no other file imports is dead; declarations for a package without types are imported by its name. */
-function checkDeadFiles() {
-  const imported = new Set([...relativeImports.values()].flat());
-  const entry = /(\/index\.ts|\/main\.ts|\.spec\.ts|\.d\.ts|\/test\/.*\.ts)$/;
-  for (const path of libSources) if (!entry.test(path) && !imported.has(path)) report(path, 'is imported by nothing');
-}
 
 /** Files that import each other, types included, know more than they need: the lower one wants an interface of its own. */
 function checkCircles() {
@@ -223,7 +214,6 @@ checkFiles();
 checkLibSizes();
 checkLibFolders();
 checkDependencies();
-checkDeadFiles();
 checkCircles();
 checkCrowdedFolders();
 checkDocstrings();

@@ -143,4 +143,5 @@ export { transactionLogKey, transactionLogValue } from './records/transaction-lo
 export type { RecordSchema, RecordVersions } from './records/record-schema';
 export { refusalOf } from './refusal';
 export { ANSWERED_ITEMS } from './answered-items';
+/** @public The conformance case security/expensive-requests loads this at run time. */
 export { requestElementsMax } from './request-elements-max';

@@ -10,6 +10,7 @@ export { acceptedText, parseValue, type ParsedText } from './parse-value';
 export { DISK_REFILLED, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';
+/** @public tools/generate loads this at run time. */
 export { renderConfiguration } from './render-configuration';
 export { mayBeSecret, validateBrokerConfig } from './broker-config-rules';
 export { validateClientMetricsConfig } from './client-metrics-config';
