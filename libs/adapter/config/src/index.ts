@@ -4,7 +4,7 @@ export type { ListenerConfig, NodeListener } from './listener-config';
 export { metadataLogConfig, type MetadataLogConfig } from './metadata-log-config';
 export type { QuorumConfig, QuorumSettings, StaticVoter } from './quorum-config';
 export type { ServiceEndpoints } from './service-endpoints';
-export { environmentEntries, keyOfVariable } from './environment-entries';
+export { environmentEntries } from './environment-entries';
 export { propertiesText, readProperties } from './properties-file';
 export { resolveConfigVariables } from './resolve-config-variables';
 export { serviceArguments, type ParsedServiceArguments, type ServiceArguments } from './service-arguments';

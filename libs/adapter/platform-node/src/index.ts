@@ -1,8 +1,5 @@
-export { nodeClock } from './node-clock';
 export { nodeDisk } from './node-disk';
 export { createNodePlatform, type NodePlatformOptions } from './node-platform';
-export { createNodeRandom } from './node-random';
-export { nodeTimers } from './node-timers';
 export { openFilesLimit } from './open-files-limit';
 export { portProblem, reservePort, reservePorts } from './reserve-port';
 export { deriveScramKeys, scramHashes } from './scram-keys';

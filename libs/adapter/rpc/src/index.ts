@@ -17,7 +17,6 @@ export {
   createServiceClient,
   decodeMessage,
   methodPath,
-  serveUnary,
   type CallOutcome,
   type ServiceClient,
   type TypedService,

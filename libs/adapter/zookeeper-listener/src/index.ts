@@ -1,4 +1,4 @@
-export { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
+export type { ListenerLimits } from './listener-limits';
 export { BadPacketLength, PacketAssembler } from './packet-assembler';
 export { SocketOutput } from './socket-output';
 export { createZookeeperListener, type ZookeeperListener, type ZookeeperListenerOptions } from './zookeeper-listener';

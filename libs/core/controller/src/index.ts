@@ -2,7 +2,7 @@ export { decide, type AppendedRange, type Decision, type UnfinishedSweep } from 
 export { controllerDefaults, type ControllerDefaults } from './controller-defaults';
 export { abortRecords, bootstrapRecords, type FirstLevels } from './cluster/bootstrap';
 export { hasControllerRecords, levelsRefusal } from './cluster/feature-levels';
-export { ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
+export { KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './cluster/feature-names';
 export { kraftVersionRecords } from './cluster/kraft-version';
 export {
   updateFeatures,

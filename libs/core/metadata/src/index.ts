@@ -1,4 +1,4 @@
-export { type LeaderRecoveryState, type PartitionState } from './partition-state';
+export type { LeaderRecoveryState, PartitionState } from './partition-state';
 export {
   awaitedBrokers,
   offlinePartitionsByAwaitedBroker,
@@ -68,7 +68,6 @@ export { partitionMessage, removeTopicMessage, topicMessage } from './codec/topi
 export {
   configResourceTypeOnWire,
   leaderRecoveryStateOnWire,
-  offsetFromWire,
   quotaEntityOnWire,
   scramMechanismOnWire,
   securityProtocolOnWire,

@@ -1,6 +1,6 @@
-export { InSyncSet, type AfterFailure, type IsrDecision, type IsrProposal, type ProposedMember } from './in-sync-set';
+export type { AfterFailure, IsrDecision, IsrProposal, ProposedMember } from './in-sync-set';
 export { LeaderState, type LeaderOptions, type PartitionUpdate } from './leader-state';
-export { ReplicaProgress, type FollowerFetch } from './replica-progress';
+export type { FollowerFetch } from './replica-progress';
 export { followerHighWatermark, highWatermarkAfterTruncation } from './follower-high-watermark';
 export {
   divergenceOf,
@@ -25,11 +25,4 @@ export type {
 export { LeaderEpochCache, type EpochEndOffset, type EpochEntry } from './leader-epoch-cache';
 export type { EndedTransaction } from './open-transactions';
 export { refuseMarker, type OfferedMarker } from './refuse-marker';
-export {
-  addSequence,
-  PRODUCER_BATCHES_MAX,
-  ProducerState,
-  type ProducerBatch,
-  type ProducerEntry,
-  type ProducerVerdict,
-} from './producer-state';
+export { ProducerState, type ProducerBatch, type ProducerEntry, type ProducerVerdict } from './producer-state';

@@ -13,7 +13,7 @@ import type { BatchHeader, TransactionMarker } from '@milena/record-batch';
 import { OpenTransactions, type EndedTransaction } from './open-transactions';
 
 /** How many batches of a producer are remembered, and so how many a client may have in flight (KIP-98, KAFKA-5494). */
-export const PRODUCER_BATCHES_MAX = 5;
+const PRODUCER_BATCHES_MAX = 5;
 
 /** Sequence numbers run from 0 to this and wrap. */
 const SEQUENCE_MAX = 0x7fffffff;

@@ -9,12 +9,12 @@ export {
 export { ClusterZnodes, DamagedZnode, type FoundZnode } from './load/cluster-znodes';
 export { loadCluster, type LoadedCluster } from './load/load-cluster';
 export { registeredBroker } from './load/registered-broker';
-export { BrokerPushes, PUSH_RECORDS_MAX } from './push/broker-pushes';
+export { BrokerPushes } from './push/broker-pushes';
 export { PushInbox, type PushedChange } from './push/push-inbox';
 export type { PushedRecord, PushRequest, PushRoute, PushType } from './push/push-request';
 export { changeWrites, type ImageChange } from './write/change-writes';
 export { completingWrites } from './write/completing-writes';
 export { controllerClaim, type Claimant, type FormerEpoch } from './write/controller-claim';
-export { intoMultis, MULTI_LIMITS, type MultiLimits } from './write/multis';
+export { intoMultis, type MultiLimits } from './write/multis';
 export type { WriteContext, WriteGroup } from './write/write-group';
 export { openZnodes, securedZnodes, type ZnodeAcl } from './znode-acl';

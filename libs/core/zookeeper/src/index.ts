@@ -86,13 +86,7 @@ export type { ZnodeStat } from './protocol/znode-stat';
 export { isKafkaChroot } from './projection/kafka-mount';
 export type { LeaderChangeInLog, ProjectedTreeOptions } from './projection/projected-tree';
 export type { ProjectedChange } from './projection/projected-topics';
-export {
-  brokerSessionId,
-  clientSessionId,
-  loggedSessionId,
-  readerSessionId,
-  sessionIdText,
-} from './sessions/session-id';
+export { clientSessionId, loggedSessionId, readerSessionId, sessionIdText } from './sessions/session-id';
 export { LEASE_STEP_MS, SessionLeases } from './sessions/session-leases';
 export { negotiatedTimeoutMs, type Session, type SessionTimeouts } from './sessions/session';
 export { ClientTree, type OwnedZnodes } from './tree/client-tree';
@@ -112,7 +106,7 @@ export type {
   WriteZnodesRequest,
   WriteZnodesResponse,
 } from './writes/write-requests';
-export { createAccessCheck, isAllowed, SUPER_USER, type AccessCheck } from './writes/access';
+export { createAccessCheck, SUPER_USER, type AccessCheck } from './writes/access';
 export {
   decideWrites,
   DEFAULT_CHANGE_BYTES_MAX,

@@ -1,5 +1,4 @@
 export {
-  defineApi,
   type Api,
   type ApiDefinition,
   type RequestInputOf,

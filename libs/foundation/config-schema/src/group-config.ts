@@ -8,7 +8,7 @@ import type { ServerConfig } from './typed-config';
 type ServerKey = keyof typeof SERVER_KEYS;
 
 /** Definition of a key that groups carry; undefined for any other name. */
-export function groupKey(key: string): KeyDefinition | undefined {
+function groupKey(key: string): KeyDefinition | undefined {
   return Object.hasOwn(GROUP_CONFIG_KEYS, key) ? (GROUP_CONFIG_KEYS as Record<string, KeyDefinition>)[key] : undefined;
 }
 

@@ -2,11 +2,11 @@ export type { KeyDefinition, KeyOfType, KeyTable, Present, UpdateMode, ValueType
 export { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 export { problemText, type ConfigEntry, type ConfigOrigin, type ConfigProblem, type ConfigValue } from './config-value';
 export { hasConfigVariable, replaceConfigVariables, type ConfigVariable } from './security/config-variables';
-export { TypedConfig, type ServerConfig, type TopicConfig } from './typed-config';
+export type { ServerConfig, TopicConfig } from './typed-config';
 export { resolveServerConfig, type ResolvedServerConfig } from './resolve-server-config';
 export { resolveTopicConfig, topicKey, topicKeyAccepts, validateTopicConfig } from './topic-config';
-export { TOPIC_SYNONYMS, type TopicSynonym } from './topic-synonyms';
-export { acceptedText, parseValue, type ParsedText } from './parse-value';
+export type { TopicSynonym } from './topic-synonyms';
+export { parseValue, type ParsedText } from './parse-value';
 export { DISK_REFILLED, diskReserveBytes } from './disk-reserve-bytes';
 export { jaasLoginModule, jaasUsers } from './security/jaas-config';
 export { nearestKey } from './nearest-key';

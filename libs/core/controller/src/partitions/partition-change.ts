@@ -181,6 +181,6 @@ function withDirectoryOf(
 }
 
 /** Whether two lists hold the same items in the same order. */
-export function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
+function sameItems<T>(left: readonly T[], right: readonly T[]): boolean {
   return left === right || (left.length === right.length && left.every((item, index) => item === right[index]));
 }

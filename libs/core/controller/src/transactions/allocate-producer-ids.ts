@@ -4,7 +4,7 @@ import { checkBrokerEpoch } from '../cluster/check-broker-epoch';
 import { decide, type Decision } from '../decision';
 
 /** Producer ids in one block (Kafka's ProducerIdsBlock). */
-export const PRODUCER_ID_BLOCK_SIZE = 1000;
+const PRODUCER_ID_BLOCK_SIZE = 1000;
 
 /** AllocateProducerIds (KIP-730). */
 export interface AllocateProducerIdsRequest {

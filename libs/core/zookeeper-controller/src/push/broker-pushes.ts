@@ -4,7 +4,7 @@ import type { PushedRecord, PushRequest, PushRoute, PushType } from './push-requ
 import { changedRecords, wholeImage, type SortedRecord } from './pushed-records';
 
 /** Records of one request: some hundred kilobytes. */
-export const PUSH_RECORDS_MAX = 2_000;
+const PUSH_RECORDS_MAX = 2_000;
 
 type Parcel = Pick<PushRequest, 'type' | 'records'>;
 

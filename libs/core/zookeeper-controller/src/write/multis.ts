@@ -12,7 +12,7 @@ export interface MultiLimits {
 }
 
 /** ZooKeeper's defaults, with room for what it adds to a request. */
-export const MULTI_LIMITS: MultiLimits = { bytes: 128 * 1024, bytesMax: 1000 * 1024 };
+const MULTI_LIMITS: MultiLimits = { bytes: 128 * 1024, bytesMax: 1000 * 1024 };
 
 /** Headers and numbers of a step, more than there are. */
 const STEP_BYTES = 64;

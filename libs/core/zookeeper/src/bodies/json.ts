@@ -40,7 +40,7 @@ export function optional<T>(fields: JsonObject, name: string, read: ReadValue<T>
 }
 
 /** An object. */
-export function object(value: unknown, what: string): JsonObject {
+function object(value: unknown, what: string): JsonObject {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new MalformedInput(`${what} is no object`);
   return value as JsonObject;

@@ -1,7 +1,7 @@
 import { MalformedInput, type ByteReader } from '@milena/bytes';
 
 /** A ustring; undefined when it is null. */
-export function readOptionalText(reader: ByteReader): string | undefined {
+function readOptionalText(reader: ByteReader): string | undefined {
   const length = readLength(reader);
   return length === undefined ? undefined : reader.utf8(length);
 }

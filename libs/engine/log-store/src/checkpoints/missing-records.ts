@@ -2,7 +2,7 @@ import type { Disk } from '@milena/platform';
 import { replaceFile } from './small-file';
 
 /** Name of the file that stands in a partition's folder while records are missing that were stored there. */
-export const MISSING_RECORDS_FILE = 'missing-records';
+const MISSING_RECORDS_FILE = 'missing-records';
 
 /**
  * Says, over restarts too, that a partition's folder has lost records: its log must not lead as if it had never had them.

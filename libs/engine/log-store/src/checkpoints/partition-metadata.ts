@@ -3,10 +3,10 @@ import type { Disk, SyncOptions } from '@milena/platform';
 import { readTextFile, replaceFile, writeFile } from './small-file';
 
 /** Name of the file that ties a partition's folder to its topic id (KIP-516). */
-export const PARTITION_METADATA_FILE = 'partition.metadata';
+const PARTITION_METADATA_FILE = 'partition.metadata';
 
 /** Text of partition.metadata, version 0. */
-export function formatPartitionMetadata(topicId: Uuid): string {
+function formatPartitionMetadata(topicId: Uuid): string {
   return `version: 0\ntopic_id: ${topicId}`;
 }
 

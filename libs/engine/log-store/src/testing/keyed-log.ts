@@ -1,4 +1,4 @@
-import { addOffset, producerId, timestampMs, type Offset } from '@milena/model';
+import { producerId, timestampMs, type Offset } from '@milena/model';
 import { memoryCompressor } from '@milena/platform/testing';
 import { BATCH_HEADER_BYTES, batchesOf, decodeRecords, replaceRecords, type LogRecord } from '@milena/record-batch';
 import type { Compaction, CompactionRequest } from '../compaction/compaction-request';
@@ -89,6 +89,3 @@ export async function compact(log: PartitionLog, overrides: Partial<CompactionRe
 
 /** A time so many milliseconds after that of the records. */
 export const later = (ms: number) => timestampMs(NOW + ms);
-
-/** `at` moved by `count`. */
-export const moved = (at: Offset, count: number): Offset => addOffset(at, count);

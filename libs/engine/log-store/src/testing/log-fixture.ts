@@ -32,7 +32,7 @@ export const SMALL: LogConfig = {
 };
 
 /** A clock that stands still. */
-export const stillClock: Clock = { wallMs: () => NOW, monotonicMs: () => 0 };
+const stillClock: Clock = { wallMs: () => NOW, monotonicMs: () => 0 };
 
 /** A batch of one-byte records; offsets from 0 unless told. */
 export function batch(records: number, overrides: Partial<NewBatch> = {}): Buffer {

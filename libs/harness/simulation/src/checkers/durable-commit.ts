@@ -64,7 +64,7 @@ export class DurableCommit {
 }
 
 /** Offset behind the last whole batch that a power cut would leave in a voter's newest log file. */
-export function durableEnd({ disk, folder }: VoterDisk): number {
+function durableEnd({ disk, folder }: VoterDisk): number {
   const name = disk
     .listDurable(folder)
     .filter((each) => each.endsWith('.log'))

@@ -39,7 +39,7 @@ export class UnusableBootstrapCheckpoint extends Error {
  * The file's bytes: a control batch with snapshot header, KRaft version and voters, a data batch when there are metadata
  * records, and a control batch with the snapshot footer.
  */
-export function encodeBootstrapCheckpoint(checkpoint: BootstrapCheckpoint, timestamp: TimestampMs): Buffer {
+function encodeBootstrapCheckpoint(checkpoint: BootstrapCheckpoint, timestamp: TimestampMs): Buffer {
   const head: readonly ControlRecord[] = [
     { type: 'snapshot-header', lastContainedLogTimestamp: 0 as TimestampMs },
     { type: 'kraft-version', kraftVersion: checkpoint.kraftVersion },

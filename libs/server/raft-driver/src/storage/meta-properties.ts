@@ -5,7 +5,7 @@ import type { Disk } from '@milena/platform';
 import { readWholeFile } from './read-whole-file';
 
 /** Name of the file in every log folder. */
-export const META_PROPERTIES_FILE = 'meta.properties';
+const META_PROPERTIES_FILE = 'meta.properties';
 
 const MAX_BYTES = 64 * 1024;
 /** What the comment begins with. Kafka's files have none. */

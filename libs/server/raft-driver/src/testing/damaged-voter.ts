@@ -7,7 +7,7 @@ const LOG_FOLDER = '/data';
 /** Where a voter's metadata log lies. */
 export const FOLDER = metadataFolder(LOG_FOLDER);
 /** What is committed in the quorum of `DamagedVoter.stop`. */
-export const COMMITTED = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'];
+const COMMITTED = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h', 'i', 'j', 'k'];
 
 /** How a start on a damaged disk ended: with an error and nothing changed, or with every record there and a part in the quorum. */
 export type StartOutcome = { readonly type: 'refused'; readonly error: Error } | { readonly type: 'whole' };

@@ -13,7 +13,7 @@ export interface Transcript {
 }
 
 /** Parses a transcript. */
-export function parseTranscript(text: string): Transcript {
+function parseTranscript(text: string): Transcript {
   const parts: (string | TranscriptStep)[] = [];
   const lines = text.split('\n');
   for (let index = 0; index < lines.length; index++) {
