@@ -5,6 +5,7 @@ import { basename, dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { circlesIn } from './circles.mjs';
 import { brokenLinks } from './links.mjs';
+import { vocabularyFindings } from './vocabulary.mjs';
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const linesMax = 500;
@@ -163,22 +164,44 @@ function checkCrowdedFolders() {
   }
 }
 
-/** Every exported symbol has a docstring on the line above it. */
+/** Follows re-exports to the declarations that a file exports. `names` limits the result; without it, all are returned. */
+function exportedDeclarations(path, names) {
+  const text = read(path);
+  const isWanted = (name) => names?.includes(name) ?? true;
+  const declaration =
+    /^export (?:declare )?(?:abstract )?(?:async )?(?:function\*?|class|interface|type|const) (\w+)/gm;
+  const own = [...text.matchAll(declaration)]
+    // Overloads, and a type with the name of a constant, share the docstring of the first declaration.
+    .filter((match, index, all) => isWanted(match[1]) && all.findIndex((each) => each[1] === match[1]) === index)
+    .map((match) => ({ path, name: match[1], textBefore: text.slice(0, match.index) }));
+  const reexported = [...text.matchAll(/^export (?:type )?\{([^}]*)\} from '(\.[^']*)'/gm)].flatMap(
+    ([, list, from]) => {
+      const target = targetOf(path, from);
+      const originals = [...list.matchAll(/(?:type )?(\w+)(?: as (\w+))?/g)]
+        .filter(([, name, alias]) => isWanted(alias ?? name))
+        .map(([, name]) => name);
+      return target === undefined ? [] : exportedDeclarations(target, originals);
+    },
+  );
+  return [...own, ...reexported];
+}
+
+/** Every symbol that a lib's entry points or the `milena-kafka` package export has a docstring on the line above it. */
 function checkDocstrings() {
-  for (const path of libSources) {
-    if (/\.spec\.ts$|\/test\/|\/src\/main\.ts$/.test(path)) continue;
-    const lines = read(path).split('\n');
-    lines.forEach((line, index) => {
-      const match =
-        /^export (?:declare )?(?:abstract )?(?:async )?(?:function\*?|class|interface|type|const) (\w+)/.exec(line);
-      if (match === null || lines[index - 1]?.trim().endsWith('*/')) return;
-      const overloaded = lines
-        .slice(0, index)
-        .some((earlier) => new RegExp(`^export (async )?function ${match[1]}\\b`).test(earlier));
-      const typeOfConst = /^export type/.test(line) && new RegExp(`^export const ${match[1]}\\b`, 'm').test(read(path));
-      if (!overloaded && !typeOfConst) report(`${path}:${index + 1}`, `${match[1]} has no docstring`);
-    });
+  const entryPoints = [...packages].flatMap(([folder, { exports = {} }]) =>
+    Object.values(exports).map((entry) => join(folder, entry['@milena/source'] ?? '')),
+  );
+  for (const entryPoint of [...entryPoints, 'apps/milena-kafka/src/index.ts'].filter((each) => isLibSource.has(each))) {
+    for (const { path, name, textBefore } of exportedDeclarations(entryPoint)) {
+      if (!textBefore.endsWith('*/\n'))
+        report(`${path}:${textBefore.split('\n').length}`, `${name} has no docstring, but ${entryPoint} exports it`);
+    }
   }
+}
+
+function checkVocabulary() {
+  for (const path of tracked)
+    for (const { where, message } of vocabularyFindings(path, read(path))) report(where, message);
 }
 
 /** Every decision record is listed in the index. */
@@ -217,6 +240,7 @@ checkDependencies();
 checkCircles();
 checkCrowdedFolders();
 checkDocstrings();
+checkVocabulary();
 checkDecisionIndex();
 checkLinks();
 checkVersion();
