@@ -6,7 +6,7 @@ import { TreeStory } from './testing/tree-story';
 
 const testdata = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- libs/core/zookeeper/` writes what happens now; read the difference before you keep it. */
+/** `REWRITE=1 npm test -- libs/core/zookeeper/` regenerates the expected output. Review the diff before committing. */
 const rewrite = process.env.REWRITE === '1';
 
 describe.each([

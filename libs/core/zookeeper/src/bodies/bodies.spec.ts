@@ -16,7 +16,7 @@ import { readTopicBody, topicBody } from './topic-body';
 const data = (value: unknown): Buffer => Buffer.from(JSON.stringify(value));
 
 describe('the data of Kafka’s znodes', () => {
-  it('is read as it was written', () => {
+  it('round-trips through encoding and parsing', () => {
     const broker = {
       listeners: [
         { name: 'CLIENTS', host: 'a.example', port: 9092, securityProtocol: 'SSL' as const },
@@ -63,7 +63,7 @@ describe('the data of Kafka’s znodes', () => {
     ]);
   });
 
-  it('is read in the older versions of a broker', () => {
+  it('is parsed in older broker registration versions', () => {
     const plain = { name: 'PLAINTEXT', host: 'h', port: 9092, securityProtocol: 'PLAINTEXT' };
     const [old, endpoints] = [{ host: 'h', port: 9092, jmx_port: -1, timestamp: '1' }, ['PLAINTEXT://h:9092']];
     expect(readBrokerBody(data({ ...old, version: 1 }))).toEqual({ listeners: [plain], features: [] });
@@ -77,7 +77,7 @@ describe('the data of Kafka’s znodes', () => {
     expect(readBrokerBody(data(fourth))).toEqual({ listeners: [named], features: [] });
   });
 
-  it('is read in the older versions of topics and features', () => {
+  it('is parsed in older topic and feature versions', () => {
     const replicasOnly = { replicas: [1, 2], addingReplicas: [], removingReplicas: [] };
     const first = { version: 1, partitions: { '0': [1, 2] } };
     expect(readTopicBody(data(first))).toEqual({ topicId: undefined, assignment: [replicasOnly] });
@@ -88,7 +88,7 @@ describe('the data of Kafka’s znodes', () => {
     expect(readConfigBody(undefined).size).toBe(0);
   });
 
-  it('is refused when it is damaged', () => {
+  it('is rejected if it is corrupt', () => {
     const reads: readonly (() => unknown)[] = [
       () => readTopicBody(undefined),
       () => readTopicBody(Buffer.from('{"version":3,"partitions":{"0":[1')),

@@ -14,7 +14,7 @@ import {
   type JsonObject,
 } from './json';
 
-/** What a broker tells of itself in /brokers/ids/N. */
+/** The broker registration stored in /brokers/ids/N. */
 export type BrokerBody = Pick<BrokerRegistration, 'listeners' | 'features' | 'rack'>;
 
 const SECURITY_PROTOCOLS: ReadonlySet<string> = new Set<SecurityProtocol>([
@@ -24,7 +24,7 @@ const SECURITY_PROTOCOLS: ReadonlySet<string> = new Set<SecurityProtocol>([
   'SASL_SSL',
 ]);
 
-/** /brokers/ids/N, version 5. The plaintext listener stands there once more, for clients of before 0.9. */
+/** Encodes /brokers/ids/N, version 5. The plaintext listener is repeated as `host` and `port` for pre-0.9 clients. */
 export function brokerBody({ listeners, features, rack }: BrokerBody, registeredAtMs: number): Buffer {
   const plain = listeners.find(({ securityProtocol }) => securityProtocol === 'PLAINTEXT');
   const ranges = features.map(({ name, minLevel, maxLevel }) => [
@@ -47,13 +47,13 @@ export function brokerBody({ listeners, features, rack }: BrokerBody, registered
 }
 
 /**
- * Reads /brokers/ids/N of any version: 1 has one plaintext listener, 2 several named after their protocols, 3 a rack, 4
- * names of their own for listeners, 5 features. Throws MalformedInput.
+ * Parses /brokers/ids/N of any version. Version 1 has one plaintext listener, 2 adds listeners named by protocol, 3 the
+ * rack, 4 custom listener names, 5 features. Throws MalformedInput.
  */
 export function readBrokerBody(data: Buffer | undefined): BrokerBody {
   const fields = readJsonBody(data);
   const version = required(fields, 'version', integer);
-  if (version < 1) throw new MalformedInput(`version ${version} is not known`);
+  if (version < 1) throw new MalformedInput(`unsupported version ${version}`);
   const rack = optional(fields, 'rack', text);
   return {
     listeners: version === 1 ? [onlyListener(fields)] : namedListeners(fields),
@@ -74,7 +74,7 @@ function namedListeners(fields: JsonObject): readonly BrokerListener[] {
     const parsed = parseReachableEndpoint(address);
     const securityProtocol = protocols === undefined ? name : protocols.get(name);
     if (parsed === undefined || !isSecurityProtocol(securityProtocol))
-      throw new MalformedInput(`endpoint ${JSON.stringify(endpoint)} cannot be connected to`);
+      throw new MalformedInput(`endpoint ${JSON.stringify(endpoint)} has an invalid address or security protocol`);
     return { name, ...parsed, securityProtocol };
   });
 }

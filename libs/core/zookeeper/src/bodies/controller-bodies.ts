@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { NO_EPOCH } from '@milena/model';
 import { jsonBody, natural, readJsonBody, required, text } from './json';
 
-/** /cluster/id. */
+/** Encodes the data of /cluster/id. */
 export function clusterIdBody(id: string): Buffer {
   return jsonBody({ version: '1', id });
 }
@@ -12,7 +12,10 @@ export function readClusterIdBody(data: Buffer | undefined): string {
   return required(readJsonBody(data), 'id', text);
 }
 
-/** /controller, version 2 (KIP-866): the active controller since `timestampMs`; `kraftEpoch` when KRaft elected it. */
+/**
+ * Encodes /controller, version 2 (KIP-866): the active controller since `timestampMs`. `kraftEpoch` is set if KRaft
+ * elected it.
+ */
 export function controllerBody(change: {
   readonly leaderId: number;
   readonly timestampMs: number;
@@ -31,7 +34,7 @@ export function readControllerBody(data: Buffer | undefined): number {
   return required(readJsonBody(data), 'brokerid', natural);
 }
 
-/** /controller_epoch: how many controllers there have been. */
+/** Encodes the data of /controller_epoch: the epoch as decimal digits. */
 export function controllerEpochBody(epoch: number): Buffer {
   return Buffer.from(String(epoch));
 }
@@ -39,6 +42,6 @@ export function controllerEpochBody(epoch: number): Buffer {
 /** Reads /controller_epoch. Throws MalformedInput. */
 export function readControllerEpochBody(data: Buffer | undefined): number {
   const digits = data?.toString('latin1') ?? '';
-  if (!/^\d{1,10}$/.test(digits)) throw new MalformedInput('it is no epoch');
-  return natural(Number(digits), 'it');
+  if (!/^\d{1,10}$/.test(digits)) throw new MalformedInput('data is not a controller epoch');
+  return natural(Number(digits), 'data');
 }

@@ -1,14 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 
-/** A JSON object whose fields nobody has looked at yet. */
+/** A parsed JSON object whose fields are not validated yet. */
 export type JsonObject = Readonly<Record<string, unknown>>;
 
-/** Gives a value the type it must have; MalformedInput when it has another. `what` names it in the error. */
+/** Validates the type of a JSON value. Throws MalformedInput, with `what` as the name of the value. */
 type ReadValue<T> = (value: unknown, what: string) => T;
 
 /**
- * The data of a znode that holds a JSON object. Its fields stand in the order that Kafka 3.x gives them, so that the same
- * content has the same bytes; partitions and config keys, which Kafka leaves in the order of its hash tables, stand sorted.
+ * Encodes a JSON object as znode data. Callers order the fields as Kafka 3.x does, so that equal content has equal
+ * bytes. Partitions and config keys, which Kafka writes in hash order, are sorted.
  */
 export function jsonBody(value: object): Buffer {
   return Buffer.from(JSON.stringify(value), 'utf8');
@@ -16,64 +16,64 @@ export function jsonBody(value: object): Buffer {
 
 /** Parses the data of a znode that must hold a JSON object. */
 export function readJsonBody(data: Buffer | undefined): JsonObject {
-  if (data === undefined) throw new MalformedInput('it has no data');
+  if (data === undefined) throw new MalformedInput('znode has no data');
   let value: unknown;
   try {
     value = JSON.parse(data.toString('utf8'));
   } catch (cause) {
-    throw new MalformedInput('it is no JSON', { cause });
+    throw new MalformedInput('data is not valid JSON', { cause });
   }
-  return object(value, 'it');
+  return object(value, 'data');
 }
 
-/** A field that must be there. */
+/** Reads a required field. Throws MalformedInput if it is absent or null. */
 export function required<T>(fields: JsonObject, name: string, read: ReadValue<T>): T {
   const value = optional(fields, name, read);
   if (value === undefined) throw new MalformedInput(`${name} is missing`);
   return value;
 }
 
-/** A field that may be absent or null. */
+/** Reads an optional field. Returns undefined if it is absent or null. */
 export function optional<T>(fields: JsonObject, name: string, read: ReadValue<T>): T | undefined {
   const value = Object.hasOwn(fields, name) ? fields[name] : undefined;
   return value === undefined || value === null ? undefined : read(value, name);
 }
 
-/** An object. */
+/** Validates that a JSON value is an object. */
 function object(value: unknown, what: string): JsonObject {
   if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new MalformedInput(`${what} is no object`);
+    throw new MalformedInput(`${what} is not an object`);
   return value as JsonObject;
 }
 
-/** A text. */
+/** Validates that a JSON value is a string. */
 export function text(value: unknown, what: string): string {
-  if (typeof value !== 'string') throw new MalformedInput(`${what} is no text`);
+  if (typeof value !== 'string') throw new MalformedInput(`${what} is not a string`);
   return value;
 }
 
-/** A 32-bit integer. */
+/** Validates that a JSON value is a 32-bit integer. */
 export function integer(value: unknown, what: string): number {
-  if (typeof value !== 'number' || (value | 0) !== value) throw new MalformedInput(`${what} is no integer`);
+  if (typeof value !== 'number' || (value | 0) !== value) throw new MalformedInput(`${what} is not an integer`);
   return value;
 }
 
-/** An integer of 0 or more: a broker id, an epoch. */
+/** Validates that a JSON value is a non-negative integer, such as a broker id or an epoch. */
 export function natural(value: unknown, what: string): number {
   const number = integer(value, what);
   if (number < 0) throw new MalformedInput(`${what} is negative`);
   return number;
 }
 
-/** A list of what `read` reads. */
+/** Returns a validator for an array whose items are validated by `read`. */
 export function listOf<T>(read: ReadValue<T>): ReadValue<readonly T[]> {
   return (value, what) => {
-    if (!Array.isArray(value)) throw new MalformedInput(`${what} is no list`);
+    if (!Array.isArray(value)) throw new MalformedInput(`${what} is not an array`);
     return value.map((item) => read(item, what));
   };
 }
 
-/** An object as a map of what `read` reads, in the order in which it stands there. */
+/** Returns a validator that converts an object into a map, in key order, and validates the values with `read`. */
 export function mapOf<T>(read: ReadValue<T>): ReadValue<ReadonlyMap<string, T>> {
   return (value, what) => new Map(Object.entries(object(value, what)).map(([key, item]) => [key, read(item, key)]));
 }

@@ -1,10 +1,12 @@
 import type { PartitionState } from '@milena/metadata';
 import { integer, jsonBody, listOf, natural, optional, readJsonBody, required } from './json';
 
-/** Who leads a partition; the partition epoch is the version of the znode, not part of its data. */
+/** Leader and ISR of a partition, as stored in its state znode. The partition epoch is the znode's version. */
 export type PartitionStateBody = Pick<PartitionState, 'leader' | 'leaderEpoch' | 'isr' | 'leaderRecoveryState'>;
 
-/** /brokers/topics/T/partitions/P/state; `controllerEpoch` is the epoch that decided it. */
+/**
+ * Encodes /brokers/topics/T/partitions/P/state. `controllerEpoch` is the epoch of the controller that set the state.
+ */
 export function partitionStateBody(state: PartitionStateBody, controllerEpoch: number): Buffer {
   return jsonBody({
     controller_epoch: controllerEpoch,

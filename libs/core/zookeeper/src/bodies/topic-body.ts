@@ -3,18 +3,18 @@ import type { PartitionState } from '@milena/metadata';
 import { isUuid, type Uuid } from '@milena/model';
 import { jsonBody, listOf, mapOf, natural, optional, readJsonBody, text } from './json';
 
-/** Which brokers hold a partition, and what a reassignment is doing about it. */
+/** The replicas of a partition, including those that a reassignment is adding or removing. */
 export type PartitionAssignment = Pick<PartitionState, 'replicas' | 'addingReplicas' | 'removingReplicas'>;
 
-/** What /brokers/topics/T says. */
+/** The content of /brokers/topics/T: topic id and replica assignment. */
 export interface TopicBody {
-  /** Absent in topics made before Kafka 2.8. */
+  /** Topic id. Absent for topics created before Kafka 2.8. */
   readonly topicId: Uuid | undefined;
-  /** By partition. */
+  /** Replica assignment, indexed by partition. */
   readonly assignment: readonly PartitionAssignment[];
 }
 
-/** /brokers/topics/T, version 3. */
+/** Encodes /brokers/topics/T, version 3. */
 export function topicBody({ topicId, assignment }: TopicBody): Buffer {
   const listed = (pick: (partition: PartitionAssignment) => readonly number[]): Record<string, readonly number[]> =>
     Object.fromEntries(
@@ -32,13 +32,13 @@ export function topicBody({ topicId, assignment }: TopicBody): Buffer {
 }
 
 /**
- * Reads /brokers/topics/T of any version: 1 has the replicas only, 2 those that a reassignment adds and removes, 3 the
- * topic id. Throws MalformedInput, also when the partitions are not numbered from 0 on.
+ * Parses /brokers/topics/T of any version. Version 1 has only replicas, 2 adds adding and removing replicas, 3 the
+ * topic id. Throws MalformedInput, also if the partitions are not numbered consecutively from 0.
  */
 export function readTopicBody(data: Buffer | undefined): TopicBody {
   const fields = readJsonBody(data);
   const topicId = optional(fields, 'topic_id', text);
-  if (topicId !== undefined && !isUuid(topicId)) throw new MalformedInput('topic_id is no uuid');
+  if (topicId !== undefined && !isUuid(topicId)) throw new MalformedInput('topic_id is not a UUID');
   const lists = (name: string) =>
     optional(fields, name, mapOf(listOf(natural))) ?? new Map<string, readonly number[]>();
   const [partitions, adding, removing] = [lists('partitions'), lists('adding_replicas'), lists('removing_replicas')];

@@ -9,34 +9,34 @@ import { readStat } from './reply-reader';
 import { readStepResults, skipStepAnswer, type StepAnswers } from './step-results';
 import type { ZookeeperCall, ZookeeperStep } from './zookeeper-call';
 
-/** What a new znode is beside its path and data. */
+/** Create mode and ACL of a new znode. */
 export interface CreateOptions {
-  /** Whether it ends with the session. */
+  /** Whether the znode is deleted when the session ends. */
   readonly isEphemeral?: boolean;
-  /** Whether the server appends a number to the path, which no sibling had before. */
+  /** Whether the server appends a sequence number, unique under the parent, to the path. */
   readonly isSequential?: boolean;
-  /** OPEN_ACL when it is not given. */
+  /** ACL of the new znode. Default: `OPEN_ACL`. */
   readonly acl?: readonly AclEntry[];
 }
 
-/** Whether a read leaves a watch behind, which fires once. */
+/** Options of a read: whether it sets a one-time watch. */
 export interface ReadOptions {
   readonly watch?: boolean;
 }
 
-/** A znode that was made; a sequential one has its number in the path. */
+/** Result of a create. The path of a sequential znode includes its sequence number. */
 export interface CreatedZnode {
   readonly path: string;
   readonly stat: ZnodeStat;
 }
 
-/** What a znode holds. */
+/** Result of getData: the data and Stat of a znode. */
 export interface ZnodeData {
   readonly data: Buffer | undefined;
   readonly stat: ZnodeStat;
 }
 
-/** The names of the znodes below one, in no order. */
+/** Result of getChildren: the child names, unordered, and the parent's Stat. */
 export interface ZnodeChildren {
   readonly names: readonly string[];
   readonly stat: ZnodeStat;
@@ -44,7 +44,7 @@ export interface ZnodeChildren {
 
 const ANY_VERSION = -1;
 
-/** The calls, by ZooKeeper's names. Who gives no version means any. */
+/** Builders for ZooKeeper client calls, named as in ZooKeeper. An omitted version matches any version. */
 export const callTo = {
   create(path: string, data?: Buffer, options: CreateOptions = {}): ZookeeperStep<CreatedZnode> {
     const { isEphemeral = false, isSequential = false, acl = OPEN_ACL } = options;
@@ -63,18 +63,18 @@ export const callTo = {
     return step({ operation: 'setData', path, data, version }, readStat);
   },
 
-  /** Replaces the access control list; `version` is that of the list. */
+  /** Replaces the ACL of a znode. `version` is the expected ACL version. */
   setAcl(path: string, acl: readonly AclEntry[], version = ANY_VERSION): ZookeeperCall<ZnodeStat> {
     const request = { operation: 'setAcl', path, acl, version } as const;
     return { request, readResult: (body) => ({ ok: true, value: readStat(body) }) };
   },
 
-  /** Fails a multi when the znode is missing or has another version; ZooKeeper knows it as a step only. */
+  /** Fails a multi if the znode is missing or has a different version. ZooKeeper accepts it only inside a multi. */
   check(path: string, version = ANY_VERSION): ZookeeperStep<undefined> {
     return step({ operation: 'check', path, version }, () => undefined);
   },
 
-  /** All steps or none; gives what each of them answers. */
+  /** Runs all steps atomically and returns the result of each. */
   multi<const Steps extends readonly ZookeeperStep<unknown>[]>(steps: Steps): ZookeeperCall<StepAnswers<Steps>> {
     return {
       request: { operation: 'multi', steps: steps.map(({ request }) => request) },
@@ -82,12 +82,12 @@ export const callTo = {
     };
   },
 
-  /** A multi that was put together elsewhere, of which only matters whether it was carried out. */
+  /** Runs a prebuilt multi request and discards the results of its steps. */
   transaction(request: MultiRequest): ZookeeperCall<readonly void[]> {
     return callTo.multi(request.steps.map((each) => step(each, (body) => skipStepAnswer(each, body))));
   },
 
-  /** The Stat; undefined when there is no such znode, and then a watch waits for one. */
+  /** Returns the Stat, or undefined if the znode does not exist. A watch then fires on its creation. */
   exists(path: string, options?: ReadOptions): ZookeeperCall<ZnodeStat | undefined> {
     const call = read<ZnodeStat | undefined>({ operation: 'exists', path, ...watchOf(options) }, readStat);
     return { ...call, ifMissing: { ok: true, value: undefined } };
@@ -96,7 +96,7 @@ export const callTo = {
   getData(path: string, options?: ReadOptions): ZookeeperCall<ZnodeData> {
     return read({ operation: 'getData', path, ...watchOf(options) }, (body) => {
       const data = readOptionalBytes(body);
-      // A view would keep everything in memory that came in with it.
+      // Copy the data: a view would retain the entire receive buffer.
       return { data: data === undefined ? undefined : Buffer.from(data), stat: readStat(body) };
     });
   },
@@ -108,7 +108,7 @@ export const callTo = {
     }));
   },
 
-  /** Ends the session, and with it what is ephemeral. */
+  /** Closes the session, which deletes its ephemeral znodes. */
   closeSession(): ZookeeperCall<undefined> {
     return { request: { operation: 'closeSession' }, readResult: () => ({ ok: true, value: undefined }) };
   },

@@ -1,16 +1,16 @@
 import type { CallRequest } from './zookeeper-call';
 
-/** The path a server knows, of one below `chroot`; an empty chroot is the root itself. */
+/** Converts a client path to a server path by prepending `chroot`. An empty chroot is the root. */
 function pathAtServer(chroot: string, path: string): string {
   return chroot !== '' && path === '/' ? chroot : `${chroot}${path}`;
 }
 
-/** The path below `chroot` of one that a server knows. */
+/** Converts a server path to a client path by stripping `chroot`. */
 export function pathBelow(chroot: string, path: string): string {
   return path === chroot ? '/' : path.slice(chroot.length);
 }
 
-/** A request as the server must get it. */
+/** Returns the request with `chroot` prepended to all its paths. */
 export function requestAtServer(chroot: string, request: CallRequest): CallRequest {
   if (request.operation === 'closeSession') return request;
   if (request.operation !== 'multi') return { ...request, path: pathAtServer(chroot, request.path) };

@@ -17,34 +17,40 @@ const PING_XID = -2;
 const AUTH_XID = -4;
 const SET_WATCHES_XID = -8;
 
-/** Why a session is over: the server gave it up, or knows none of those it is to speak for. */
+/** Why a session ended: the server expired it, or rejected its credentials. */
 export type SessionEnd = Extract<ZookeeperError, 'SessionExpired' | 'AuthFailed'>;
 
-/** Somebody a session speaks for; of scheme digest the credentials are `user:password`. */
+/** Credentials that a session authenticates with. For the digest scheme they are `user:password`. */
 export type ClientCredentials = Pick<AuthRequest, 'scheme' | 'credentials'>;
 
-/** What a session is told once and for all. */
+/** Options of `ClientSession`. */
 export interface ClientSessionOptions extends ContactTimes, UnansweredLimits {
-  /** Znode below which all paths lie; empty for the root. */
+  /** Path prefix of all requests; empty for the root. */
   readonly chroot: string;
-  /** Longest request that servers take: their jute.maxbuffer. They close the connection of a longer one without a word. */
+  /**
+   * Maximum request size: the servers' `jute.maxbuffer`. A server closes the connection on a larger request without an
+   * error.
+   */
   readonly requestBytesMax: number;
   readonly credentials: readonly ClientCredentials[];
-  /** A watch fired, which it does once. Told before any answer that shows the change. */
+  /** Called when a one-time watch fires, before any response that reflects the change. */
   readonly onWatchEvent: (event: WatchEvent) => void;
-  /** The session is over, and with it what was ephemeral. Told once, when everything that waited is answered. */
+  /** Called once when the session ends and its ephemeral znodes are lost, after all pending requests have failed. */
   readonly onEnded: (why: SessionEnd) => void;
 }
 
-/** `restoring`: the watches of former connections are being set again, and nothing else is sent meanwhile. */
+/**
+ * Connection state of a session. `greeting` is the connect handshake. In `restoring`, the watches of earlier
+ * connections are being re-registered and calls are held back.
+ */
 type Phase = 'disconnected' | 'greeting' | 'restoring' | 'connected' | 'over';
 
 /**
- * A client's session at a ZooKeeper, over as many connections as it takes; without sockets and clock. Whoever has them
- * calls, for each connection: `connecting`, `connected` when it is there, `receive` for each packet, `disconnected`.
+ * State machine of a ZooKeeper client session across reconnects, without sockets or a clock. For each connection, the
+ * driver calls `connecting`, `connected` once it is open, `receive` for each packet, and `disconnected`.
  */
 export class ClientSession {
-  /** How long the server may be silent. */
+  /** Tracks the ping and connection deadlines. */
   readonly contact: ServerContact;
   readonly #watches = new ClientWatches();
   readonly #requests: UnansweredRequests;
@@ -53,7 +59,10 @@ export class ClientSession {
   #send: (packet: Buffer) => void = () => undefined;
   #id = 0n;
   #password: Uint8Array = Buffer.alloc(PASSWORD_BYTES);
-  /** The newest zxid of an answer. Events do not move it: several may have one zxid, and a connection break between them. */
+  /**
+   * Highest zxid seen in a response. Watch events do not advance it: several may share a zxid, and the connection may
+   * break between them.
+   */
   #lastZxid = 0;
   #unansweredSetWatches = 0;
 
@@ -62,7 +71,7 @@ export class ClientSession {
     this.#requests = new UnansweredRequests(options);
   }
 
-  /** What the Stat of its ephemeral znodes names as owner; 0n before the first connection. */
+  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
   get id(): bigint {
     return this.#id;
   }
@@ -71,7 +80,7 @@ export class ClientSession {
     return this.#phase;
   }
 
-  /** The connection is there, and `send` sends packets on it. */
+  /** Starts the handshake on a newly opened connection. `send` writes a packet to that connection. */
   connected(send: (packet: Buffer) => void): void {
     this.#phase = 'greeting';
     this.#send = send;
@@ -87,7 +96,7 @@ export class ClientSession {
     );
   }
 
-  /** Takes a packet from the server. Throws MalformedInput when the connection is of no use any more. */
+  /** Handles a packet from the server. Throws MalformedInput if the connection must be closed. */
   receive(packet: Buffer): void {
     this.contact.heard();
     if (this.#phase === 'greeting') return this.#greeted(packet);
@@ -103,7 +112,7 @@ export class ClientSession {
     this.#sendWaiting();
   }
 
-  /** The connection is gone, or could not be made. */
+  /** Handles a lost connection or a failed connection attempt. */
   disconnected(nowMs: number): void {
     if (this.#phase === 'over') return;
     const wasConnected = this.#phase === 'connected';
@@ -113,7 +122,7 @@ export class ClientSession {
     for (const { onFailure } of lost) onFailure('ConnectionLoss');
   }
 
-  /** Asks the server for a sign of life, and gives it one. */
+  /** Sends a ping, which keeps the session alive and checks that the server responds. */
   ping(nowMs: number): void {
     if (this.#phase !== 'connected' && this.#phase !== 'restoring') return;
     this.contact.pinged(nowMs);
@@ -121,8 +130,8 @@ export class ClientSession {
   }
 
   /**
-   * Asks for something; `onResult` is called once. Requests are carried out in the order in which they were asked. While
-   * there is no connection they wait for one.
+   * Submits a call; `onResult` is called exactly once. Requests run in submission order, and are queued while there is
+   * no connection.
    */
   ask<Answer>(call: ZookeeperCall<Answer>, onResult: (result: ZookeeperResult<Answer>) => void): void {
     const onFailure = (error: ZookeeperError): void => onResult({ ok: false, error });
@@ -146,7 +155,7 @@ export class ClientSession {
     else onFailure('ThrottledOp');
   }
 
-  /** Nothing more is sent, and what still waits is answered with `why`. */
+  /** Ends the session locally: stops sending and fails all pending requests with `why`. */
   end(why: SessionEnd = 'SessionExpired'): void {
     this.#phase = 'over';
     this.#end = why;
@@ -166,7 +175,7 @@ export class ClientSession {
     this.#password = password;
     this.contact.accepted(timeoutMs);
     this.#phase = 'restoring';
-    // First who asks: what the watches may tell depends on it.
+    // Authenticate first: ACLs determine which watch events the session receives.
     for (const each of this.options.credentials) this.#send(encodeRequest(AUTH_XID, { operation: 'auth', ...each }));
     const requests = this.#watches.requests(this.#lastZxid);
     this.#unansweredSetWatches = requests.length;
@@ -175,7 +184,7 @@ export class ClientSession {
   }
 
   #watchesSet(error: number): void {
-    if (error !== 0) throw new MalformedInput(`watches are not set: ${errorOf(error)}`);
+    if (error !== 0) throw new MalformedInput(`failed to restore watches: ${errorOf(error)}`);
     this.#unansweredSetWatches -= 1;
     if (this.#unansweredSetWatches === 0) this.#restored();
   }
@@ -194,8 +203,9 @@ export class ClientSession {
   }
 
   /**
-   * A server that is asked what was missed may tell one change for each watch of a znode; the owner is told once. Otherwise
-   * everything is told, known or not: an event may overtake the answer to the read that set the watch.
+   * Delivers a watch event. While watches are restored, the server may send one event per watch on a znode, so
+   * duplicates are dropped. Otherwise even events for unknown watches are delivered, because an event may overtake the
+   * response to the read that set the watch.
    */
   #fire(event: WatchEvent): void {
     if (!this.#watches.tryFire(event) && this.#phase === 'restoring') return;

@@ -1,12 +1,12 @@
 import type { RequestOf, WatchableRead } from '../protocol/request';
 import type { WatchEvent } from '../protocol/watch-event';
 
-/** Characters of paths in one setWatches: far below what a server takes in one packet, whatever they are in UTF-8. */
+/** Maximum total path length in one setWatches request: far below the packet size limit, for any UTF-8 encoding. */
 const PATH_CHARACTERS_MAX = 128 * 1024;
 
 type Table = 'data' | 'exist' | 'child';
 
-/** Tables of which an event ends the watches. */
+/** The watch tables whose watches each event type triggers. */
 const ENDED_BY: Readonly<Record<WatchEvent['type'], readonly Table[]>> = {
   NodeCreated: ['data', 'exist'],
   NodeDataChanged: ['data', 'exist'],
@@ -15,24 +15,24 @@ const ENDED_BY: Readonly<Record<WatchEvent['type'], readonly Table[]>> = {
 };
 
 /**
- * The watches that a session has set and that have not fired. A server forgets them with the connection; the next one is
- * told them, and since when they may have missed something.
+ * The watches that a client session has set and that have not fired. A server drops watches with the connection, so the
+ * client re-registers them on the next one, with the last zxid it has seen.
  */
 export class ClientWatches {
   readonly #paths: Readonly<Record<Table, Set<string>>> = { data: new Set(), exist: new Set(), child: new Set() };
 
-  /** A read was answered, and left a watch behind; `isThere` tells whether the znode exists. */
+  /** Records the watch set by a successful read. `isThere` is whether the znode exists. */
   add({ operation, path }: WatchableRead, isThere: boolean): void {
     if (operation === 'getChildren' || operation === 'getChildren2') this.#paths.child.add(path);
     else this.#paths[isThere ? 'data' : 'exist'].add(path);
   }
 
-  /** Takes the watches that an event ends; false when there were none, because it was told already. */
+  /** Removes the watches that an event triggers. Returns false if there were none, as for a duplicate event. */
   tryFire({ type, path }: WatchEvent): boolean {
     return ENDED_BY[type].filter((table) => this.#paths[table].delete(path)).length > 0;
   }
 
-  /** All of them, as requests to set them again. */
+  /** Returns the setWatches requests that re-register all watches. */
   requests(relativeZxid: number): readonly RequestOf<'setWatches'>[] {
     const requests: RequestOf<'setWatches'>[] = [];
     let characters = Infinity;

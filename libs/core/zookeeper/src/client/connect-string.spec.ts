@@ -16,8 +16,8 @@ describe('zookeeper.connect', () => {
     ['', "'' in '' is not host:port"],
     ['zk1:2181,', "'' in 'zk1:2181,' is not host:port"],
     ['zk:0', "'zk:0' in 'zk:0' is not host:port"],
-    ['zk:2181/kafka/', "'/kafka/' in 'zk:2181/kafka/' is no path of a znode"],
-  ])("'%s' is refused", (text, message) => {
+    ['zk:2181/kafka/', "'/kafka/' in 'zk:2181/kafka/' is not a valid znode path"],
+  ])("'%s' is rejected", (text, message) => {
     expect(parseConnectString(text)).toMatchObject({ ok: false, error: { code: 'INVALID_CONFIG', message } });
   });
 });

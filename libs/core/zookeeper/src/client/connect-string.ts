@@ -1,20 +1,20 @@
 import { failure, parseReachableEndpoint, success, type Endpoint, type Result } from '@milena/model';
 import { isZnodePath } from '../tree/znode-path';
 
-/** Where a ZooKeeper is, and below which znode everything lies. */
+/** A parsed ZooKeeper connect string: the servers and the chroot. */
 export interface ZookeeperAddress {
   readonly servers: readonly Endpoint[];
-  /** Empty when everything lies below the root. */
+  /** Path prefix of all requests; empty for the root. */
   readonly chroot: string;
 }
 
 const DEFAULT_PORT = 2181;
 
-/** Parses `host:port,host:port/chroot`, as Kafka's `zookeeper.connect` has it; a port may be missing. */
+/** Parses `host:port,host:port/chroot`, the format of Kafka's `zookeeper.connect`. The port defaults to 2181. */
 export function parseConnectString(text: string): Result<ZookeeperAddress> {
   const slash = text.indexOf('/');
   const path = slash === -1 ? '/' : text.slice(slash).trim();
-  if (!isZnodePath(path)) return failure('INVALID_CONFIG', `'${path}' in '${text}' is no path of a znode`);
+  if (!isZnodePath(path)) return failure('INVALID_CONFIG', `'${path}' in '${text}' is not a valid znode path`);
   const servers: Endpoint[] = [];
   for (const server of (slash === -1 ? text : text.slice(0, slash)).split(',')) {
     const endpoint = parseReachableEndpoint(server) ?? parseReachableEndpoint(`${server.trim()}:${DEFAULT_PORT}`);

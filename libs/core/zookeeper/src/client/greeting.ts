@@ -3,7 +3,7 @@ import { readOptionalBytes } from '../jute/jute-reader';
 import { writeBytes } from '../jute/jute-writer';
 import type { ConnectRequest, ConnectResponse } from '../protocol/handshake';
 
-/** Encodes the first packet of a connection; without `readOnly` it is 44 bytes long. */
+/** Encodes a ConnectRequest, the first packet of a connection. Without `readOnly` it is 44 bytes long. */
 export function encodeConnectRequest(request: ConnectRequest): Buffer {
   const writer = new ByteWriter(48);
   writer.int32(request.protocolVersion);
@@ -15,7 +15,7 @@ export function encodeConnectRequest(request: ConnectRequest): Buffer {
   return writer.finish();
 }
 
-/** Reads the answer to the first packet; a timeout of 0 or less means that the session has expired. Throws MalformedInput. */
+/** Parses a ConnectResponse. A timeout of 0 or less means that the session has expired. Throws MalformedInput. */
 export function readConnectResponse(packet: Buffer): ConnectResponse {
   const reader = new ByteReader(packet);
   reader.int32();

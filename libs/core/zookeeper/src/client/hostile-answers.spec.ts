@@ -25,7 +25,7 @@ const replies: readonly Reply[] = [
   { kind: 'results', results: [{ step: 'check' }, { step: 'setData', stat }] },
 ];
 
-/** Where a reply is changed, and to what; a place beyond its end cuts it off instead. */
+/** A position in a reply and the byte to write there. A position past the end truncates the reply instead. */
 const damage = fc.tuple(fc.nat({ max: 120 }), fc.nat({ max: 255 }));
 
 function damaged(packet: Buffer, [at, byte]: readonly [number, number]): Buffer {
@@ -35,8 +35,8 @@ function damaged(packet: Buffer, [at, byte]: readonly [number, number]): Buffer 
   return copy;
 }
 
-describe('damaged answers', () => {
-  it('are malformed or another answer; whoever asked is told once', () => {
+describe('corrupt responses', () => {
+  it('are rejected as malformed or parsed as a different response, and the caller is called back once', () => {
     fc.assert(
       fc.property(fc.array(damage, { minLength: 1, maxLength: 5 }), (damages) => {
         const answers = calls.map(() => 0);

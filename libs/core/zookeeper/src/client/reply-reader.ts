@@ -3,13 +3,13 @@ import { readText } from '../jute/jute-reader';
 import { WATCH_EVENT_IDS, type WatchEvent, type WatchEventType } from '../protocol/watch-event';
 import type { ZnodeStat } from '../protocol/znode-stat';
 
-/** What precedes everything a server sends after the handshake. */
+/** Header of every server packet after the handshake. */
 export interface ReplyHeader {
-  /** Number of the request that is answered; -1 announces a watch event. */
+  /** The xid of the request that this reply is for; -1 for a watch event. */
   readonly xid: number;
-  /** What the server had carried out when it answered. */
+  /** Last zxid that the server had applied when it replied. */
   readonly zxid: number;
-  /** 0 for none; there is a body only then. */
+  /** Error code. A body follows only if it is 0. */
   readonly error: number;
 }
 
@@ -17,17 +17,17 @@ const EVENT_TYPES = new Map<number, WatchEventType>(
   Object.entries(WATCH_EVENT_IDS).map(([type, id]) => [id, type as WatchEventType]),
 );
 
-/** Reads the header. Throws MalformedInput, as everything here does. */
+/** Reads a reply header. Throws MalformedInput, like all readers in this file. */
 export function readReplyHeader(reader: ByteReader): ReplyHeader {
   return { xid: reader.int32(), zxid: reader.int64(), error: reader.int32() };
 }
 
-/** Reads what a watch tells. */
+/** Reads the body of a watch notification. */
 export function readWatchEvent(reader: ByteReader): WatchEvent {
   const id = reader.int32();
   reader.int32();
   const type = EVENT_TYPES.get(id);
-  if (type === undefined) throw new MalformedInput(`watch event ${id}`);
+  if (type === undefined) throw new MalformedInput(`unknown watch event type ${id}`);
   return { type, path: readText(reader) };
 }
 

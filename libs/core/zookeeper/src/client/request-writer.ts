@@ -11,13 +11,15 @@ import type {
   ZookeeperRequest,
 } from '../protocol/request';
 
-/** What a client here may ask for: everything but watches that stay, and what only administrators change. */
+/**
+ * The requests that this client can send: all except persistent watches, watch removal and checks, reconfig and SASL.
+ */
 export type ClientRequest = Exclude<
   ZookeeperRequest,
   AddWatchRequest | SelectWatchesRequest | { readonly operation: 'reconfig' | 'sasl' | 'setWatches2' }
 >;
 
-/** Encodes a request behind its number. */
+/** Encodes a request with its header: xid and opcode. */
 export function encodeRequest(xid: number, request: ClientRequest): Buffer {
   const writer = new ByteWriter(64);
   writer.int32(xid);
@@ -26,7 +28,7 @@ export function encodeRequest(xid: number, request: ClientRequest): Buffer {
   return writer.finish();
 }
 
-/** Writes what follows the header. */
+/** Writes the body of a request. */
 export function writeRequestBody(writer: ByteWriter, request: ClientRequest): void {
   switch (request.operation) {
     case 'exists':
@@ -89,7 +91,9 @@ function writeCreate(writer: ByteWriter, { path, data, acl, flags, ttlMs }: Crea
   if (ttlMs !== undefined) writer.int64(ttlMs);
 }
 
-/** Each step behind {int type, bool done, int error}; a header that says done ends them. */
+/**
+ * Writes the steps of a multi, each after a header {int type, bool done, int error}. A header with `done` ends them.
+ */
 function writeSteps(writer: ByteWriter, steps: readonly ClientRequest[]): void {
   for (const step of steps) {
     writeStepHeader(writer, OPERATION_IDS[step.operation], false);

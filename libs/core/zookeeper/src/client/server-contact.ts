@@ -1,14 +1,14 @@
-/** What bounds how long a session does without its server. */
+/** Timeouts of a client session. */
 export interface ContactTimes {
-  /** How long the session lives without a sign of life. */
+  /** Requested session timeout: how long the session survives without contact with a server. */
   readonly timeoutMs: number;
   /** How long requests wait for a connection. */
   readonly connectionTimeoutMs: number;
 }
 
 /**
- * When a session has heard nothing for too long. Everything goes by thirds of the timeout: a ping in each, a third to answer
- * it, a third for a new connection.
+ * Detects an unresponsive server. The session timeout is split into thirds: one between pings, one for the ping
+ * response, and one to reconnect.
  */
 export class ServerContact {
   #timeoutMs: number;
@@ -19,39 +19,39 @@ export class ServerContact {
     this.#timeoutMs = times.timeoutMs;
   }
 
-  /** A third of the timeout. */
+  /** Time between pings: a third of the session timeout. */
   get pingIntervalMs(): number {
     return this.#timeoutMs / 3;
   }
 
-  /** When the server counts as gone unless something comes from it before; undefined while nothing is awaited. */
+  /** Deadline for the next packet from the server, after which it counts as dead. Undefined if none is expected. */
   get silentAtMs(): number | undefined {
     return this.#silentAtMs;
   }
 
-  /** A connection is being made. */
+  /** Records the start of a connection attempt. */
   connecting(nowMs: number): void {
     this.#lostAtMs ??= nowMs;
     this.#silentAtMs = nowMs + this.pingIntervalMs;
   }
 
-  /** The server took the session, and decided on its timeout. */
+  /** Records that the server accepted the session with the negotiated timeout. */
   accepted(timeoutMs: number): void {
     this.#timeoutMs = timeoutMs;
     this.#lostAtMs = undefined;
   }
 
-  /** Something was asked that is answered at once. */
+  /** Records that a ping was sent, and starts the response deadline. */
   pinged(nowMs: number): void {
     this.#silentAtMs ??= nowMs + this.pingIntervalMs;
   }
 
-  /** Something came. */
+  /** Records that a packet arrived, and clears the deadline. */
   heard(): void {
     this.#silentAtMs = undefined;
   }
 
-  /** There is no connection; gives whether requests have waited long enough for one. */
+  /** Records that there is no connection. Returns whether `connectionTimeoutMs` has elapsed without one. */
   lost(nowMs: number): boolean {
     this.#silentAtMs = undefined;
     this.#lostAtMs ??= nowMs;

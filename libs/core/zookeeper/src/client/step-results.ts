@@ -5,14 +5,14 @@ import { errorOf } from '../protocol/zookeeper-error';
 import { readStat } from './reply-reader';
 import type { ZookeeperResult, ZookeeperStep } from './zookeeper-call';
 
-/** What the steps of a multi answer, one by one. */
+/** The result types of the steps of a multi, as a tuple. */
 export type StepAnswers<Steps extends readonly ZookeeperStep<unknown>[]> = {
   -readonly [Index in keyof Steps]: Steps[Index] extends ZookeeperStep<infer Answer> ? Answer : never;
 };
 
 /**
- * Reads the results of a multi, each behind {int type, bool done, int error}. When it failed all of them are errors: those
- * before the step to blame say 0. Throws MalformedInput.
+ * Reads the results of a multi, each after a header {int type, bool done, int error}. If the multi failed, all results
+ * are errors, with code 0 for the steps before the failed one. Throws MalformedInput.
  */
 export function readStepResults<const Steps extends readonly ZookeeperStep<unknown>[]>(
   steps: Steps,
@@ -22,7 +22,7 @@ export function readStepResults<const Steps extends readonly ZookeeperStep<unkno
   const answers: unknown[] = [];
   for (const [index, step] of steps.entries()) {
     const type = body.int32();
-    if (body.boolean()) throw new MalformedInput(`${index} results of ${steps.length} steps`);
+    if (body.boolean()) throw new MalformedInput(`multi response has ${index} results for ${steps.length} steps`);
     body.int32();
     if (type !== -1) {
       answers.push(step.readAnswer(body, chroot));
@@ -31,11 +31,11 @@ export function readStepResults<const Steps extends readonly ZookeeperStep<unkno
     const error = body.int32();
     if (error !== 0) return { ok: false, error: errorOf(error), step: index };
   }
-  if (answers.length < steps.length) throw new MalformedInput('a multi that failed in no step');
+  if (answers.length < steps.length) throw new MalformedInput('multi response has error results but no error code');
   return { ok: true, value: answers as StepAnswers<Steps> };
 }
 
-/** Passes over what a step answers: the path of a new znode, and the Stat of one that was written. */
+/** Skips the result of one multi step: the path of a created znode and the Stat, where present. */
 export function skipStepAnswer({ operation }: TransactionStep, body: ByteReader): void {
   if (operation === 'delete' || operation === 'check') return;
   if (operation !== 'setData') readText(body);

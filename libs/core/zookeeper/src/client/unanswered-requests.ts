@@ -2,16 +2,16 @@ import { MalformedInput, type ByteReader } from '@milena/bytes';
 import { BoundedQueue } from '@milena/platform';
 import type { ZookeeperError } from '../protocol/zookeeper-error';
 
-/** How often a read is sent at most: it may itself be what breaks connections. */
+/** Maximum number of attempts for a read. It is bounded because the read itself may be what breaks the connection. */
 const TIMES_SENT_MAX = 3;
 
-/** A request, and who waits for its answer: one of the two is called, once. */
+/** A pending request with its callbacks. Exactly one of them is called, once. */
 export interface AskedRequest {
-  /** With any number in front, which is replaced when it is sent. */
+  /** The encoded request. Its xid is a placeholder that is overwritten when it is sent. */
   readonly packet: Buffer;
-  /** Whether it may be carried out twice: it only reads. */
+  /** Whether the request is a read, and therefore safe to retry. */
   readonly isRead: boolean;
-  /** Throws MalformedInput when the answer cannot be read; who waits has been told so. */
+  /** Handles the reply. If it cannot be parsed, fails the request and then throws MalformedInput. */
   readonly onReply: (error: number, body: ByteReader) => void;
   readonly onFailure: (error: ZookeeperError) => void;
 }
@@ -22,15 +22,15 @@ interface Entry {
   timesSent: number;
 }
 
-/** The bounds of both queues. */
+/** Limits on the pending requests of a session. */
 export interface UnansweredLimits {
-  /** Requests that are sent and not answered. */
+  /** Maximum number of requests in flight. */
   readonly inFlightMax: number;
-  /** All that are not answered, sent or not. */
+  /** Maximum number of pending requests, queued or in flight. */
   readonly requestsMax: number;
 }
 
-/** The requests of a session that have no answer yet, in the order in which they are sent and answered. */
+/** FIFO queues of a session's pending requests: those not yet sent, and those in flight. */
 export class UnansweredRequests {
   readonly #waiting: BoundedQueue<Entry>;
   readonly #inFlight: BoundedQueue<Entry>;
@@ -41,13 +41,13 @@ export class UnansweredRequests {
     this.#inFlight = new BoundedQueue(limits.inFlightMax);
   }
 
-  /** Adds a request; false when there are too many. */
+  /** Queues a request. Returns false if `requestsMax` is reached. */
   offer(asked: AskedRequest): boolean {
     const hasRoom = this.#waiting.size + this.#inFlight.size < this.limits.requestsMax;
     return hasRoom && this.#waiting.offer({ asked, xid: 0, timesSent: 0 });
   }
 
-  /** The next packet to be sent; undefined while there is none, or enough are in flight. */
+  /** Returns the next packet to send, or undefined if none is queued or `inFlightMax` is reached. */
   next(): Buffer | undefined {
     if (this.#inFlight.size === this.#inFlight.capacity) return undefined;
     const entry = this.#waiting.poll();
@@ -59,17 +59,18 @@ export class UnansweredRequests {
     return entry.asked.packet;
   }
 
-  /** Takes the request that a reply is for, which is always the oldest. Throws MalformedInput for any other. */
+  /** Removes and returns the request for a reply. Throws MalformedInput unless it is the oldest request in flight. */
   answered(xid: number): AskedRequest {
     const entry = this.#inFlight.oldest;
-    if (entry?.xid !== xid) throw new MalformedInput(`reply ${xid} where ${entry?.xid ?? 'none'} was awaited`);
+    if (entry?.xid !== xid)
+      throw new MalformedInput(`received reply with xid ${xid}, expected ${entry?.xid ?? 'none'}`);
     this.#inFlight.poll();
     return entry.asked;
   }
 
   /**
-   * The connection they were sent on is gone. Reads stay, to be asked again. Writes are taken out, whether they were sent or
-   * not: a later one must not be carried out where an earlier one may not have been.
+   * Removes and returns the requests that fail on connection loss. Reads are requeued for a retry. All writes fail,
+   * sent or not, because a later write must not be applied when an earlier one may have been lost.
    */
   takeLost(): readonly AskedRequest[] {
     const isKept = ({ asked, timesSent }: Entry): boolean => asked.isRead && timesSent < TIMES_SENT_MAX;
@@ -77,7 +78,7 @@ export class UnansweredRequests {
     return lost.map(({ asked }) => asked);
   }
 
-  /** Takes all of them out. */
+  /** Removes and returns all pending requests. */
   takeAll(): readonly AskedRequest[] {
     return this.#takeEntries().map(({ asked }) => asked);
   }

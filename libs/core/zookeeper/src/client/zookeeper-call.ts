@@ -3,26 +3,26 @@ import type { MultiRequest, RequestOf, SetAclRequest, TransactionStep, Watchable
 import { errorOf, type ZookeeperError } from '../protocol/zookeeper-error';
 
 /**
- * How a request ended. `step` is set when one step of a multi is to blame, counted from 0. Errors of the client's own:
- *
- * - ConnectionLoss: the answer never came. A write may have been carried out or not; who repeats it looks first.
- * - MarshallingError: an answer came and could not be read.
- * - SessionExpired, AuthFailed: the session is over, and does nothing more.
- * - ThrottledOp: too many requests wait. BadArguments: it is longer than a server takes. Neither was sent.
+ * Outcome of a call. `step` is the zero-based index of the failed step of a multi. Errors raised by the client:
+ * - ConnectionLoss: no response arrived. A write may or may not have been applied; check before retrying.
+ * - MarshallingError: the response could not be parsed.
+ * - SessionExpired, AuthFailed: the session has ended and accepts no more calls.
+ * - ThrottledOp: too many requests are pending. The request was not sent.
+ * - BadArguments: the request exceeds the server's size limit. It was not sent.
  */
 export type ZookeeperResult<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly error: ZookeeperError; readonly step?: number };
 
-/** What a session can be asked for. */
+/** The requests that can be submitted to a client session. */
 export type CallRequest = WatchableRead | TransactionStep | SetAclRequest | MultiRequest | RequestOf<'closeSession'>;
 
-/** A request, and how its answer is read. Paths are those below the chroot of the session. */
+/** A request and the parser of its response. Paths are relative to the session's chroot. */
 export interface ZookeeperCall<Answer> {
   readonly request: CallRequest;
   /** Reads the body of a reply without an error. Throws MalformedInput. */
   readResult(body: ByteReader, chroot: string): ZookeeperResult<Answer>;
-  /** Given where a missing znode is an answer like any other. */
+  /** If set, the result to return in place of a NoNode error. */
   readonly ifMissing?: ZookeeperResult<Answer>;
 }
 
@@ -32,7 +32,7 @@ export interface ZookeeperStep<Answer> extends ZookeeperCall<Answer> {
   readAnswer(body: ByteReader, chroot: string): Answer;
 }
 
-/** What a reply says to a call; `error` is the number in its header. Throws MalformedInput. */
+/** Converts a reply into the result of a call. `error` is the error code of the reply header. Throws MalformedInput. */
 export function resultOf<Answer>(
   call: ZookeeperCall<Answer>,
   { error, body, chroot }: { readonly error: number; readonly body: ByteReader; readonly chroot: string },

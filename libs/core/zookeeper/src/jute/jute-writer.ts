@@ -1,20 +1,20 @@
 import type { ByteWriter } from '@milena/bytes';
 
-/** A ustring; undefined as null. */
+/** Writes a Jute ustring; undefined is written as null. */
 export function writeText(writer: ByteWriter, text: string | undefined): void {
   if (text === undefined) return writer.int32(-1);
   writer.int32(Buffer.byteLength(text, 'utf8'));
   writer.utf8(text);
 }
 
-/** A buffer; undefined as null. */
+/** Writes a Jute buffer; undefined is written as null. */
 export function writeBytes(writer: ByteWriter, bytes: Uint8Array | undefined): void {
   if (bytes === undefined) return writer.int32(-1);
   writer.int32(bytes.length);
   writer.bytes(bytes);
 }
 
-/** A vector. */
+/** Writes a Jute vector. */
 export function writeVector<Item>(
   writer: ByteWriter,
   items: readonly Item[],
@@ -24,7 +24,7 @@ export function writeVector<Item>(
   for (const item of items) writeItem(writer, item);
 }
 
-/** A vector of ustrings. */
+/** Writes a Jute vector of ustrings. */
 export function writeTexts(writer: ByteWriter, texts: readonly string[]): void {
   writeVector(writer, texts, writeText);
 }

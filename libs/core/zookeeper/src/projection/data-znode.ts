@@ -3,12 +3,14 @@ import type { LogChange } from '../tree/log-change';
 import type { ZnodeHistory } from '../tree/znode';
 import type { ProjectedZnode } from './projected-znode';
 
-/** Makes the data of a znode when somebody reads it. */
+/** Computes the data of a znode lazily, on each read. */
 export type ZnodeData = () => Buffer | undefined;
 
 const NO_DATA: ZnodeData = () => undefined;
 
-/** A znode kept in memory with its children, for what is few: directories, brokers, the controller. */
+/**
+ * A projected znode held in memory with its children. Used where there are few: parent znodes, brokers, the controller.
+ */
 export class DataZnode implements ProjectedZnode {
   readonly acl = READ_ONLY_ACL;
   readonly #created: LogChange;
@@ -64,20 +66,20 @@ export class DataZnode implements ProjectedZnode {
     return this.#children.get(name);
   }
 
-  /** Adds a child that was not there. */
+  /** Adds a new child. */
   add(name: string, child: ProjectedZnode, { zxid }: LogChange): void {
     this.#children.set(name, child);
     this.#childrenChanged(zxid);
   }
 
-  /** Removes a child; false when there is none of that name. */
+  /** Removes a child. Returns false if it does not exist. */
   remove(name: string, { zxid }: LogChange): boolean {
     if (!this.#children.delete(name)) return false;
     this.#childrenChanged(zxid);
     return true;
   }
 
-  /** Replaces the data. */
+  /** Replaces the data and increments the version. */
   write(data: ZnodeData, change: LogChange): void {
     this.#data = data;
     this.#modified = change;

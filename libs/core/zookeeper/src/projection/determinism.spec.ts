@@ -35,7 +35,7 @@ function contents(znode: ProjectedZnode, path = ''): readonly (readonly [string,
 }
 
 describe('the projection', () => {
-  it('is the same tree and tells the same events on every shim, late or early', () => {
+  it('produces the same tree and events on every shim, regardless of timing', () => {
     const log = new LogWriter();
     const leader = log.leaderChange(101);
     const batch = wide(log);
@@ -51,7 +51,7 @@ describe('the projection', () => {
     expect(created).toHaveLength(1 + 3 + 2 * PARTITIONS);
   });
 
-  it('counts what a walk finds, without walking', () => {
+  it('maintains counts that match a traversal', () => {
     const log = new LogWriter();
     const tree = new ProjectedTree(OPTIONS);
     tree.applyLeaderChange(log.leaderChange(101));
@@ -60,7 +60,7 @@ describe('the projection', () => {
     expect(tree.find('/brokers/topics/wide')?.descendantCount).toBe(1 + 2 * PARTITIONS);
   });
 
-  it('has no partition by another spelling of its number', () => {
+  it('does not find a partition by a non-canonical number', () => {
     const log = new LogWriter();
     const tree = new ProjectedTree(OPTIONS);
     tree.apply(wide(log));

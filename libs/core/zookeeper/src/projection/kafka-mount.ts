@@ -3,10 +3,10 @@ import { READ_ONLY_ACL } from '../protocol/acl';
 import { isZnodePath } from '../tree/znode-path';
 import { isAllowed } from '../writes/access';
 
-/** The value of `zookeeper.kafka.chroot` that mounts Kafka's metadata nowhere. */
+/** The value of `zookeeper.kafka.chroot` that hides Kafka's metadata. */
 const NOT_MOUNTED = 'none';
 const CHROOT_LENGTH_MAX = 1_024;
-/** ZooKeeper's own read-only znode, which no chroot moves. */
+/** ZooKeeper's own read-only config znode, which is independent of the chroot. */
 const ENSEMBLE_CONFIG = '/zookeeper/config';
 
 /** The subtrees that Kafka uses (ZkData.scala), relative to its chroot. */
@@ -37,7 +37,7 @@ export function isKafkaChroot(text: string): boolean {
  * `/config`, is an ancestor of a reserved path: it always exists, and clients may create other children in it.
  */
 export class KafkaMount {
-  /** What precedes Kafka's paths: empty at the root, undefined if the metadata is not mounted. */
+  /** Prefix of Kafka's paths: empty at the root, undefined if the metadata is not mounted. */
   readonly prefix: string | undefined;
   readonly #reserved: readonly string[];
   readonly #children = new Map<string, Set<string>>();
@@ -67,7 +67,7 @@ export class KafkaMount {
     return this.#children.has(path);
   }
 
-  /** The shared parents among a path and its ancestors, the topmost first. */
+  /** Returns the shared parents among a path and its ancestors, from the root down. */
   sharedParentsOn(path: string): readonly string[] {
     const parents = ['/'];
     for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
@@ -83,14 +83,14 @@ export class KafkaMount {
     return [...(this.#children.get(path) ?? [])];
   }
 
-  /** The path in the projection that a path of the tree shows; undefined outside the projection. */
+  /** Maps a client-visible path to its path in the projection. Returns undefined outside the projection. */
   projectedPath(path: string): string | undefined {
     if (isWithin(path, '/zookeeper')) return path;
     if (this.prefix === undefined || !isWithin(path, this.prefix)) return undefined;
     return path.slice(this.prefix.length) || '/';
   }
 
-  /** A znode that a client created at a reserved path, through a shim with another chroot. */
+  /** Returns a reserved path at which a client has created a znode, through a shim with a different chroot. */
   conflictIn(znodes: ZnodesImage): string | undefined {
     return this.#reserved.find((path) => znodes.znode(path) !== undefined);
   }

@@ -10,7 +10,7 @@ import { topicConfigZnode, topicZnode, type ProjectedTopic } from './topic-znode
 const TOPICS = '/brokers/topics';
 const CONFIGS = '/config/topics';
 
-/** What a batch brings: the delta, the image that came of it, and the change that znodes remember. */
+/** One batch of the metadata log: its delta, the resulting image, and the zxid and time to record in znodes. */
 export interface ProjectedChange {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
@@ -18,14 +18,14 @@ export interface ProjectedChange {
 }
 
 /**
- * /brokers/topics and /config/topics: one topic costs a history, its znodes are made when they are read. A batch touches
- * only the topics and partitions that its delta names.
+ * Projects /brokers/topics and /config/topics. Only a `TopicHistory` is stored per topic; znodes are built on each
+ * read. A batch touches only the topics and partitions in its delta.
  */
 export class ProjectedTopics {
   #image: MetadataImage;
   readonly #histories = new Map<string, TopicHistory>();
   #partitionCount = 0;
-  /** Topics created and deleted so far. */
+  /** Number of topic creations and deletions so far. */
   #cversion = 0;
   #pzxid = BEFORE_THE_LOG.zxid;
   #sortedNames: readonly string[] | undefined;
@@ -34,19 +34,19 @@ export class ProjectedTopics {
     this.#image = image;
   }
 
-  /** The directory /brokers/topics. */
+  /** The znode /brokers/topics. */
   readonly topics: ProjectedZnode = this.#directory(
     (projected) => topicZnode(projected),
     () => 2 * this.#histories.size + 2 * this.#partitionCount,
   );
 
-  /** The directory /config/topics. */
+  /** The znode /config/topics. */
   readonly configs: ProjectedZnode = this.#directory(
     (projected) => topicConfigZnode(projected, this.#image),
     () => this.#histories.size,
   );
 
-  /** Takes in a batch. */
+  /** Applies a batch of the metadata log. */
   apply({ delta, image, change }: ProjectedChange, onEvent: OnZnodeEvent | undefined): void {
     this.#image = image;
     for (const [id, name] of delta.deletedTopics) this.#delete(delta, id, name, change, onEvent);
@@ -106,7 +106,7 @@ export class ProjectedTopics {
     onEvent?.({ type: 'NodeDataChanged', path: `${CONFIGS}/${name}` });
   }
 
-  /** Deletes from the leaves up, as a client of ZooKeeper has to. */
+  /** Removes a topic, emitting events from the leaves up, in the order of a real recursive delete. */
   #delete(delta: MetadataDelta, id: Uuid, name: string, change: LogChange, onEvent: OnZnodeEvent | undefined): void {
     this.#histories.delete(name);
     this.#namesChanged(change);

@@ -10,7 +10,7 @@ import { DataZnode, type ZnodeData } from './data-znode';
 import { ProjectedTopics, type ProjectedChange } from './projected-topics';
 import { findZnode, type ProjectedZnode } from './projected-znode';
 
-/** The znodes Kafka makes at its first start, beside those that the image fills. */
+/** Empty znodes that Kafka creates at its first start, in addition to those projected from the image. */
 const EMPTY_DIRECTORIES = [
   '/admin/delete_topics',
   '/brokers/seqid',
@@ -22,13 +22,13 @@ const EMPTY_DIRECTORIES = [
   '/latest_producer_id_block',
   '/log_dir_event_notification',
 ];
-/** Name of the defaults of all brokers. */
+/** Znode name of the cluster-wide default broker config. */
 const DEFAULT_ENTITY = '<default>';
 
-/** What the projection needs to know beside the log. */
+/** Options of `ProjectedTree`. */
 export interface ProjectedTreeOptions {
   readonly clusterId: string;
-  /** Name of the listener that brokers use among themselves, which no client is shown. */
+  /** Name of the inter-broker listener, which is hidden from clients. */
   readonly hiddenListener: string;
 }
 
@@ -39,8 +39,9 @@ export interface LeaderChangeInLog {
 }
 
 /**
- * The metadata image as the znodes that Kafka kept in ZooKeeper. Everything in it follows from the log and the cluster
- * id, so every shim shows the same, a restarted one too: zxids are offsets plus one, versions count changes in the log.
+ * Presents the metadata image as the znodes that Kafka stores in ZooKeeper. The tree is a function of the log and the
+ * cluster id, so it is identical on every shim and across restarts: a zxid is the offset plus one, and versions count
+ * changes in the log.
  */
 export class ProjectedTree implements ZnodeTree {
   #lastZxid = BEFORE_THE_LOG.zxid;
@@ -78,7 +79,7 @@ export class ProjectedTree implements ZnodeTree {
     return this.#brokerIds.childCount;
   }
 
-  /** What each registration of a broker owns. */
+  /** Yields the synthetic session and the ephemeral znode of each broker registration. */
   *ephemerals(): Iterable<{ readonly sessionId: bigint; readonly paths: readonly string[] }> {
     for (const id of this.#brokerIds.childNames()) {
       const owner = this.#brokerIds.child(id)?.history.ephemeralOwner;
@@ -90,7 +91,7 @@ export class ProjectedTree implements ZnodeTree {
     return findZnode(this.#root, path);
   }
 
-  /** Takes in a batch of records. Events come after everything they tell of is there. */
+  /** Applies a batch of records. Each event is emitted after the change that it reports is visible. */
   apply(applied: ProjectedChange, onEvent?: OnZnodeEvent): void {
     const { delta, image, change } = applied;
     this.#image = image;
@@ -106,7 +107,7 @@ export class ProjectedTree implements ZnodeTree {
     this.#lastZxid = change.zxid;
   }
 
-  /** Takes in a change of leader: /controller goes and comes, as when brokers elected among themselves. */
+  /** Applies a quorum leader change: /controller is deleted and re-created, as in a ZooKeeper controller election. */
   applyLeaderChange({ leaderId, change }: LeaderChangeInLog, onEvent?: OnZnodeEvent): void {
     const { epoch, timestampMs } = change;
     const removed = this.#root.remove('controller', change);
@@ -119,7 +120,9 @@ export class ProjectedTree implements ZnodeTree {
     onEvent?.({ type: 'NodeDataChanged', path: '/controller_epoch' });
   }
 
-  /** A broker is shown while it is registered and not fenced; another registration is another znode. */
+  /**
+   * Updates /brokers/ids. A broker is listed while registered and unfenced; a new registration re-creates its znode.
+   */
   #changeBroker(
     before: BrokerRegistration | undefined,
     after: BrokerRegistration | undefined,
@@ -168,7 +171,7 @@ export class ProjectedTree implements ZnodeTree {
     if (parent.remove(name, change)) onEvent?.({ type: 'NodeDeleted', path: `${parentPath}/${name}` });
   }
 
-  /** Puts a znode that is there from the beginning, and the directories above it. */
+  /** Adds an initial znode and its missing ancestors. */
   #place(path: string, znode: ProjectedZnode): void {
     const names = path.slice(1).split('/');
     const last = names.pop() ?? '';

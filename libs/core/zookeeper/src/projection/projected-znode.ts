@@ -1,11 +1,11 @@
 import type { Znode } from '../tree/znode';
 
-/** A znode that shows the metadata log, with those below it. */
+/** A read-only znode derived from the metadata log, with access to its children. */
 export interface ProjectedZnode extends Znode {
   child(name: string): ProjectedZnode | undefined;
 }
 
-/** Walks from a root down a path; undefined when there is nothing, or the text is no path. */
+/** Looks up a path under `root`. Returns undefined if the znode does not exist or the path is invalid. */
 export function findZnode(root: ProjectedZnode, path: string): ProjectedZnode | undefined {
   if (path === '/') return root;
   if (!path.startsWith('/')) return undefined;

@@ -1,21 +1,23 @@
 import type { LogChange } from '../tree/log-change';
 
-/** Data that changes: when it last did, and how often. */
+/** Last modification and data version of a znode. */
 export interface Versioned {
   readonly modified: LogChange;
   readonly version: number;
 }
 
-/** What the log says of one topic beyond its image. A partition costs two references. */
+/**
+ * The change history of a topic, which its znode Stats need and the image lacks. Costs two references per partition.
+ */
 export interface TopicHistory {
   readonly created: LogChange;
-  /** Of /brokers/topics/T: the assignment. */
+  /** Version of /brokers/topics/T, the replica assignment. */
   assignment: Versioned;
-  /** Of /config/topics/T. */
+  /** Version of /config/topics/T. */
   config: Versioned;
   /** zxid that last added partitions. */
   partitionsAdded: number;
-  /** By partition: what created it, and what last changed its state. */
+  /** The change that created each partition. `partitionModified` has the last change of each partition's state. */
   readonly partitionCreated: LogChange[];
   readonly partitionModified: LogChange[];
 }
@@ -33,7 +35,7 @@ export function newTopicHistory(change: LogChange): TopicHistory {
   };
 }
 
-/** One more change; several within one batch count once, as one setData would. */
+/** Increments the version. Several changes within one batch count once, like one setData. */
 export function changed({ modified, version }: Versioned, change: LogChange): Versioned {
   return modified === change ? { modified, version } : { modified: change, version: version + 1 };
 }

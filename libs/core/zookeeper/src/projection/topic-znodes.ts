@@ -8,13 +8,13 @@ import type { ZnodeHistory } from '../tree/znode';
 import type { ProjectedZnode } from './projected-znode';
 import type { TopicHistory, Versioned } from './topic-history';
 
-/** A topic with what the log says of it. */
+/** A topic's image and change history. */
 export interface ProjectedTopic {
   readonly topic: TopicImage;
   readonly history: TopicHistory;
 }
 
-/** /brokers/topics/T: made for one read, as all below it. */
+/** Builds /brokers/topics/T. Like its descendants, the znode is built for a single read. */
 export function topicZnode(projected: ProjectedTopic): ProjectedZnode {
   const { topic, history } = projected;
   const { created, assignment } = history;
@@ -29,7 +29,7 @@ export function topicZnode(projected: ProjectedTopic): ProjectedZnode {
   };
 }
 
-/** /config/topics/T. */
+/** Builds /config/topics/T. */
 export function topicConfigZnode({ topic, history }: ProjectedTopic, image: MetadataImage): ProjectedZnode {
   return leaf(history.created, history.config, () => configBody(image.config({ type: 'TOPIC', name: topic.name })));
 }
@@ -89,7 +89,7 @@ function unchanged(created: LogChange): ZnodeHistory {
   return { created, modified: created, version: 0, cversion: 0, aversion: 0, pzxid: created.zxid, ephemeralOwner: 0n };
 }
 
-/** A znode whose only child came with it. */
+/** History of a znode that was created together with its only child. */
 function parentHistory(created: LogChange): ZnodeHistory {
   return { ...unchanged(created), cversion: 1 };
 }

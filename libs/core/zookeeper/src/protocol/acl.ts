@@ -3,16 +3,16 @@ import type { ByteReader, ByteWriter } from '@milena/bytes';
 import { readText, readVector } from '../jute/jute-reader';
 import { writeText, writeVector } from '../jute/jute-writer';
 
-/** What holds for every projected znode: everybody may read, nobody may write. */
+/** The ACL of every projected znode: read-only for everyone. */
 export const READ_ONLY_ACL: readonly AclEntry[] = [{ permissions: 1, scheme: 'world', id: 'anyone' }];
 
-/** Everybody may do everything. */
+/** ACL that grants all permissions to everyone (ZooKeeper's OPEN_ACL_UNSAFE). */
 export const OPEN_ACL: readonly AclEntry[] = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 
-/** Who makes the znode may do everything; nobody else may do anything. Only for clients that say who they are. */
+/** ACL that grants all permissions to the creator only (ZooKeeper's CREATOR_ALL_ACL). Requires authentication. */
 export const CREATOR_ACL: readonly AclEntry[] = [{ permissions: 31, scheme: 'auth', id: '' }];
 
-/** Reads a list. */
+/** Reads an ACL in Jute encoding. */
 export function readAcl(reader: ByteReader): AclEntry[] {
   return readVector(reader, 12, (entry) => ({
     permissions: entry.int32(),
@@ -21,7 +21,7 @@ export function readAcl(reader: ByteReader): AclEntry[] {
   }));
 }
 
-/** Writes a list. */
+/** Writes an ACL in Jute encoding. */
 export function writeAcl(writer: ByteWriter, acl: readonly AclEntry[]): void {
   writeVector(writer, acl, (_, { permissions, scheme, id }) => {
     writer.int32(permissions);

@@ -1,9 +1,9 @@
-/** Characters of an answer that lists something: who asks with four letters is not held to any bound. */
+/** Maximum characters in a four-letter word listing. No other limit applies to these unauthenticated requests. */
 const LISTED_MAX = 4 * 1024 * 1024;
-/** Lines of such a response: many short lines take longer to produce than few long ones. */
+/** Maximum lines in a four-letter word listing: many short lines take longer to produce than few long ones. */
 const LINES_MAX = 30_000;
 
-/** Lines as one text, up to a bound; the last line says when there are more. */
+/** Joins lines into one response of bounded size. A truncated response ends with `...`. */
 export function boundedLines(lines: Iterable<string>): string {
   let text = '';
   let count = 0;

@@ -52,7 +52,7 @@ export class ConnectionStatistics {
   #maxMs = 0;
   #totalMs = 0;
 
-  /** `establishedMs` is when the connection was accepted, in ms since 1970. */
+  /** `establishedMs` is when the connection was accepted, in ms since the Unix epoch. */
   constructor(private readonly establishedMs: number) {}
 
   record(response: SentResponse): void {
@@ -67,7 +67,10 @@ export class ConnectionStatistics {
     this.#maxMs = Math.max(this.#maxMs, latencyMs);
   }
 
-  /** The fields that follow `sid`, in ZooKeeper's order; empty before the first response. `lresp` is monotonic, as there. */
+  /**
+   * Formats the `cons` fields after `sid` in ZooKeeper's order; empty before the first response. `lresp` is monotonic
+   * time, as in ZooKeeper.
+   */
   text(sessionTimeoutMs: number): string {
     if (this.#last === undefined) return '';
     const { operation, zxid, receivedMs, sentMs } = this.#last;

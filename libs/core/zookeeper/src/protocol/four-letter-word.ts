@@ -1,8 +1,8 @@
-/** All words ZooKeeper knows. */
+/** All four-letter words that ZooKeeper defines. */
 const WORDS: readonly string[] =
   'conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs'.split(' ');
 
-/** The words that are answered. */
+/** A four-letter word that the shim implements. */
 export type AnsweredWord = (typeof ANSWERED)[number];
 
 /** The four-letter words that the shim implements. */
@@ -21,7 +21,10 @@ export const ANSWERED = [
   'wchs',
 ] as const;
 
-/** The word that the first four bytes of a connection are, if they are one; taken for a length they are absurdly large. */
+/**
+ * Parses the first four bytes of a connection as a four-letter word, if they are one. Read as a packet length, a word
+ * is far too large to be valid.
+ */
 export function fourLetterWord(firstBytes: Buffer): string | undefined {
   const word = firstBytes.toString('latin1', 0, 4);
   return WORDS.includes(word) ? word : undefined;
@@ -35,10 +38,10 @@ export function whitelistedWords(whitelist: readonly string[]): readonly Answere
   return ANSWERED.filter((word) => whitelist.includes('*') || ['srvr', 'isro', ...whitelist].includes(word));
 }
 
-/** What ZooKeeper says to a word it was not told to answer. */
+/** Returns ZooKeeper's response to a four-letter word that is not whitelisted. */
 export function notWhitelisted(word: string): string {
   return `${word} is not executed because it is not in the whitelist.\n`;
 }
 
-/** What ZooKeeper says while it has no quorum. */
+/** ZooKeeper's response to a four-letter word while the server has no quorum. */
 export const NOT_SERVING = 'This ZooKeeper instance is not currently serving requests\n';

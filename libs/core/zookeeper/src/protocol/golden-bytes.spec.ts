@@ -8,7 +8,7 @@ import { readRequest, readRequestHeader } from './request-reader';
 import { encodeWatchEvent } from './watch-event';
 import type { ZnodeStat } from './znode-stat';
 
-/** Spaces are for the reader: each group is one field, in the order of zookeeper.jute. */
+/** Parses hex. Spaces separate the fields, in the order of zookeeper.jute. */
 const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(/\s/g, ''), 'hex');
 const STAT: ZnodeStat = {
   czxid: 1,
@@ -33,7 +33,7 @@ function request(hex: string) {
   return { xid: header.xid, request: operation === undefined ? undefined : readRequest(operation, reader) };
 }
 
-describe('the bytes of ZooKeeper 3.8', () => {
+describe('the wire format of ZooKeeper 3.8', () => {
   it('ConnectRequest, with and without the read-only flag', () => {
     const hex = `00000000 0000000000000010 00001770 03000000000000ff 00000010 ${'ab'.repeat(16)}`;
     const read = readConnectRequest(bytes(hex));
@@ -115,7 +115,7 @@ describe('the bytes of ZooKeeper 3.8', () => {
     expect(request(hex).request).toMatchObject(expected);
   });
 
-  it.each([20, -10, 108, 0, 12345])('operation %i is not one that clients may ask for', (id) => {
+  it.each([20, -10, 108, 0, 12345])('opcode %i is not a client operation', (id) => {
     expect(operationOf(id)).toBeUndefined();
   });
 

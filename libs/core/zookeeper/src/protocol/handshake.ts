@@ -2,33 +2,33 @@ import { ByteWriter, ByteReader } from '@milena/bytes';
 import { readOptionalBytes } from '../jute/jute-reader';
 import { writeBytes } from '../jute/jute-writer';
 
-/** Bytes of a session's password. */
+/** Length of a session password in bytes. */
 export const PASSWORD_BYTES = 16;
 
-/** The first packet of a connection. */
+/** The first packet of a connection, which opens or resumes a session. */
 export interface ConnectRequest {
   readonly protocolVersion: number;
-  /** The newest zxid the client has seen anywhere. */
+  /** Highest zxid that the client has seen from any server. */
   readonly lastZxidSeen: bigint;
-  /** Session timeout asked for. */
+  /** Requested session timeout. */
   readonly timeoutMs: number;
-  /** 0n asks for a new session. */
+  /** Id of the session to resume, or 0n for a new session. */
   readonly sessionId: bigint;
   readonly password: Buffer;
-  /** Whether a server without a quorum will do; undefined when the client does not know of such servers. */
+  /** Whether the client accepts a read-only server without a quorum. Undefined for clients that predate the flag. */
   readonly readOnly?: boolean;
 }
 
-/** What a client is told of its session. */
+/** The server's response to a ConnectRequest: session id, password and negotiated timeout. */
 export interface ConnectResponse {
   readonly timeoutMs: number;
   readonly sessionId: bigint;
   readonly password: Uint8Array;
-  /** Sent only to a client that said whether it would take a read-only server. */
+  /** Whether the server is read-only. Sent only if the request had the `readOnly` flag. */
   readonly readOnly?: boolean;
 }
 
-/** The answer that means "session expired": clients go by the timeout of 0. */
+/** The ConnectResponse for an expired session. Clients recognize it by the timeout of 0. */
 export const EXPIRED: ConnectResponse = { timeoutMs: 0, sessionId: 0n, password: new Uint8Array(PASSWORD_BYTES) };
 
 /** Reads a ConnectRequest of 44 bytes or, with the read-only flag, 45. Throws MalformedInput. */

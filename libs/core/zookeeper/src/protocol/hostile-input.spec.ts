@@ -6,7 +6,7 @@ import { readRequest } from './request-reader';
 
 const operations = Object.keys(OPERATION_IDS) as Operation[];
 
-/** Reads, and lets only the one expected failure pass. */
+/** Runs a parser and ignores only MalformedInput. */
 function readOrRefuse(read: () => unknown): void {
   try {
     read();
@@ -15,8 +15,8 @@ function readOrRefuse(read: () => unknown): void {
   }
 }
 
-describe('bytes that are no request', () => {
-  it('are refused as malformed, whatever they are', () => {
+describe('invalid request bytes', () => {
+  it('never cause any error other than MalformedInput', () => {
     fc.assert(
       fc.property(fc.constantFrom(...operations), fc.uint8Array({ maxLength: 64 }), (operation, bytes) => {
         readOrRefuse(() => readRequest(operation, new ByteReader(Buffer.from(bytes))));
@@ -26,14 +26,14 @@ describe('bytes that are no request', () => {
     );
   });
 
-  it('do not get memory for lengths they only claim', () => {
+  it('cause no allocation for a length that is only declared', () => {
     const lying = Buffer.from('0000000000000000' + '7fffffff' + '00'.repeat(16), 'hex');
     expect(() => readRequest('setWatches', new ByteReader(lying))).toThrow(MalformedInput);
     expect(() => readRequest('getData', new ByteReader(Buffer.from('7fffffff2f', 'hex')))).toThrow(MalformedInput);
     expect(() => readRequest('getData', new ByteReader(Buffer.from('fffffffe2f', 'hex')))).toThrow(MalformedInput);
   });
 
-  it('every number of an operation is one of the table or none', () => {
+  it('every opcode maps to an operation of the table or to none', () => {
     for (let id = -300; id < 300; id += 1) {
       const operation = operationOf(id);
       if (operation !== undefined) expect(OPERATION_IDS[operation]).toBe(id);

@@ -1,4 +1,4 @@
-/** Numbers of the operations a client may ask for (ZooDefs.OpCode), under the names used in code, logs and metrics. */
+/** Opcodes of the client operations (ZooDefs.OpCode), by the names used in code, logs and metrics. */
 export const OPERATION_IDS = {
   create: 1,
   delete: 2,
@@ -39,8 +39,8 @@ const OPERATIONS = new Map<number, Operation>(
 );
 
 /**
- * The operation of a number. Undefined for numbers nobody knows and for those that only servers use among themselves
- * (createSession, deleteContainer): a client that sends one is answered Unimplemented (CVE-2026-79993).
+ * Returns the operation for an opcode. Undefined for unknown and server-internal opcodes (createSession,
+ * deleteContainer); a client that sends one gets Unimplemented (CVE-2026-79993).
  */
 export function operationOf(id: number): Operation | undefined {
   return OPERATIONS.get(id);

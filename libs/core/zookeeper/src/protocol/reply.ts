@@ -7,7 +7,7 @@ import { OPERATION_IDS } from './operation';
 import { ZOOKEEPER_ERRORS, type ZookeeperError } from './zookeeper-error';
 import { writeStat, type ZnodeStat } from './znode-stat';
 
-/** Who a connection speaks for, as whoAmI tells. */
+/** An identity of a connection, as returned by whoAmI. */
 export interface ClientIdentity {
   readonly scheme: string;
   readonly user: string;
@@ -23,7 +23,7 @@ export type StepResult =
   | { readonly step: 'getChildren'; readonly children: readonly string[] }
   | { readonly step: 'error'; readonly error: ZookeeperError | 'none' };
 
-/** What follows the header of a reply without an error. */
+/** The body of a successful reply. */
 export type ReplyBody =
   | { readonly kind: 'nothing' }
   | { readonly kind: 'path'; readonly path: string }
@@ -37,7 +37,7 @@ export type ReplyBody =
   | { readonly kind: 'identities'; readonly identities: readonly ClientIdentity[] }
   | { readonly kind: 'results'; readonly results: readonly StepResult[] };
 
-/** How a request is answered: a body, or an error, which has none. */
+/** The reply to a request: either a body or an error. */
 export type Reply = ReplyBody | { readonly kind: 'error'; readonly error: ZookeeperError };
 
 /** Encodes a reply: int xid, long zxid, int error, then the body when there is no error. */
@@ -87,7 +87,9 @@ function writeBody(writer: ByteWriter, body: ReplyBody): void {
   }
 }
 
-/** Each result behind {int type, bool done, int error}; a header that says done ends them. */
+/**
+ * Writes the results of a multi, each after a header {int type, bool done, int error}. A header with `done` ends them.
+ */
 function writeResults(writer: ByteWriter, results: readonly StepResult[]): void {
   for (const result of results) {
     const error = result.step === 'error' ? errorNumber(result.error) : 0;

@@ -15,20 +15,20 @@ import type {
   ZookeeperRequest,
 } from './request';
 
-/** What precedes every request after the handshake. */
+/** Header of every request after the handshake. */
 export interface RequestHeader {
-  /** The client's number of the request, which the reply repeats. Negative ones are special: -2 ping, -4 auth, -8 setWatches. */
+  /** Request id chosen by the client and echoed in the reply. Reserved values: -2 ping, -4 auth, -8 setWatches. */
   readonly xid: number;
-  /** Number of the operation, known or not. */
+  /** Opcode, which may be unknown. */
   readonly operationId: number;
 }
 
-/** Reads the header. Throws MalformedInput when the packet is too short for one, which leaves nobody to answer. */
+/** Reads a request header. Throws MalformedInput if the packet is too short; without an xid, no reply is possible. */
 export function readRequestHeader(reader: ByteReader): RequestHeader {
   return { xid: reader.int32(), operationId: reader.int32() };
 }
 
-/** Reads the body of a request. Throws MalformedInput when it is not one. */
+/** Reads the body of a request. Throws MalformedInput if it is malformed. */
 export function readRequest(operation: Operation, reader: ByteReader): ZookeeperRequest {
   switch (operation) {
     case 'exists':
@@ -120,7 +120,7 @@ function readSelectWatches(operation: SelectWatchesRequest['operation'], reader:
   const path = readText(reader);
   const type = reader.int32();
   const selection = (['children', 'data', 'any', 'persistent', 'recursive'] as const)[type - 1];
-  if (selection === undefined) throw new MalformedInput(`watch type ${type}`);
+  if (selection === undefined) throw new MalformedInput(`unknown watch type ${type}`);
   return { operation, path, selection };
 }
 
@@ -128,13 +128,13 @@ function readWatchMode(reader: ByteReader): AddWatchRequest['mode'] {
   const mode = reader.int32();
   if (mode === 0) return 'persistent';
   if (mode === 1) return 'persistentRecursive';
-  throw new MalformedInput(`watch mode ${mode}`);
+  throw new MalformedInput(`unknown watch mode ${mode}`);
 }
 
 function readMulti(reader: ByteReader): MultiRequest {
   const steps = readSteps(reader, (operation) => {
     if (isStep(operation)) return readStep(operation, reader);
-    throw new MalformedInput(`${operation ?? 'unknown operation'} in a multi`);
+    throw new MalformedInput(`${operation ?? 'unknown operation'} is not allowed in a multi`);
   });
   return { operation: 'multi', steps };
 }
@@ -142,12 +142,12 @@ function readMulti(reader: ByteReader): MultiRequest {
 function readMultiRead(reader: ByteReader): MultiReadRequest {
   const reads = readSteps(reader, (operation) => {
     if (operation === 'getData' || operation === 'getChildren') return readWatchable(operation, reader);
-    throw new MalformedInput(`${operation ?? 'unknown operation'} in a multiRead`);
+    throw new MalformedInput(`${operation ?? 'unknown operation'} is not allowed in a multiRead`);
   });
   return { operation: 'multiRead', reads };
 }
 
-/** Repeats {int type, bool done, int error} and a request until a header says done. */
+/** Reads pairs of a header {int type, bool done, int error} and a request, until a header has `done` set. */
 function readSteps<Step>(reader: ByteReader, readOne: (operation: Operation | undefined) => Step): Step[] {
   const steps: Step[] = [];
   for (;;) {

@@ -1,7 +1,7 @@
 import type { AclEntry } from '@milena/metadata';
 import type { Operation } from './operation';
 
-/** A read that may leave a watch behind. */
+/** A read request that can set a one-time watch. */
 export interface WatchableRead {
   readonly operation: 'exists' | 'getData' | 'getChildren' | 'getChildren2';
   readonly path: string;
@@ -10,29 +10,29 @@ export interface WatchableRead {
 
 type Each<Names extends string, Fields> = { [Name in Names]: { readonly operation: Name } & Fields }[Names];
 
-/** Something about one path, without more. */
+/** A request whose only argument is a path. */
 export type PathRequest = Each<'getAcl' | 'sync' | 'getEphemerals' | 'getAllChildrenNumber', { readonly path: string }>;
 
-/** Something about the session or the ensemble; what a reconfig asks for is not read. */
+/** A request without arguments. The body of a reconfig is not parsed. */
 export type BareRequest = Each<'ping' | 'closeSession' | 'whoAmI' | 'reconfig', unknown>;
 
 /** Adds an identity to the connection. */
 export interface AuthRequest {
   readonly operation: 'auth';
   readonly scheme: string;
-  /** Of scheme digest: `user:password` in clear. */
+  /** Credentials. For the digest scheme: `user:password` in cleartext. */
   readonly credentials: Buffer;
 }
 
-/** A step of a login by SASL. */
+/** One step of SASL authentication. */
 export interface SaslRequest {
   readonly operation: 'sasl';
   readonly token: Buffer;
 }
 
-/** The watches of a former connection, to be set again, and since when they may have missed something. */
+/** The watches to restore after a reconnect, and the zxid after which they may have missed changes. */
 export interface SetWatchesFields {
-  /** The newest zxid the client has seen. */
+  /** Highest zxid that the client has seen. */
   readonly relativeZxid: bigint;
   readonly data: readonly string[];
   readonly exist: readonly string[];
@@ -41,34 +41,37 @@ export interface SetWatchesFields {
   readonly persistentRecursive: readonly string[];
 }
 
-/** A request to set watches again, in the form with persistent watches or the older one without. */
+/** A request to restore watches. Only setWatches2 includes persistent watches. */
 export type SetWatchesRequest = Each<'setWatches' | 'setWatches2', SetWatchesFields>;
 
-/** Which watches of a path are meant. */
+/** The watch type that a checkWatches or removeWatches request selects. */
 export type WatchSelection = 'children' | 'data' | 'any' | 'persistent' | 'recursive';
 
-/** Asks for or removes watches of this connection. */
+/** A request that checks for or removes watches of this connection. */
 export type SelectWatchesRequest = Each<
   'checkWatches' | 'removeWatches',
   { readonly path: string; readonly selection: WatchSelection }
 >;
 
-/** Sets a watch that stays until it is removed (ZooKeeper 3.6). */
+/** A request for a persistent watch, which lasts until it is removed (ZooKeeper 3.6). */
 export interface AddWatchRequest {
   readonly operation: 'addWatch';
   readonly path: string;
   readonly mode: 'persistent' | 'persistentRecursive';
 }
 
-/** Makes a znode. */
+/** A request that creates a znode. */
 export interface CreateRequest {
   readonly operation: 'create' | 'create2' | 'createContainer' | 'createTtl';
   readonly path: string;
   readonly data: Buffer | undefined;
   readonly acl: readonly AclEntry[];
-  /** 0 persistent, 1 ephemeral, 2 and 3 the same sequential, 4 container, 5 and 6 with a time to live. */
+  /**
+   * Create mode: 0 persistent, 1 ephemeral, 2 persistent sequential, 3 ephemeral sequential, 4 container, 5 TTL, 6
+   * sequential TTL.
+   */
   readonly flags: number;
-  /** How long it lives without change, for `createTtl`. */
+  /** For `createTtl`: how long the znode may stay unmodified before it expires. */
   readonly ttlMs?: number;
 }
 
@@ -77,7 +80,7 @@ export type VersionedRequest = Each<
   'delete' | 'check',
   {
     readonly path: string;
-    /** -1 stands for any. */
+    /** Expected version; -1 matches any. */
     readonly version: number;
   }
 >;
@@ -98,16 +101,16 @@ export interface SetAclRequest {
   readonly version: number;
 }
 
-/** What may stand in a multi. */
+/** An operation that is allowed in a multi. */
 export type TransactionStep = CreateRequest | VersionedRequest | SetDataRequest;
 
-/** Several steps, all or none. */
+/** A request that applies several operations atomically. */
 export interface MultiRequest {
   readonly operation: 'multi';
   readonly steps: readonly TransactionStep[];
 }
 
-/** Several reads at one zxid. */
+/** A request for several reads, all served at the same zxid. */
 export interface MultiReadRequest {
   readonly operation: 'multiRead';
   readonly reads: readonly WatchableRead[];
@@ -128,5 +131,5 @@ export type ZookeeperRequest =
   | MultiRequest
   | MultiReadRequest;
 
-/** The requests of one or several operations. */
+/** The request type of the given operations. */
 export type RequestOf<Name extends Operation> = Extract<ZookeeperRequest, { readonly operation: Name }>;

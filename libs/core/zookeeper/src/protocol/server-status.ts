@@ -3,13 +3,13 @@ import type { ConnectionStatistics } from './connection-statistics';
 
 /** One client, as `stat` and `cons` list it. */
 export interface ClientStatus {
-  /** `host:port`. */
+  /** Remote address, as `host:port`. */
   readonly address: string;
   readonly queued: number;
   readonly received: number;
   readonly sent: number;
   readonly statistics: ConnectionStatistics;
-  /** Undefined until hands are shaken. */
+  /** The client's session. Undefined until the handshake completes. */
   readonly session: { readonly id: bigint; readonly timeoutMs: number } | undefined;
 }
 
@@ -18,9 +18,9 @@ export type ServerRole =
   | { readonly mode: 'leader'; readonly syncedFollowers: number }
   | { readonly mode: 'follower' | 'observer' | 'standalone' | 'read-only' };
 
-/** What the four-letter words tell of a server. */
+/** Server statistics reported by the four-letter words. */
 export interface ServerStatus {
-  /** As in `3.8.4-<revision>, built on <date>`; tools take the numbers in front. */
+  /** Version in the form `3.8.4-<revision>, built on <date>`. Tools parse the leading numbers. */
   readonly version: string;
   readonly role: ServerRole;
   readonly latencyMs: { readonly min: number; readonly avg: number; readonly max: number };
@@ -34,12 +34,12 @@ export interface ServerStatus {
   readonly watchCount: number;
 }
 
-/** The answer to `srvr`. */
+/** Formats the response to `srvr`. */
 export function srvrText(status: ServerStatus): string {
   return `${headerText(status)}${countersText(status)}`;
 }
 
-/** The answer to `stat`: the same with the clients. */
+/** Formats the response to `stat`: that of `srvr` plus the client list. */
 export function statText(status: ServerStatus): string {
   const clients = status.clients.map(
     ({ address, queued, received, sent }) => ` /${address}[1](queued=${queued},recved=${received},sent=${sent})\n`,
@@ -47,7 +47,7 @@ export function statText(status: ServerStatus): string {
   return `${headerText(status)}Clients:\n${clients.join('')}\n${countersText(status)}`;
 }
 
-/** The answer to `cons`: the clients and their sessions. */
+/** Formats the response to `cons`: the clients and their sessions. */
 export function consText({ clients }: Pick<ServerStatus, 'clients'>): string {
   const lines = clients.map(({ address, queued, received, sent, session, statistics }) => {
     const sessionFields =
@@ -57,7 +57,7 @@ export function consText({ clients }: Pick<ServerStatus, 'clients'>): string {
   return `${lines.join('')}\n`;
 }
 
-/** The answer to `mntr`: one `zk_name<tab>value` a line. */
+/** Formats the response to `mntr`: one `zk_name<tab>value` per line. */
 export function mntrText(status: ServerStatus): string {
   const { latencyMs, role } = status;
   const values: readonly (readonly [name: string, value: string | number])[] = [
@@ -78,7 +78,7 @@ export function mntrText(status: ServerStatus): string {
   return values.map(([name, value]) => `zk_${name}\t${value}\n`).join('');
 }
 
-/** `name=value` lines, as `conf` and, behind a headline, `envi` answer. */
+/** Formats `name=value` lines, for the responses to `conf` and `envi`. */
 export function settingsText(settings: Readonly<Record<string, string | number>>): string {
   return Object.entries(settings)
     .map(([name, value]) => `${name}=${value}\n`)

@@ -1,13 +1,13 @@
 import { sessionIdText } from '../sessions/session-id';
 import { boundedLines } from './bounded-lines';
 
-/** Sessions and what they own, under the ids that clients know. */
+/** Sessions and their ephemeral znodes, with client-visible session ids. */
 export interface ListedSessions {
   readonly sessions: readonly { readonly sessionId: bigint; readonly timeoutMs: number }[];
   readonly ephemerals: readonly { readonly sessionId: bigint; readonly paths: readonly string[] }[];
 }
 
-/** The answer to `dump`, as a server gives it that does not lead. */
+/** Formats the response to `dump` as a ZooKeeper follower does. */
 export function dumpText(listed: ListedSessions): string {
   return boundedLines(dumpLines(listed));
 }

@@ -1,7 +1,7 @@
 import { ByteWriter } from '@milena/bytes';
 import { writeText } from '../jute/jute-writer';
 
-/** What a watch tells, with ZooKeeper's numbers. */
+/** Watch event types with their ZooKeeper wire ids. */
 export const WATCH_EVENT_IDS = {
   NodeCreated: 1,
   NodeDeleted: 2,
@@ -12,7 +12,7 @@ export const WATCH_EVENT_IDS = {
 /** Kind of a watch event. */
 export type WatchEventType = keyof typeof WATCH_EVENT_IDS;
 
-/** One event for one client. */
+/** A watch notification for one client. */
 export interface WatchEvent {
   readonly type: WatchEventType;
   readonly path: string;
@@ -22,8 +22,8 @@ const NOTIFICATION_XID = -1;
 const SYNC_CONNECTED = 3;
 
 /**
- * Encodes an event. Its header carries zxid -1, as ZooKeeper's did before 3.9: the client's newest zxid then moves with
- * replies only, so a connection that breaks between two events of one zxid loses neither.
+ * Encodes a watch event. The header has zxid -1, as in ZooKeeper before 3.9, so only replies advance the client's last
+ * zxid. A connection that breaks between two events of one zxid then loses neither.
  */
 export function encodeWatchEvent({ type, path }: WatchEvent): Buffer {
   const writer = new ByteWriter(32 + path.length);

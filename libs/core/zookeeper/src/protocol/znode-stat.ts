@@ -1,26 +1,26 @@
 import type { ByteWriter } from '@milena/bytes';
 
-/** What ZooKeeper tells of a znode beside its data: 68 bytes on the wire. zxids are log offsets plus one. */
+/** ZooKeeper's Stat, the metadata of a znode: 68 bytes on the wire. A zxid is a log offset plus one. */
 export interface ZnodeStat {
-  /** zxid that created it. */
+  /** zxid that created the znode. */
   readonly czxid: number;
-  /** zxid that last changed its data. */
+  /** zxid that last changed the znode's data. */
   readonly mzxid: number;
-  /** When it was created, ms since 1970. */
+  /** Creation time, in ms since the Unix epoch. */
   readonly ctimeMs: number;
-  /** When its data last changed. */
+  /** Time of the last data change, in ms since the Unix epoch. */
   readonly mtimeMs: number;
-  /** Changes of its data. */
+  /** Number of changes to the znode's data. */
   readonly version: number;
-  /** Children created and deleted. */
+  /** Number of child creations and deletions. */
   readonly cversion: number;
-  /** Changes of its access control list. */
+  /** Number of changes to the znode's ACL. */
   readonly aversion: number;
-  /** Session that owns it; 0n unless it is ephemeral. */
+  /** Id of the session that owns an ephemeral znode; otherwise 0n. */
   readonly ephemeralOwner: bigint;
   readonly dataLength: number;
   readonly numChildren: number;
-  /** zxid that last created or deleted a child; its own czxid before that. */
+  /** zxid that last created or deleted a child; initially the znode's czxid. */
   readonly pzxid: number;
 }
 

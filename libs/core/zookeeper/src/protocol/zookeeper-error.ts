@@ -1,4 +1,4 @@
-/** The errors a request can be answered with, under the names of ZooKeeper's KeeperException.Code. */
+/** ZooKeeper error codes, named after KeeperException.Code. */
 export const ZOOKEEPER_ERRORS = {
   SystemError: -1,
   RuntimeInconsistency: -2,
@@ -24,14 +24,14 @@ export const ZOOKEEPER_ERRORS = {
   ThrottledOp: -127,
 } as const;
 
-/** Name of an error. */
+/** Name of a ZooKeeper error code. */
 export type ZookeeperError = keyof typeof ZOOKEEPER_ERRORS;
 
 const ERRORS = new Map<number, ZookeeperError>(
   Object.entries(ZOOKEEPER_ERRORS).map(([name, number]) => [number, name as ZookeeperError]),
 );
 
-/** The error of a number; one that is not in the table is the server's own affair. */
+/** Returns the name of an error code. Unknown codes map to SystemError. */
 export function errorOf(number: number): ZookeeperError {
   return ERRORS.get(number) ?? 'SystemError';
 }

@@ -8,14 +8,14 @@ const actions = fc.oneof(
   fc.record({ do: fc.constant('wait' as const), ms: fc.nat(700) }),
 );
 
-/** The session with another attachment, or its first one. */
+/** Creates the session, or moves it to its next attachment. */
 function attached(znodes: ZnodesImage, sessionId: number, timeoutMs: number): ZnodesImage {
   const attachment = (znodes.session(sessionId)?.attachment ?? 0) + 1;
   return znodes.withSession(sessionId, { type: 'ZookeeperSessionRecord', timeoutMs, attachment });
 }
 
-describe('leases of sessions', () => {
-  it('end with the timeout after the last sign of life of whoever carries the session, and at most a step later', () => {
+describe('session leases', () => {
+  it("expire one timeout after the current connection's last renewal, and at most one step later", () => {
     fc.assert(
       fc.property(fc.array(actions, { maxLength: 60 }), fc.nat(10_000), (script, startMs) => {
         const leases = new SessionLeases();
@@ -61,7 +61,7 @@ describe('leases of sessions', () => {
     expect(leases.silent(znodes, 1_600, 1)).toHaveLength(1);
   });
 
-  it('are given in portions, and again while the session is there', () => {
+  it('expire in batches, and are reported again while the session exists', () => {
     let znodes = noZnodes;
     for (let id = 0; id < 5; id++) znodes = attached(znodes, id, 1_000);
     const leases = new SessionLeases();

@@ -1,33 +1,33 @@
 import type { ZnodesImage, ZookeeperSession } from '@milena/metadata';
 import type { AttachedSession, RenewedSession } from '../writes/write-requests';
 
-/** How long the life of a session without a sign of life may exceed its timeout: looks are that far apart. */
+/** Interval between expiry checks, and therefore the most by which a session can outlive its timeout. */
 export const LEASE_STEP_MS = 100;
 
 interface Lease {
   deadlineMs: number;
-  /** The look at which the deadline is held against the time. */
+  /** The expiry check at which the deadline is next examined, in units of `LEASE_STEP_MS`. */
   step: number;
 }
 
 /**
- * How long the sessions of ZooKeeper clients live without a further sign of life, as the active controller knows it. A plain
- * value holder without a clock; every call brings the time. Signs of life only move deadlines: a session is looked at when the
- * deadline it had is over, once per timeout, however often it is renewed and however many there are.
+ * The active controller's expiry deadlines for ZooKeeper client sessions. It has no clock: callers pass the time. A
+ * renewal only moves the deadline, and a session is examined when its earlier deadline passes, so the cost is one check
+ * per session per timeout, however often it is renewed.
  */
 export class SessionLeases {
   readonly #leases = new Map<number, Lease>();
-  /** Ids of the sessions to be looked at, by step; an id that was filed anew since counts where its lease says. */
+  /** Session ids to check, by step. An entry is stale, and ignored, if the session's lease names a different step. */
   readonly #steps = new Map<number, number[]>();
-  /** Everything before it was looked at. */
+  /** The first step that has not been checked yet. */
   #nextStep = 0;
 
-  /** When somebody may have been silent for too long; undefined while there is nobody. */
+  /** Time of the next expiry check; undefined if there are no sessions. */
   get nextLookMs(): number | undefined {
     return this.#leases.size === 0 ? undefined : this.#nextStep * LEASE_STEP_MS;
   }
 
-  /** Gives every session a full timeout: a controller that becomes active has heard from nobody. */
+  /** Gives every session a full timeout, because a newly active controller has received no heartbeats yet. */
   restart(znodes: ZnodesImage, nowMs: number): void {
     this.#leases.clear();
     this.#steps.clear();
@@ -35,7 +35,7 @@ export class SessionLeases {
     for (const session of znodes.sessions()) this.extend(session, nowMs);
   }
 
-  /** Gives a session a full timeout from now on: it began, another connection took it up, or its client is alive. */
+  /** Restarts a session's timeout from `nowMs`, when it is created, resumed on another connection or renewed. */
   extend({ id, timeoutMs }: Pick<ZookeeperSession, 'id' | 'timeoutMs'>, nowMs: number): void {
     const deadlineMs = nowMs + timeoutMs;
     const lease = this.#leases.get(id);
@@ -58,7 +58,7 @@ export class SessionLeases {
     return lost;
   }
 
-  /** Up to `countMax` sessions whose time is over. They are given again until the image no longer has them. */
+  /** Returns up to `countMax` expired sessions. A session is returned again until it is removed from the image. */
   silent(znodes: ZnodesImage, nowMs: number, countMax: number): readonly AttachedSession[] {
     const silent: AttachedSession[] = [];
     for (; this.#nextStep * LEASE_STEP_MS <= nowMs; this.#nextStep++) {
@@ -73,7 +73,7 @@ export class SessionLeases {
     return silent;
   }
 
-  /** The session if its time is over. */
+  /** Checks one session and schedules its next check. Returns the session if it has expired. */
   #look(id: number, znodes: ZnodesImage, nowMs: number): ZookeeperSession | undefined {
     const lease = this.#leases.get(id);
     if (lease?.step !== this.#nextStep) return undefined;
@@ -92,7 +92,7 @@ export class SessionLeases {
   }
 }
 
-/** The first look at or after a time. */
+/** Returns the first check step at or after the given time. */
 function stepAt(timeMs: number): number {
   return Math.ceil(timeMs / LEASE_STEP_MS);
 }

@@ -1,28 +1,30 @@
 import type { ClientIdentity } from '../protocol/reply';
 import type { AttachedSession } from '../writes/write-requests';
 
-/** Bounds on session timeouts, ms. */
+/** Minimum and maximum session timeout, in milliseconds. */
 export interface SessionTimeouts {
   readonly minMs: number;
   readonly maxMs: number;
 }
 
-/** A client's session while one connection carries it. */
+/** A client session, as seen by the connection that it is attached to. */
 export interface Session {
   readonly id: bigint;
-  /** Negotiated: the client must be heard from at least this often. */
+  /** Negotiated session timeout. The client must send a packet at least this often. */
   readonly timeoutMs: number;
-  /** As the log has it; undefined for one that only this server knows: it reads, and ends with its connection. */
+  /**
+   * The session in the metadata log. Undefined for a local session, which is read-only and ends with its connection.
+   */
   readonly attached: AttachedSession | undefined;
-  /** When its connection asked for it, on the monotonic clock: it lives for `timeoutMs` from then, whatever happens. */
+  /** Monotonic time of the connect request. The session is guaranteed to live for `timeoutMs` from then. */
   readonly askedMs: number;
-  /** Whether the client was told that this server may be without a quorum. */
+  /** Whether the handshake reported to the client that this server is read-only. */
   readonly isReadOnly: boolean;
-  /** Who the connection speaks for; the first one is its address. */
+  /** Identities of the connection. The first is its IP address. */
   readonly identities: readonly ClientIdentity[];
 }
 
-/** The timeout asked for, brought within bounds. */
+/** Clamps the requested session timeout to the configured bounds. */
 export function negotiatedTimeoutMs(askedMs: number, { minMs, maxMs }: SessionTimeouts): number {
   return Math.min(maxMs, Math.max(minMs, askedMs));
 }

@@ -12,27 +12,27 @@ import type { WatchEvent } from '../protocol/watch-event';
 import type { ZnodeStat } from '../protocol/znode-stat';
 import { errorOf } from '../protocol/zookeeper-error';
 
-/** The client's codec in the words of specs, which send any body with any operation. */
+/** Client-side codec helpers for specs, which can combine any body with any operation. */
 
 /** Writes the body of a request. */
 export type WriteBody = (writer: ByteWriter) => void;
 
-/** The first packet; without `readOnly` it is 44 bytes long. */
+/** Encodes a ConnectRequest. Without `readOnly` it is 44 bytes long. */
 export function connectPacket(options: Partial<ConnectRequest>): Buffer {
   const unset = { protocolVersion: 0, lastZxidSeen: 0n, timeoutMs: 6000, sessionId: 0n };
   return encodeConnectRequest({ ...unset, password: Buffer.alloc(PASSWORD_BYTES), ...options });
 }
 
-/** What a server answered to the first packet. */
+/** A parsed ConnectResponse, with the password as a Buffer. */
 export type ConnectAnswer = ConnectResponse & { readonly password: Buffer };
 
-/** Reads the answer to the first packet. */
+/** Parses a ConnectResponse. */
 export function readConnectAnswer(packet: Buffer): ConnectAnswer {
   const answer = readConnectResponse(packet);
   return { ...answer, password: Buffer.from(answer.password) };
 }
 
-/** A request with a known or an arbitrary operation. */
+/** Encodes a request with a named operation or an arbitrary opcode. */
 export function requestPacket(xid: number, operation: Operation | number, body?: WriteBody): Buffer {
   const writer = new ByteWriter();
   writer.int32(xid);
@@ -77,7 +77,7 @@ export type ServerPacket =
   | { readonly kind: 'event'; readonly event: WatchEvent }
   | (ReplyHeader & { readonly kind: 'reply'; readonly body: ByteReader });
 
-/** Takes a packet from a server apart. */
+/** Parses a server packet into a watch event or a reply. */
 export function readServerPacket(packet: Buffer): ServerPacket {
   const reader = new ByteReader(packet);
   const header = readReplyHeader(reader);
@@ -85,17 +85,17 @@ export function readServerPacket(packet: Buffer): ServerPacket {
   return { kind: 'reply', ...header, body: reader };
 }
 
-/** Data and Stat, as getData answers. */
+/** Reads the body of a getData response. */
 export function readData(reader: ByteReader): { readonly data: Buffer | undefined; readonly stat: ZnodeStat } {
   return { data: readOptionalBytes(reader), stat: readStat(reader) };
 }
 
-/** The path that was made, as create answers. */
+/** Reads the created path from a create response. */
 export function readPath(reader: ByteReader): string {
   return readText(reader);
 }
 
-/** Names, as getChildren answers. */
+/** Reads the child names from a getChildren response. */
 export function readChildren(reader: ByteReader): readonly string[] {
   return readTexts(reader);
 }

@@ -10,17 +10,17 @@ import { ScriptedServer } from './scripted-server';
 type Words = readonly string[];
 
 /**
- * A client's session, and a server that answers what it is told. At most 3 requests are in flight and 6 unanswered, of at most
- * 100 bytes each; the timeout is 6000 ms, 9000 ms for a connection. Lines with `->` are what the client sends.
+ * Runs transcripts of a client session against a scripted server. Limits: 3 requests in flight, 6 pending, 100 bytes
+ * each; session timeout 6000 ms, connection timeout 9000 ms. Lines with `->` are what the client sends.
  *
  *   begin [chroot=PATH] [digest=USER:PASSWORD]
  *   ask get|ls|stat PATH [watch] | ask set|create PATH [DATA] | ask ephemeral|sequential PATH | ask delete PATH
- *     | ask setacl PATH | ask multi STEP ; .. where a step is one that writes, or check PATH
- *   connect | lose                       a connection is there; it is gone, or could not be made
- *   greet TIMEOUT_MS                     the server takes the session; 0 when it knows no such one
- *   answer ZXID [ERROR [STEP]]           to the oldest request
- *   garble ZXID                          the same, but half of it is missing
- *   event TYPE PATH                      a watch fired
+ *     | ask setacl PATH | ask multi STEP ; .. where a step is a write, or check PATH
+ *   connect | lose                       a connection opens | is lost or fails to open
+ *   greet TIMEOUT_MS                     the server accepts the session; 0 means expired
+ *   answer ZXID [ERROR [STEP]]           the server replies to the oldest request
+ *   garble ZXID                          the server sends a truncated reply
+ *   event TYPE PATH                      the server sends a watch event
  *   wait MS | ping | end
  */
 export class ClientStory implements Story {
@@ -148,7 +148,7 @@ function resultText(result: ZookeeperResult<unknown>): string {
   return Array.isArray(result.value) ? result.value.map(valueText).join(' ; ') : valueText(result.value);
 }
 
-/** What is most worth telling of an answer. */
+/** Formats the most relevant field of a result. */
 function valueText(value: unknown): string {
   if (value === undefined) return 'nothing';
   const { path, data, names, version } = value as Record<string, unknown>;

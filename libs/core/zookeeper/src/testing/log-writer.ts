@@ -2,7 +2,7 @@ import { createDelta, emptyImage, type MetadataDelta, type MetadataImage, type M
 import { offset } from '@milena/model';
 import type { LogChange } from '../tree/log-change';
 
-/** One batch as a projection takes it in. */
+/** One batch of the metadata log, as input to the projection. */
 export interface WrittenBatch {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
@@ -15,7 +15,7 @@ export class LogWriter {
   #nextOffset = 0;
   #epoch = 0;
 
-  /** A batch of records. */
+  /** Appends a batch of records. */
   batch(records: readonly MetadataRecord[]): WrittenBatch {
     const delta = createDelta(this.#image);
     for (const [index, record] of records.entries()) {
@@ -25,7 +25,7 @@ export class LogWriter {
     return { delta, image: this.#image, change: this.#advance(records.length) };
   }
 
-  /** A batch by which a leader of the next epoch begins. */
+  /** Appends the leader change that starts the next epoch. */
   leaderChange(leaderId: number): { readonly leaderId: number; readonly change: LogChange } {
     this.#epoch += 1;
     return { leaderId, change: this.#advance(1) };

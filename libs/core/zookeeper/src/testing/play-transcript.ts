@@ -1,9 +1,9 @@
-/** Somebody who carries out commands and tells what came of each, line by line. */
+/** Runs the commands of a transcript and returns the output lines of each. */
 export interface Story {
   run(words: readonly string[]): readonly string[];
 }
 
-/** Plays the lines that begin with `> ` and writes what came of them below each, in place of what stands there. */
+/** Runs each line that begins with `> ` and replaces the indented lines below it with the actual output. */
 export function playTranscript(text: string, story: Story): string {
   const lines: string[] = [];
   for (const line of text.trimEnd().split('\n')) {

@@ -10,18 +10,18 @@ import type { ZnodeStat } from '../protocol/znode-stat';
 
 const SESSION_ID = 0xabn;
 
-/** Any Stat will do. */
+/** An arbitrary Stat. */
 const stat: ZnodeStat = {
   ...{ czxid: 1, mzxid: 1, pzxid: 1, ctimeMs: 0, mtimeMs: 0, version: 3, cversion: 0, aversion: 0 },
   ...{ ephemeralOwner: 0n, dataLength: 1, numChildren: 2 },
 };
 
-/** A server that understands what one client sends, and says what it is told to. */
+/** A fake ZooKeeper server for one client. It parses requests and responds as the test instructs. */
 export class ScriptedServer {
   #hasGreeted = false;
   #unanswered: { readonly xid: number; readonly request: ZookeeperRequest }[] = [];
 
-  /** Takes a packet; what it says, in words. */
+  /** Parses a client packet and returns a description of it. */
   receive(packet: Buffer): string {
     if (!this.#hasGreeted) {
       const { sessionId, lastZxidSeen, timeoutMs } = readConnectRequest(packet);
@@ -34,14 +34,14 @@ export class ScriptedServer {
     return `${xid} ${requestText(request)}`;
   }
 
-  /** The answer to the first packet. */
+  /** Returns the ConnectResponse. */
   greeting(timeoutMs: number): Buffer {
     this.#hasGreeted = true;
     const sessionId = timeoutMs === 0 ? 0n : SESSION_ID;
     return encodeConnectResponse({ timeoutMs, sessionId, password: Buffer.alloc(16, 7), readOnly: false });
   }
 
-  /** The answer to the oldest request; `step` is the one to blame in a multi. */
+  /** Returns the reply to the oldest request. `step` is the index of the failed step of a multi. */
   answer(zxid: number, error?: ZookeeperError, step?: number): Buffer {
     const { xid, request } = this.#unanswered.shift() ?? { xid: 99, request: { operation: 'ping' } };
     return encodeReply({ xid, zxid }, replyTo(request, error, step));
@@ -73,7 +73,7 @@ function replyTo(request: ZookeeperRequest, error?: ZookeeperError, culprit?: nu
   return error === undefined ? bodyFor(request) : { kind: 'error', error };
 }
 
-/** One failed step spoils all; `distance` is how far behind it this one stands. */
+/** Result of one multi step; one failure fails all. `distance` is this step's index minus that of the failed step. */
 function stepResult(step: TransactionStep, error: ZookeeperError | undefined, distance: number): StepResult {
   if (error !== undefined) {
     return { step: 'error', error: distance < 0 ? 'none' : distance === 0 ? error : 'RuntimeInconsistency' };

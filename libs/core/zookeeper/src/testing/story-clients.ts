@@ -5,7 +5,7 @@ import { decideWrites } from '../writes/decide-writes';
 import type { AttachedSession } from '../writes/write-requests';
 import { replyText, writePacket } from './write-commands';
 
-/** The log that the clients of a story write to. */
+/** The metadata log that the clients of a transcript write to. */
 export interface StoryLog {
   znodes(): ZnodesImage;
   nextOffset(): number;
@@ -20,13 +20,13 @@ interface StoryClient {
 const SIZE_IN_BYTES_MAX = 1_000_000;
 
 /**
- * Clients that write, as transcripts tell of them; whatever they ask for goes through packets:
+ * Runs the client write commands of a transcript. Every request goes through the wire encoding.
  *
- *   session WHO [scheme:id ..]           begins one
- *   moves WHO                            another connection carries the session; what WHO sends by the former is told by `late`
+ *   session WHO [scheme:id ..]           creates a session
+ *   moves WHO                            moves the session to a new connection; `late` uses the old one
  *   WHO COMMAND .. | late WHO COMMAND .. see `writePacket`
- *   silent WHO                           the session ends
- *   time MS                              it is so late now; containers and znodes with a time to live are looked through
+ *   silent WHO                           expires the session
+ *   time MS                              sets the clock and expires container and TTL znodes
  */
 export class StoryClients {
   readonly #clients = new Map<string, StoryClient>();
@@ -35,7 +35,7 @@ export class StoryClients {
 
   constructor(private readonly log: StoryLog) {}
 
-  /** What a command comes to; undefined when it is none of these. */
+  /** Runs a client command and returns its output, or undefined if it is not a client command. */
   run(command: string, words: readonly string[]): readonly string[] | undefined {
     const [who = '', ...more] = words;
     const known = this.#clients.get(command);

@@ -13,9 +13,9 @@ import { aclText } from './write-commands';
 type Words = readonly string[];
 
 /**
- * A metadata log and the tree that clients see of it. A line of the log is one batch:
+ * Runs transcripts against a metadata log and its client-visible tree. Each command that writes is one batch:
  *
- *   leader ID                            another leader, of the next epoch
+ *   leader ID                            elects a leader in the next epoch
  *   register ID | unfence ID | fence ID | unregister ID
  *   topic NAME [p0replicas ..] | delete NAME | grow NAME replicas
  *   change NAME PARTITION leader=N isr=1,2 | reassign NAME PARTITION replicas
@@ -25,7 +25,7 @@ type Words = readonly string[];
  *   again WHO ZXID data|exist|child PATH ..   setWatches
  *   get PATH | acl PATH | ls PATH | stat PATH | count
  *
- * Clients write in the words of `StoryClients`.
+ * For client writes, see `StoryClients`.
  */
 export class TreeStory implements Story {
   readonly #log = new LogWriter();

@@ -7,7 +7,7 @@ import { OPERATION_IDS, operationOf, type Operation } from '../protocol/operatio
 import { readStat } from '../client/reply-reader';
 import { errorName } from './client-codec';
 
-/** Letters of permissions, as ZooKeeper's shell has them. */
+/** Permission letters, as in ZooKeeper's CLI. */
 const PERMISSIONS: readonly (readonly [string, number])[] = [
   ['c', 4],
   ['d', 8],
@@ -17,7 +17,7 @@ const PERMISSIONS: readonly (readonly [string, number])[] = [
 ];
 
 /**
- * The packet of a write said in words:
+ * Encodes a write command of a transcript as a request packet:
  *
  *   create PATH [DATA] [ephemeral] [sequential] [container] [ttl=MS] [acl=LIST]
  *   delete PATH [version=N] | set PATH DATA [version=N] | setacl PATH LIST [version=N]
@@ -121,14 +121,14 @@ function aclOf(text = 'cdrwa:world:anyone'): readonly AclEntry[] {
     });
 }
 
-/** An access control list in the words of a LIST. */
+/** Formats an ACL in the transcript syntax `cdrwa:scheme:id,..`. */
 export function aclText(acl: readonly AclEntry[]): string {
   const letters = (permissions: number): string =>
     PERMISSIONS.map(([letter, bit]) => ((permissions & bit) === 0 ? '' : letter)).join('');
   return acl.map(({ permissions, scheme, id }) => `${letters(permissions)}:${scheme}:${id}`).join(',');
 }
 
-/** What a reply to such a packet says: its zxid, and for each step a path, an error, or that it was done. */
+/** Formats the reply to a write: its zxid, and the path, error or success of each step. */
 export function replyText(packet: Buffer, [command = '']: readonly string[]): readonly string[] {
   const reader = new ByteReader(packet);
   reader.int32();

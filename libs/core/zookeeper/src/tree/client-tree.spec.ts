@@ -31,7 +31,7 @@ function countBelow(tree: ClientTree, path: string): number {
 }
 
 describe('the tree that clients see', () => {
-  it('has what they made beside what the log shows, and counts both', () => {
+  it('contains and counts both client-created and projected znodes', () => {
     const log = new LogWriter();
     const tree = new ClientTree(OPTIONS);
     tree.applyLeaderChange(log.leaderChange(1));

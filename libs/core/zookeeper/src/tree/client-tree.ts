@@ -11,12 +11,12 @@ import type { OnZnodeEvent, Znode, ZnodeTree } from './znode';
 
 /** The ephemeral znodes of one session. */
 export interface OwnedZnodes {
-  /** As clients know it. */
+  /** The client-visible session id. */
   readonly sessionId: bigint;
   readonly paths: readonly string[];
 }
 
-/** What a tree needs to know beside the log. */
+/** Options of `ClientTree`. */
 export interface ClientTreeOptions extends ProjectedTreeOptions {
   /** `zookeeper.kafka.chroot`; `/` by default. */
   readonly kafkaChroot?: string;
@@ -41,12 +41,12 @@ export class ClientTree implements ZnodeTree {
     return this.#projected.lastZxid;
   }
 
-  /** What clients made, and their sessions. */
+  /** The client-created znodes and the sessions. */
   get znodes(): ZnodesImage {
     return this.#znodes;
   }
 
-  /** The path of a client's znode that keeps Kafka's metadata from being mounted. */
+  /** Path of a client-created znode that prevents Kafka's metadata from being mounted. */
   get mountConflict(): string | undefined {
     return this.#mount === this.#configuredMount ? undefined : this.#configuredMount.conflictIn(this.#znodes);
   }
@@ -83,7 +83,7 @@ export class ClientTree implements ZnodeTree {
     });
   }
 
-  /** Sessions that own ephemeral znodes, those that stand for brokers included. */
+  /** Yields the sessions that own ephemeral znodes, including the synthetic broker sessions. */
   *ephemerals(): Iterable<OwnedZnodes> {
     const { prefix } = this.#mount;
     if (prefix !== undefined) {
@@ -96,7 +96,7 @@ export class ClientTree implements ZnodeTree {
     }
   }
 
-  /** Takes in a batch of records. Events come after everything they tell of is there. */
+  /** Applies a batch of records. Each event is emitted after the change that it reports is visible. */
   apply(applied: ProjectedChange, onEvent?: OnZnodeEvent): void {
     this.#sharedParents.clear();
     this.#znodes = applied.image.znodes;
@@ -109,13 +109,13 @@ export class ClientTree implements ZnodeTree {
     }
   }
 
-  /** Takes in a change of leader. */
+  /** Applies a leader change of the metadata log. */
   applyLeaderChange(leaderChange: LeaderChangeInLog, onEvent?: OnZnodeEvent): void {
     this.#sharedParents.clear();
     this.#projected.applyLeaderChange(leaderChange, this.#mounted(onEvent));
   }
 
-  /** Moves the events of the projection to where it is mounted. */
+  /** Wraps an event callback so that projected paths get the mount prefix. */
   #mounted(onEvent: OnZnodeEvent | undefined): OnZnodeEvent | undefined {
     const { prefix } = this.#mount;
     if (onEvent === undefined || prefix === undefined) return undefined;

@@ -3,11 +3,11 @@ import { clientSessionId } from '../sessions/session-id';
 import { usageData } from './quota';
 import type { Znode, ZnodeHistory } from './znode';
 
-/** A znode that a client made, as readers see it. */
+/** Read view of a client-created znode. */
 export class ClientZnode implements Znode {
   readonly #state: StoredZnode;
 
-  /** `path` must be there. */
+  /** The znode at `path` must exist. */
   constructor(
     private readonly znodes: ZnodeLookup,
     private readonly path: string,
@@ -21,7 +21,7 @@ export class ClientZnode implements Znode {
       created: { zxid: czxid, timestampMs: ctimeMs },
       modified: { zxid: mzxid, timestampMs: mtimeMs },
       version,
-      // Creations and deletions; what is kept counts creations only.
+      // cversion counts creations and deletions, but only creations are stored.
       cversion: (2 * childrenCreated - this.childCount) | 0,
       aversion,
       pzxid,

@@ -1,8 +1,8 @@
 import type { ZnodeLookup } from '@milena/metadata';
 
 /**
- * Quotas as ZooKeeper's tools set them: `/zookeeper/quota<path>/zookeeper_limits` says how much there may be at a path and below
- * it, and `zookeeper_stats` beside it shows how much there is, whatever a client writes there.
+ * Root of ZooKeeper's quotas. `/zookeeper/quota<path>/zookeeper_limits` holds the limits for the subtree at a path. Its
+ * sibling `zookeeper_stats` always shows the current usage, regardless of what clients write to it.
  */
 const QUOTAS = '/zookeeper/quota';
 const LIMITS = 'zookeeper_limits';
@@ -10,13 +10,13 @@ const USAGE = 'zookeeper_stats';
 /** Bytes of `zookeeper_limits` that are parsed, for every change below it. ZooKeeper's tools write at most 110. */
 const LIMITS_BYTES_MAX = 128;
 
-/** Znodes, and the bytes of their data. */
+/** Quota usage: number of znodes and total bytes of their data. */
 export interface ZnodeUsage {
   readonly count: number;
   readonly bytes: number;
 }
 
-/** What is at a path and below it. */
+/** Returns the usage of the subtree at a path. */
 function usage(znodes: ZnodeLookup, path: string): ZnodeUsage {
   const znode = znodes.znode(path);
   if (znode === undefined) return { count: 0, bytes: 0 };
@@ -24,7 +24,7 @@ function usage(znodes: ZnodeLookup, path: string): ZnodeUsage {
   return { count: 1 + descendantCount, bytes: (data?.length ?? 0) + descendantBytes };
 }
 
-/** Data of the znode that shows the usage of a path; undefined for any other znode. */
+/** Returns the computed data of a `zookeeper_stats` znode; undefined for any other znode. */
 export function usageData(znodes: ZnodeLookup, path: string): Buffer | undefined {
   if (!path.endsWith(`/${USAGE}`) || !path.startsWith(`${QUOTAS}/`)) return undefined;
   const measured = path.slice(QUOTAS.length, -USAGE.length - 1);
@@ -34,8 +34,8 @@ export function usageData(znodes: ZnodeLookup, path: string): Buffer | undefined
 }
 
 /**
- * Whether a change of one znode would break a hard limit. The innermost quota above it counts and no other, as in ZooKeeper; its
- * soft limits are for people to look at.
+ * Whether a change to one znode would exceed a hard quota. As in ZooKeeper, only the nearest enclosing quota applies.
+ * Soft limits are not enforced.
  */
 export function exceedsQuota(znodes: ZnodeLookup, path: string, { count, bytes }: ZnodeUsage): boolean {
   const limited = limitedPath(znodes, path);
@@ -49,7 +49,7 @@ export function exceedsQuota(znodes: ZnodeLookup, path: string, { count, bytes }
   );
 }
 
-/** The longest part of a path that has a quota. Goes only as far down as there are any. */
+/** Returns the longest prefix of a path that has a quota. Descends only as deep as the quota tree goes. */
 function limitedPath(znodes: ZnodeLookup, path: string): string | undefined {
   let limited: string | undefined;
   for (let end = path.indexOf('/', 1); ; end = path.indexOf('/', end + 1)) {
@@ -61,7 +61,10 @@ function limitedPath(znodes: ZnodeLookup, path: string): string | undefined {
   }
 }
 
-/** `count=5,bytes=-1=;byteHardLimit=9`: the second = is for parsers of old, and -1 is no limit. What is no number is not there. */
+/**
+ * Parses limits such as `count=5,bytes=-1=;byteHardLimit=9`. The extra `=` is for old parsers, and -1 means unlimited.
+ * Non-numeric values are ignored.
+ */
 function readLimits(data: Buffer | undefined): ReadonlyMap<string, number> {
   const pairs = (data?.toString('utf8', 0, LIMITS_BYTES_MAX) ?? '').split(/[,;]+/).map((pair) => pair.split('='));
   return new Map(

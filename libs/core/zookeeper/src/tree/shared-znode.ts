@@ -4,7 +4,7 @@ import type { Znode } from './znode';
 export interface SharedZnodeParts {
   /** The stored znode, or an empty one until a client has written to it. */
   readonly own: Znode;
-  /** The same znode in the projection; undefined above Kafka's chroot. */
+  /** The projected znode at this path; undefined above Kafka's chroot. */
   readonly projected: Znode | undefined;
   /** Names of the children that are not stored. */
   readonly shown: readonly string[];

@@ -1,8 +1,8 @@
 const FORBIDDEN = /[\u0000-\u001f\u007f-\u009f\ud800-\uf8ff\ufff0-\uffff]/;
 
 /**
- * Whether a text can be a path: it begins with a slash and does not end with one, has no empty segment, none that is
- * `.` or `..`, and no control, surrogate or private-use character.
+ * Whether a string is a valid znode path: it starts with a slash and does not end with one, has no empty, `.` or `..`
+ * segment, and has no control, surrogate or private-use character.
  */
 export function isZnodePath(path: string): boolean {
   if (path === '/') return true;

@@ -2,51 +2,51 @@ import type { AclEntry, ZnodeEvent } from '@milena/metadata';
 import type { ZnodeStat } from '../protocol/znode-stat';
 import type { LogChange } from './log-change';
 
-/** What a znode went through, all of it following from the log. */
+/** The versions and zxids of a znode, all derived from the metadata log. */
 export interface ZnodeHistory {
   readonly created: Moment;
-  /** Last change of its data. */
+  /** Last change of the znode's data. */
   readonly modified: Moment;
   readonly version: number;
-  /** Children created and deleted so far. */
+  /** Number of child creations and deletions. */
   readonly cversion: number;
-  /** Changes of its access control list. */
+  /** Number of changes to the znode's ACL. */
   readonly aversion: number;
-  /** zxid that last created or deleted a child; `created.zxid` before that. */
+  /** zxid that last created or deleted a child; initially `created.zxid`. */
   readonly pzxid: number;
-  /** Session that owns it; 0n unless it is ephemeral. */
+  /** Id of the session that owns an ephemeral znode; otherwise 0n. */
   readonly ephemeralOwner: bigint;
 }
 
-/** A change as far as a Stat tells of it. */
+/** The zxid and time of a change, as reported in a Stat. */
 type Moment = Pick<LogChange, 'zxid' | 'timestampMs'>;
 
-/** A znode as readers see it. It may be a view made for one read: keep paths, not znodes. */
+/** Read view of a znode. It may be built for a single read, so callers must retain paths, not znodes. */
 export interface Znode {
   readonly history: ZnodeHistory;
-  /** Who may do what. */
+  /** The znode's access control list. */
   readonly acl: readonly AclEntry[];
-  /** Undefined where ZooKeeper has null. */
+  /** Returns the znode's data; undefined stands for ZooKeeper's null. */
   data(): Buffer | undefined;
   readonly childCount: number;
   /** Names of the children, sorted. */
   childNames(): readonly string[];
-  /** All znodes below this one. */
+  /** Number of znodes in the subtree, excluding this one. */
   readonly descendantCount: number;
 }
 
-/** Takes events in the order in which they happened; left out where nobody watches. */
+/** Receives znode events in order. Callers omit it when there are no watchers. */
 export type OnZnodeEvent = (event: ZnodeEvent) => void;
 
-/** A tree of znodes at one zxid: what requests are answered from, whatever it is made of. */
+/** A tree of znodes at one zxid, from which reads are served. */
 export interface ZnodeTree {
-  /** zxid of the newest change contained. */
+  /** zxid of the latest change in the tree. */
   readonly lastZxid: number;
   /** The znode at a path; undefined when there is none. */
   find(path: string): Znode | undefined;
 }
 
-/** The Stat of a znode; makes its data to measure it. */
+/** Returns the Stat of a znode. Unless `dataLength` is given, builds the data to measure it. */
 export function znodeStat(znode: Znode, dataLength = znode.data()?.length ?? 0): ZnodeStat {
   const { created, modified, version, cversion, aversion, pzxid, ephemeralOwner } = znode.history;
   return {

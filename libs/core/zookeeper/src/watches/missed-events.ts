@@ -3,17 +3,17 @@ import type { WatchEvent } from '../protocol/watch-event';
 import type { ZnodeTree } from '../tree/znode';
 import type { WatchKind } from './watch-registry';
 
-/** What comes of setting the watches of a former connection again. */
+/** Result of restoring a client's watches after a reconnect. */
 export interface CaughtUpWatches {
-  /** Watches that would have fired since the client's newest zxid. */
+  /** Events of the watches that would have fired since the client's last zxid. */
   readonly missed: readonly WatchEvent[];
-  /** The others, to be set. */
+  /** Watches that have not fired and must be registered. */
   readonly armed: readonly { readonly kind: WatchKind; readonly path: string }[];
 }
 
 /**
- * Looks what became of watched znodes since `relativeZxid`. A znode that is gone, changed, or has come where one was
- * waited for makes an event. Persistent watches are set again without looking: what they missed is not told, as in ZooKeeper.
+ * Checks each watch of a setWatches request against the changes since `relativeZxid`. A znode that was deleted, changed
+ * or created produces an event. As in ZooKeeper, persistent watches are re-registered without reporting missed events.
  */
 export function catchUpWatches(tree: ZnodeTree, request: SetWatchesRequest): CaughtUpWatches {
   const missed: WatchEvent[] = [];

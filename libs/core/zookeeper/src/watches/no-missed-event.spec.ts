@@ -26,7 +26,7 @@ class Shim {
   }
 }
 
-/** A client that keeps what it watches in a cache and looks again only when it is told to. */
+/** A client that caches the znodes that it watches and re-reads them only on a watch event. */
 class Client {
   ids: readonly string[] | undefined;
   /** czxid of the broker's znode; undefined when there is none. */
@@ -42,7 +42,7 @@ class Client {
     else this.#isWatching.broker = false;
   }
 
-  /** Reads again what it was told of, and watches it. */
+  /** Re-reads the znodes whose watches fired, and sets the watches again. */
   look(): void {
     const shim = this.#shim;
     if (shim === undefined) return;
@@ -63,7 +63,7 @@ class Client {
     this.#shim = undefined;
   }
 
-  /** Goes to a shim and sets its watches again; not to one that has seen less than itself. */
+  /** Connects to a shim and restores the watches, unless the shim is behind the client's last zxid. */
   join(shim: Shim): void {
     if (shim.tree.lastZxid < this.#lastZxid) return;
     this.leave();
@@ -109,8 +109,8 @@ const step = fc.oneof(
   fc.constantFrom('look' as const, 'leave' as const),
 );
 
-describe('a client that moves between shims and looks only when it is told to', () => {
-  it('ends up knowing what is true, whatever happened on the way, and is told no more than there was', () => {
+describe('a client that moves between shims and re-reads only on watch events', () => {
+  it('converges on the true state after any history, and receives no spurious events', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const log = new LogWriter();

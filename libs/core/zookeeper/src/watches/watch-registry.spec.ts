@@ -12,7 +12,7 @@ function fired(registry: WatchRegistry<string>, event: ZnodeEvent): readonly str
 }
 
 describe('watches', () => {
-  it('on a znode and its children tell of its deletion once', () => {
+  it('on a znode and its children report its deletion once', () => {
     const registry = new WatchRegistry<string>(PLENTY);
     for (const kind of ['data', 'child', 'persistent'] as const) registry.tryAdd('ann', kind, '/a');
     expect(fired(registry, { type: 'NodeDeleted', path: '/a' })).toEqual(['ann NodeDeleted /a']);
@@ -34,7 +34,7 @@ describe('watches', () => {
     expect([registry.watcherCount, registry.pathCount, registry.count]).toEqual([1, 1, 1]);
   });
 
-  it('are one per client, kind and path', () => {
+  it('are unique per client, kind and path', () => {
     const registry = new WatchRegistry<string>(PLENTY);
     registry.tryAdd('ann', 'data', '/a');
     registry.tryAdd('ann', 'data', '/a');
@@ -44,7 +44,7 @@ describe('watches', () => {
     expect(fired(registry, { type: 'NodeDataChanged', path: '/a' })).toEqual([]);
   });
 
-  it('can be asked for and removed by kind', () => {
+  it('can be checked and removed by kind', () => {
     const registry = new WatchRegistry<string>(PLENTY);
     registry.tryAdd('ann', 'data', '/a');
     registry.tryAdd('ann', 'child', '/a');
@@ -55,7 +55,7 @@ describe('watches', () => {
     expect(registry.remove('ann', '/a', 'any')).toBe(false);
   });
 
-  it('are bounded per client and together, and what is gone makes room', () => {
+  it('are limited per client and in total, and removing one frees capacity', () => {
     const registry = new WatchRegistry<string>({ watcherBytesMax: 450, totalBytesMax: 650 });
     expect([registry.tryAdd('ann', 'data', '/a'), registry.tryAdd('ann', 'data', '/b')]).toEqual([true, true]);
     expect(registry.tryAdd('ann', 'data', '/c')).toBe(false);
@@ -64,7 +64,7 @@ describe('watches', () => {
     expect(registry.tryAdd('bob', 'data', '/b')).toBe(true);
   });
 
-  it('leave nothing behind, whatever was done', () => {
+  it('leave no state behind after any sequence of operations', () => {
     const who = fc.constantFrom('ann', 'bob', 'cid');
     const path = fc.constantFrom('/', '/a', '/a/b', '/a/b/c');
     const kind = fc.constantFrom<WatchKind>('data', 'child', 'persistent', 'recursive');

@@ -4,25 +4,27 @@ import { parentPath, type ZnodeEvent } from '@milena/metadata';
 import { WatchTable } from './watch-table';
 
 /**
- * Kinds of watches. `data` and `child` fire once: the first on the znode itself, coming into being included, the second
- * on its children. `persistent` is both and stays; `recursive` stays, is about all znodes below too, and never tells that
- * children changed.
+ * Kinds of watches:
+ * - `data`: one-time; fires when the znode is created, changed or deleted.
+ * - `child`: one-time; fires when its children change.
+ * - `persistent`: both of these, and stays registered.
+ * - `recursive`: stays registered, covers the entire subtree, and never reports NodeChildrenChanged.
  */
 export type WatchKind = 'data' | 'child' | 'persistent' | 'recursive';
 
-/** Most a registry holds, in bytes: characters of paths and what remembering them takes. */
+/** Memory limits of a watch registry, in bytes: the paths plus a fixed overhead per watch. */
 export interface WatchLimits {
   readonly watcherBytesMax: number;
   readonly totalBytesMax: number;
 }
 
-/** Gets each event of a watcher. */
+/** Delivers an event to a watcher. */
 export type DeliverEvent<Watcher> = (watcher: Watcher, event: WatchEvent) => void;
 
-/** What remembering a watch takes beside the characters of its path, as measured. */
+/** Measured memory overhead of one watch, excluding its path. */
 const WATCH_BYTES = 208;
 
-/** Who watches what. Watchers are told in the order in which they began to watch; nothing here depends on chance. */
+/** The watches of all clients of a server. Delivery is deterministic: watchers are notified in registration order. */
 export class WatchRegistry<Watcher> {
   readonly #tables: Readonly<Record<WatchKind, WatchTable<Watcher>>> = {
     data: new WatchTable(),
@@ -35,12 +37,12 @@ export class WatchRegistry<Watcher> {
 
   constructor(private readonly limits: WatchLimits) {}
 
-  /** Watches set. */
+  /** Number of registered watches. */
   get count(): number {
     return Object.values(this.#tables).reduce((sum, table) => sum + table.count, 0);
   }
 
-  /** Paths that have a watch of any kind. */
+  /** Number of paths that have a watch of any kind. */
   get pathCount(): number {
     const tables = Object.values(this.#tables).sort((left, right) => right.byPath.size - left.byPath.size);
     let count = tables[0]?.byPath.size ?? 0;
@@ -53,7 +55,7 @@ export class WatchRegistry<Watcher> {
     return count;
   }
 
-  /** Watchers that have a watch. */
+  /** Number of watchers that have a watch. */
   get watcherCount(): number {
     return this.#bytes.size;
   }
@@ -72,7 +74,7 @@ export class WatchRegistry<Watcher> {
     for (const watcher of this.#bytes.keys()) yield [watcher, distinct(tables.map((table) => table.paths(watcher)))];
   }
 
-  /** Sets a watch, or leaves the one that is there; false when it would be one too many. */
+  /** Registers a watch, unless it already exists. Returns false if it would exceed a memory limit. */
   tryAdd(watcher: Watcher, kind: WatchKind, path: string): boolean {
     const table = this.#tables[kind];
     if (table.has(watcher, path)) return true;
@@ -85,12 +87,12 @@ export class WatchRegistry<Watcher> {
     return true;
   }
 
-  /** Whether a watcher has a watch of the selection on a path. */
+  /** Whether a watcher has a watch of the selected type on a path. */
   has(watcher: Watcher, path: string, selection: WatchSelection): boolean {
     return kindsOf(selection).some((kind) => this.#tables[kind].has(watcher, path));
   }
 
-  /** Removes the watches of the selection on a path; false when there were none. */
+  /** Removes a watcher's watches of the selected type on a path. Returns false if there were none. */
   remove(watcher: Watcher, path: string, selection: WatchSelection): boolean {
     let removed = false;
     for (const kind of kindsOf(selection)) {
@@ -115,7 +117,9 @@ export class WatchRegistry<Watcher> {
     return true;
   }
 
-  /** Tells everybody who watches what happened, one event each and path at most; watches that fire once are gone then. */
+  /**
+   * Notifies the watchers of a change, at most once per watcher and path, and removes the one-time watches that fired.
+   */
   fire({ type, path }: ZnodeEvent, deliver: DeliverEvent<Watcher>): void {
     const told = new Set<Watcher>(this.#take('data', path));
     if (type === 'NodeDeleted') for (const watcher of this.#take('child', path)) told.add(watcher);

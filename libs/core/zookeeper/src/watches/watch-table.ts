@@ -1,4 +1,4 @@
-/** Watches of one kind, found by path and by watcher. */
+/** The watches of one kind, indexed by path and by watcher. */
 export class WatchTable<Watcher> {
   readonly #byPath = new Map<string, Set<Watcher>>();
   readonly #byWatcher = new Map<Watcher, Set<string>>();
@@ -8,7 +8,7 @@ export class WatchTable<Watcher> {
     return this.#count;
   }
 
-  /** All watches. */
+  /** The watchers of each path. */
   get byPath(): ReadonlyMap<string, ReadonlySet<Watcher>> {
     return this.#byPath;
   }
@@ -17,7 +17,7 @@ export class WatchTable<Watcher> {
     return this.#byWatcher.get(watcher)?.has(path) === true;
   }
 
-  /** Who watches a path, in the order in which they began. */
+  /** Returns the watchers of a path in registration order. */
   watchers(path: string): Iterable<Watcher> {
     return this.#byPath.get(path) ?? [];
   }
@@ -27,7 +27,7 @@ export class WatchTable<Watcher> {
     return this.#byWatcher.get(watcher) ?? [];
   }
 
-  /** Adds a watch that is not there. */
+  /** Adds a watch, which must not exist yet. */
   add(watcher: Watcher, path: string): void {
     const watchers = this.#byPath.get(path) ?? new Set();
     this.#byPath.set(path, watchers.add(watcher));
@@ -36,7 +36,7 @@ export class WatchTable<Watcher> {
     this.#count += 1;
   }
 
-  /** Removes a watch; false when there is none. */
+  /** Removes a watch. Returns false if it does not exist. */
   remove(watcher: Watcher, path: string): boolean {
     const paths = this.#byWatcher.get(watcher);
     if (paths?.delete(path) !== true) return false;
@@ -48,7 +48,7 @@ export class WatchTable<Watcher> {
     return true;
   }
 
-  /** Removes all watches of a path and gives whose they were. */
+  /** Removes all watches on a path and returns their watchers. */
   take(path: string): readonly Watcher[] {
     const watchers = [...this.watchers(path)];
     for (const watcher of watchers) this.remove(watcher, path);

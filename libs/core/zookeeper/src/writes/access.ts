@@ -2,9 +2,9 @@ import type { AclEntry } from '@milena/metadata';
 import { isInRange, isRange } from '@milena/model';
 import type { ClientIdentity } from '../protocol/reply';
 
-/** What an entry of an access control list may allow, as bits (ZooDefs.Perms). */
+/** Permission bits of an ACL entry (ZooDefs.Perms). */
 export const PERMISSIONS = { read: 1, write: 2, create: 4, delete: 8, admin: 16 } as const;
-/** Entries of one list: more is no list that anybody keeps. */
+/** Maximum number of entries in an ACL; far above any practical use. */
 const ENTRIES_MAX = 1_000;
 
 /**
@@ -13,7 +13,7 @@ const ENTRIES_MAX = 1_000;
  */
 export const SUPER_USER: ClientIdentity = { scheme: 'super', user: '' };
 
-/** Whether a list lets one of these identities do something. An empty list is open, as ZooKeeper has it. */
+/** Whether an ACL grants a permission to any of the identities. As in ZooKeeper, an empty ACL allows everything. */
 export function isAllowed(
   acl: readonly AclEntry[],
   permission: keyof typeof PERMISSIONS,
@@ -31,7 +31,7 @@ export type AccessCheck = (acl: readonly AclEntry[], permission: keyof typeof PE
 export function createAccessCheck(identities: readonly ClientIdentity[]): AccessCheck {
   const results = new Map<readonly AclEntry[], Partial<Record<keyof typeof PERMISSIONS, boolean>>>();
   return (acl, permission) => {
-    // Most znodes have an ACL of their own with this one entry, which is quicker to evaluate than to remember.
+    // Most znodes have their own ACL with just this entry, which is faster to evaluate than to cache.
     if (acl.length === 1 && acl[0]?.scheme === 'world') return isAllowed(acl, permission, identities);
     const known = results.get(acl) ?? {};
     results.set(acl, known);
@@ -48,8 +48,8 @@ function names({ scheme, id }: AclEntry, identities: readonly ClientIdentity[]):
 }
 
 /**
- * The list as it is kept: `auth` stands for whom the connection speaks for, and entries that come twice count once. Undefined
- * (InvalidACL) for a list that is empty or names nobody that could ever be.
+ * Normalizes an ACL for storage: expands `auth` to the connection's identities and removes duplicates. Returns
+ * undefined (InvalidACL) if the ACL is empty, too long, or has an invalid scheme or id.
  */
 export function keptAcl(
   acl: readonly AclEntry[],
@@ -85,7 +85,7 @@ function isPossible({ scheme, id }: AclEntry, identities: readonly ClientIdentit
       return isRange(id);
     case 'sasl':
     case 'x509':
-      // As in ZooKeeper, these are not there without SASL or TLS.
+      // As in ZooKeeper, these schemes are unavailable without SASL or TLS.
       return id !== '' && identities.some((known) => known.scheme === scheme);
     default:
       return false;

@@ -6,13 +6,13 @@ import { readRequest, readRequestHeader } from '../protocol/request-reader';
 import { decideSetAcl, decideStep, type StepContext } from './decide-step';
 import type { ZnodeDraft } from './znode-draft';
 
-/** A packet of a client that changes znodes; `request` is undefined where it cannot be read. */
+/** A parsed write request. `request` is undefined if the body is malformed. */
 export interface ReadWrite {
   readonly xid: number;
   readonly request: ZookeeperRequest | undefined;
 }
 
-/** Reads the header, which was looked at before the packet came here, and the body. */
+/** Parses a write packet. Its header has already been validated. */
 export function readWrite(packet: Buffer): ReadWrite {
   const reader = new ByteReader(packet);
   const { xid, operationId } = readRequestHeader(reader);
@@ -25,7 +25,7 @@ export function readWrite(packet: Buffer): ReadWrite {
   }
 }
 
-/** Makes the changes a request asks for, in the draft, and gives its reply; one that fails changes nothing. */
+/** Applies a write request to the draft and returns the reply. A failed request changes nothing. */
 export function answerWrite(draft: ZnodeDraft, request: ReadWrite['request'], context: StepContext): Reply {
   if (request === undefined) return { kind: 'error', error: 'MarshallingError' };
   switch (request.operation) {
@@ -63,8 +63,8 @@ function replyOf(draft: ZnodeDraft, result: ReturnType<typeof decideStep> | Retu
 }
 
 /**
- * All steps or none. The first that fails names its error; those before it say "no error", those after it
- * RuntimeInconsistency, and the reply as a whole succeeds.
+ * Applies a multi atomically. The first failed step reports its error, earlier steps report "no error", and later ones
+ * RuntimeInconsistency. The reply header reports success either way.
  */
 function answerMulti(draft: ZnodeDraft, { steps }: RequestOf<'multi'>, context: StepContext): Reply {
   const results: StepResult[] = [];

@@ -1,14 +1,14 @@
 import type { MetadataRecord, StoredZnode, ZnodesImage } from '@milena/metadata';
 import type { AttachedSession, AttachSessionRequest, AttachSessionResponse } from './write-requests';
 
-/** What an attachment comes to. */
+/** The records and the response for a request to attach a session. */
 export interface AttachDecision {
   readonly records: readonly MetadataRecord[];
-  /** `baseOffset` is where the first record stands; undefined when there are none. */
+  /** Builds the response. `baseOffset` is the offset of the first record; undefined if there are no records. */
   respond(baseOffset: number | undefined): AttachSessionResponse;
 }
 
-/** Begins a session, or has another connection carry it: what the former one still sends is refused from here on. */
+/** Creates a session, or moves it to a new connection. Requests from the previous connection are then rejected. */
 export function decideAttach(
   znodes: ZnodesImage,
   { sessionId, timeoutMs, password }: AttachSessionRequest,
@@ -30,12 +30,12 @@ export function decideAttach(
   };
 }
 
-/** Ephemeral znodes that end in one decision, but for a session that has more by itself. */
+/** Maximum number of ephemeral znodes deleted in one decision, unless a single session owns more. */
 const EPHEMERALS_MAX = 5_000;
 
 /**
- * Ends sessions that gave no sign of life, but those that another connection has taken up meanwhile; not all of them when
- * they have very many ephemeral znodes: every node deletes those in one go, and does nothing else in that time.
+ * Returns the records that end expired sessions, skipping any that have since moved to another connection. Stops at
+ * `EPHEMERALS_MAX`, because every node blocks while it deletes the ephemeral znodes of one decision.
  */
 export function decideExpiry(znodes: ZnodesImage, silent: readonly AttachedSession[]): readonly MetadataRecord[] {
   const records: MetadataRecord[] = [];
@@ -50,12 +50,12 @@ export function decideExpiry(znodes: ZnodesImage, silent: readonly AttachedSessi
   return records;
 }
 
-/** Characters of all paths in one deletion of what perished: far below what a batch of the log may have. */
+/** Maximum total path length in one deletion of expired znodes: far below the size limit of a metadata batch. */
 const PATHS_LENGTH_MAX = 1_000_000;
 
 /**
- * Deletes containers that have had children and have none, and znodes whose time to live is over: up to `countMax`, and fewer
- * where paths are long.
+ * Returns the records that delete emptied container znodes and expired TTL znodes: at most `countMax`, and fewer if the
+ * paths are long.
  */
 export function decidePerished(znodes: ZnodesImage, nowMs: number, countMax: number): readonly MetadataRecord[] {
   const perished: string[] = [];

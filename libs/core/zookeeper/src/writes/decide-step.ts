@@ -13,27 +13,27 @@ import { znodeStat } from '../tree/znode';
 import { keptAcl, type AccessCheck } from './access';
 import type { ZnodeDraft } from './znode-draft';
 
-/** Most milliseconds a time to live may have: ZooKeeper keeps it in five bytes. */
+/** Maximum TTL of a znode: ZooKeeper stores it in five bytes. */
 const TTL_MS_MAX = 2 ** 40 - 1;
-/** Segments a path may have. ZooKeeper sets no bound; here a change costs something for every znode above it. */
+/** Maximum number of path segments. ZooKeeper has no limit, but here each change updates all ancestors. */
 const DEPTH_MAX = 200;
-/** Ephemeral znodes of one session: they end together, in one change that every node takes in at once. */
+/** Maximum number of ephemeral znodes per session. Every node deletes them all in a single change. */
 const EPHEMERALS_MAX = 50_000;
-/** They are there before any client came, and stay. */
+/** Built-in znodes, which always exist and cannot be deleted. */
 const BUILT_IN: readonly string[] = ['/', '/zookeeper', '/zookeeper/quota'];
 
-/** Who asks. */
+/** The client that sent a write, and the rules that apply to it. */
 export interface StepContext {
   readonly sessionId: number;
   readonly identities: readonly ClientIdentity[];
   readonly isAllowed: AccessCheck;
   /** Where the client's shim shows Kafka's metadata. */
   readonly mount: KafkaMount;
-  /** Whether a change beyond a hard quota fails. */
+  /** Whether a change that exceeds a hard quota fails. */
   readonly enforcesQuota: boolean;
 }
 
-/** A step that may not be done. */
+/** The result of a rejected write operation. */
 export interface RefusedStep {
   readonly step: 'error';
   readonly error: ZookeeperError;
@@ -43,7 +43,7 @@ function refused(error: ZookeeperError): RefusedStep {
   return { step: 'error', error };
 }
 
-/** Carries out one step on a draft, or says why not; the checks come in ZooKeeper's order. */
+/** Applies one operation to a draft, or returns its error. The checks run in ZooKeeper's order. */
 export function decideStep(draft: ZnodeDraft, step: TransactionStep, context: StepContext): StepResult | RefusedStep {
   return storeSharedParents(draft, step.path, context) ?? applyStep(draft, step, context);
 }
@@ -103,7 +103,7 @@ function create(draft: ZnodeDraft, request: CreateRequest, context: StepContext)
     return refused('QuotaExceeded');
   if (!draft.make({ kind: 'create', path, data, acl, lifetime })) return refused('QuotaExceeded');
   if (request.operation === 'create') return { step: 'create', path };
-  // Containers and znodes with a time to live too: clients know no other results of a multi.
+  // Also for container and TTL znodes: clients cannot parse any other create result in a multi.
   return { step: 'create2', path, stat: statOf(draft, path) };
 }
 
@@ -111,7 +111,7 @@ function hasRoomForEphemeral({ znodes }: ZnodeDraft, sessionId: number): boolean
   return znodes.ephemeralCountOf(sessionId) < EPHEMERALS_MAX;
 }
 
-/** What the flags say; undefined when they say nothing that can be. Whether it is a container the operation alone says. */
+/** Maps the create flags to a lifetime; undefined if they are invalid. Only the opcode makes a znode a container. */
 function lifetimeOf({ operation, flags, ttlMs }: CreateRequest, sessionId: number): ZnodeLifetime | undefined {
   const hasTtl = flags === 5 || flags === 6;
   if (hasTtl !== (operation === 'createTtl')) return undefined;
@@ -121,14 +121,14 @@ function lifetimeOf({ operation, flags, ttlMs }: CreateRequest, sessionId: numbe
   return flags === 1 || flags === 3 ? { sessionId } : {};
 }
 
-/** Persistent, ephemeral, either with a number, container (CreateMode). */
+/** CreateMode flags without a TTL: persistent, ephemeral, their sequential variants, container. */
 const FLAGS: readonly number[] = [0, 1, 2, 3, 4];
 
 function isSequential(flags: number): boolean {
   return flags === 2 || flags === 3 || flags === 6;
 }
 
-/** Ten digits, sign included, as Java writes `%010d`. */
+/** Formats a sequence number like Java's `%010d`: ten characters, including any sign. */
 function sequenceText(number: number): string {
   return number < 0 ? `-${String(-number).padStart(9, '0')}` : String(number).padStart(10, '0');
 }

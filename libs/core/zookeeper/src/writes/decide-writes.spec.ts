@@ -21,7 +21,7 @@ class Scene {
     return base;
   }
 
-  /** Several clients in one decision: the errors that each is answered with, or what its session is. */
+  /** Decides the writes of several clients together. Returns each client's errors, or its session state. */
   writeTogether(...clients: readonly (readonly [ReturnType<Scene['attach']>, ...Buffer[]])[]) {
     const request = { clients: clients.map(([session, ...packets]) => ({ session, identities: [], packets })) };
     const settings = { nowMs: 5, sizeInBytesMax: 2 ** 30, lastZxid: this.image.provenance.offset + 1 };
@@ -66,8 +66,8 @@ const create = (path: string, flags = 0, data = Buffer.from('x')): Buffer =>
 const close = packet(-11, () => undefined);
 const MIB = 1024 * 1024;
 
-describe('clients that write together', () => {
-  it('fail each for themselves, and see what those before them did', () => {
+describe('clients whose writes are batched', () => {
+  it('fail independently, and see the writes of earlier clients', () => {
     const scene = new Scene();
     const [ann, bob, gone] = [scene.attach(), scene.attach(), scene.attach()];
     scene.write(gone, close);
@@ -77,7 +77,7 @@ describe('clients that write together', () => {
     expect(scene.image.znodes.existing('/').children.sorted).toEqual(['a', 'consumers', 'zookeeper']);
   });
 
-  it('find the lock free that a session before them held until its end, and not before', () => {
+  it('can take a lock only after the session that held it has closed', () => {
     const scene = new Scene();
     const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
     scene.write(ann, create('/lock', 1));
@@ -89,7 +89,7 @@ describe('clients that write together', () => {
     expect(scene.image.znodes.existing('/lock').lifetime.sessionId).toBe(bob.sessionId);
   });
 
-  it('are left for the next decision where others took the room, and never refused for it', () => {
+  it('are deferred to the next decision, not rejected, if others filled the batch', () => {
     const scene = new Scene();
     const [ann, bob, eve] = [scene.attach(), scene.attach(), scene.attach()];
     const large = (path: string): Buffer => create(path, 0, Buffer.alloc(2 * MIB));
@@ -99,7 +99,7 @@ describe('clients that write together', () => {
 });
 
 describe('requests that change znodes', () => {
-  it('are transactions of their own, each with its zxid, and see those before them', () => {
+  it('are separate transactions with their own zxids, and see earlier ones', () => {
     const scene = new Scene();
     const session = scene.attach();
     expect(scene.write(session, create('/a'), create('/a/b-', 3), create('/a'), create('/a/b-', 2))).toEqual([
@@ -112,7 +112,7 @@ describe('requests that change znodes', () => {
     expect(scene.image.znodes.existing('/a/b-0000000000').czxid).toBe(3);
   });
 
-  it('are refused as of what is right before them, control records of the log included', () => {
+  it('fail with the zxid of the preceding change, counting control records', () => {
     const scene = new Scene();
     const session = scene.attach();
     const request = { clients: [{ session, identities: [], packets: [create('/no/parent'), create('/a')] }] };
@@ -121,7 +121,7 @@ describe('requests that change znodes', () => {
     expect(zxids).toEqual([7, 8]);
   });
 
-  it('of a session that ended take its ephemeral znodes along, and none come after', () => {
+  it('delete the ephemeral znodes on closeSession, and are dropped after it', () => {
     const scene = new Scene();
     const session = scene.attach();
     scene.write(session, create('/mine', 1), create('/stays'));
@@ -130,7 +130,7 @@ describe('requests that change znodes', () => {
     expect(scene.write(session, create('/late'))).toEqual([]);
   });
 
-  it('change nothing where the metadata log is shown, nor beyond what all znodes may take', () => {
+  it('cannot change projected znodes or exceed the total size limit', () => {
     const scene = new Scene();
     const session = scene.attach();
     const errors = scene.write(

@@ -8,40 +8,43 @@ import { settledReply } from './settled-reply';
 import type { ClientWrites, SessionState, WriteZnodesRequest, WriteZnodesResponse } from './write-requests';
 import { provisionalZxid, settledZxid, ZnodeDraft, type DraftRoom } from './znode-draft';
 
-/** What the requests of clients come to. */
+/** The records and the response for a batch of client writes. */
 export interface WriteDecision {
   readonly records: readonly MetadataRecord[];
-  /** `baseOffset` is where the first record stands; undefined when there are none. */
+  /** Builds the response. `baseOffset` is the offset of the first record; undefined if there are no records. */
   respond(baseOffset: number | undefined): WriteZnodesResponse;
 }
 
-/** What decides beside the znodes. */
+/** Time and limits for `decideWrites`. */
 export interface WriteSettings {
-  /** Ms since 1970. */
+  /** Current time, in ms since the Unix epoch. */
   readonly nowMs: number;
-  /** What all znodes together may take. */
+  /** Maximum total size of all znodes. */
   readonly sizeInBytesMax: number;
-  /** Most bytes that the decision may append to the log; DEFAULT_CHANGE_BYTES_MAX if absent. */
+  /** Maximum bytes that the decision may append to the log. Default: `DEFAULT_CHANGE_BYTES_MAX`. */
   readonly changeBytesMax?: number;
-  /** Whether a change beyond a hard quota fails (ZooKeeper's `enforceQuota`); false if absent. */
+  /** Whether a change that exceeds a hard quota fails (ZooKeeper's `enforceQuota`). Default: false. */
   readonly enforcesQuota?: boolean;
-  /** zxid of the newest change before the decision. */
+  /** zxid of the latest change before the decision. */
   readonly lastZxid: number;
 }
 
-/** Most bytes that one decision may append: a little less than the default limit of a metadata batch. */
+/** Maximum bytes that one decision may append: slightly below the default size limit of a metadata batch. */
 export const DEFAULT_CHANGE_BYTES_MAX = 7 * 1024 * 1024;
-/** Beyond it clients wait for the next decision: nobody is refused for what others write. */
+/** Size above which further clients are deferred to the next decision, so that none fails because of others' writes. */
 const SHARED_BYTES_MAX = DEFAULT_CHANGE_BYTES_MAX / 2;
 
-/** What a session is to a connection. */
+/** Returns whether a session is live on this connection, has moved to another one, or has expired. */
 export function sessionState(znodes: ZnodesImage, { sessionId, attachment }: ClientWrites['session']): SessionState {
   const session = znodes.session(sessionId);
   if (session === undefined) return 'expired';
   return session.attachment === attachment ? 'live' : 'moved';
 }
 
-/** Decides the requests of clients in order: each is a transaction of its own, with a zxid of its own, and sees those before it. */
+/**
+ * Processes client write requests in order. Each is a separate transaction with its own zxid, and sees the effects of
+ * the earlier ones.
+ */
 export function decideWrites(
   before: ZnodesImage,
   { clients, kafkaChroot }: WriteZnodesRequest,
@@ -57,7 +60,7 @@ export function decideWrites(
   const { records } = draft;
   return {
     records,
-    // The offset of the first record is the zxid of what is right before it.
+    // A zxid is an offset plus one, so the first record's offset is the zxid of the change before it.
     respond(baseOffset = lastZxid) {
       const settle = (zxid: number): number => settledZxid(zxid, baseOffset);
       return {
@@ -82,7 +85,7 @@ interface DecidedClient {
   readonly replies: readonly { readonly xid: number; readonly zxid: number; readonly reply: Reply }[];
 }
 
-/** The records of one decision, and the znodes with them. */
+/** The records of one decision so far, and the znodes with those records applied. */
 class WritesDraft {
   readonly records: MetadataRecord[] = [];
   #changeBytes = 0;
@@ -101,12 +104,12 @@ class WritesDraft {
     return this.image;
   }
 
-  /** What the records take in the log at most. */
+  /** Upper bound on the size of the records in the log. */
   get changeBytes(): number {
     return this.#changeBytes;
   }
 
-  /** Decides what one client asks for; nothing comes behind the end of its session. */
+  /** Processes the requests of one client. Requests after a closeSession are dropped. */
   decide(
     { session, identities, packets }: ClientWrites,
     rules: Pick<StepContext, 'mount' | 'enforcesQuota'>,

@@ -11,7 +11,7 @@ import { decideWrites } from './decide-writes';
 /** ZooKeeper's default for `jute.maxbuffer`: the largest packet. */
 const PACKET_BYTES_MAX = 0xfffff;
 
-/** One client that has all the room there is. */
+/** A single client with no effective size limit. */
 class Writer {
   readonly log = new LogWriter();
   readonly #session = { sessionId: 0, attachment: 1 };
@@ -20,7 +20,7 @@ class Writer {
     this.log.batch([{ type: 'ZookeeperSessionRecord', timeoutMs: 1, attachment: 1 }]);
   }
 
-  /** Gives the replies, and the records as they lie in the log. */
+  /** Returns the replies and the records as stored in the log. */
   write(packets: readonly Buffer[]): {
     readonly replies: readonly Buffer[];
     readonly written: () => readonly Buffer[];
@@ -45,8 +45,8 @@ function createPacket(path: string, data: Buffer, acl = [{ permissions: 31, sche
   return writer.finish();
 }
 
-describe('much of everything', () => {
-  it('100,000 children have room for more, and each can be deleted', () => {
+describe('large trees and requests', () => {
+  it('a znode with 100,000 children accepts more, and each can be deleted', () => {
     const writer = new Writer();
     writer.write([writePacket(['create', '/q'])]);
     const name = (number: number): string => `/q/n-${String(number).padStart(10, '0')}`;
@@ -61,7 +61,7 @@ describe('much of everything', () => {
     expect([children.size, descendantCount, `/q/${children.sorted[0]}`]).toEqual([100_000, 100_000, name(500)]);
   });
 
-  it('the largest packet makes a znode, whose data is whole in the log', () => {
+  it('the largest packet creates a znode whose data is intact in the log', () => {
     const writer = new Writer();
     const rest = createPacket('/large', Buffer.alloc(0)).length;
     const data = Buffer.alloc(PACKET_BYTES_MAX - rest, 'x');
@@ -74,7 +74,7 @@ describe('much of everything', () => {
     expect(change?.kind === 'create' && change.data?.equals(data)).toBe(true);
   });
 
-  it('a path is no deeper than what a change may cost', () => {
+  it('path depth is limited, which bounds the cost of a change', () => {
     const writer = new Writer();
     const paths = Array.from({ length: 201 }, (_, index) => '/d'.repeat(index + 1));
     const { replies } = writer.write(paths.map((path) => createPacket(path, Buffer.from('x'))));
@@ -102,7 +102,7 @@ describe('much of everything', () => {
     expect(writer.log.image.znodes.sizeInBytes).toBeGreaterThan(100_000);
   });
 
-  it('what `auth` stands for is not put on the log without bound', () => {
+  it('the expansion of `auth` ACLs in the log is bounded', () => {
     const identities = Array.from({ length: 16 }, (_, index) => ({
       scheme: 'digest',
       user: `${'u'.repeat(280)}:${index}`,

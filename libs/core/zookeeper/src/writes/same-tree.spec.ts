@@ -56,7 +56,7 @@ function copy(record: MetadataRecord): MetadataRecord {
   return decodeMetadataRecord(encodeMetadataRecord(record));
 }
 
-/** Whoever loads a snapshot, if there is one, and replays what follows. */
+/** Builds a tree by loading the snapshot, if any, and replaying the records after it. */
 function follow(records: readonly MetadataRecord[], snapshot = emptyImage): ClientTree {
   const tree = new ClientTree({ clusterId: 'c', hiddenListener: 'INTERNAL' });
   const take = (delta: MetadataDelta): MetadataImage => {
@@ -100,8 +100,8 @@ function usageByWalking(tree: ClientTree, path: string): { count: number; bytes:
   };
 }
 
-describe('whatever clients write', () => {
-  it('is the same tree for who decided, who replays the log, and who begins with any snapshot', () => {
+describe('any sequence of client writes', () => {
+  it('yields the same tree on the controller, on log replay, and from any snapshot', () => {
     let changes = 0;
     fc.assert(
       fc.property(fc.array(commands, { minLength: 20, maxLength: 60 }), fc.nat(), (script, seed) => {

@@ -1,7 +1,7 @@
 import type { Reply } from '../protocol/reply';
 import type { ZnodeStat } from '../protocol/znode-stat';
 
-/** The reply with the zxids that its records got. */
+/** Replaces the provisional zxids in a reply with the final ones. */
 export function settledReply(reply: Reply, settle: (zxid: number) => number): Reply {
   const settled = (stat: ZnodeStat): ZnodeStat => ({
     ...stat,

@@ -1,6 +1,6 @@
 import type { ClientIdentity } from '../protocol/reply';
 
-/** A session as one connection carries it: its number in the log, and that of the connection. */
+/** A session bound to one connection: its id in the log, and the attachment counter that identifies the connection. */
 export interface AttachedSession {
   readonly sessionId: number;
   readonly attachment: number;
@@ -12,54 +12,56 @@ export interface RenewedSession extends AttachedSession {
   readonly idleMs?: number;
 }
 
-/** Asks for a session to carry. */
+/** A request to create a session or move it to a new connection. */
 export interface AttachSessionRequest {
-  /** A session that is there; absent to begin one. */
+  /** Id of the session to resume; absent for a new session. */
   readonly sessionId?: number;
-  /** How long it lives from now on without a sign of life. */
+  /** Session timeout that applies from now on. */
   readonly timeoutMs: number;
-  /** Of a session that begins: what its client will prove itself by. */
+  /** Password of a new session, required to reconnect. */
   readonly password?: Buffer;
 }
 
-/** The session to carry. */
+/** The response to an `AttachSessionRequest`. */
 export interface AttachSessionResponse {
-  /** Undefined when it has ended. */
+  /** The attached session; undefined if it has expired. */
   readonly session: AttachedSession | undefined;
-  /** Whoever has applied the log up to this zxid knows the session. */
+  /** The session is visible on every node that has applied the log up to this zxid. */
   readonly zxid: number;
 }
 
-/** Requests of one client that change znodes, in the order in which they came. */
+/** The write requests of one client, in arrival order. */
 export interface ClientWrites {
   readonly session: AttachedSession;
   readonly identities: readonly ClientIdentity[];
-  /** Whole packets without their length: request header and body. */
+  /** Request packets (header and body) without the length prefix. */
   readonly packets: readonly Buffer[];
 }
 
-/** What clients of one server change, decided in this order. */
+/** The writes of the clients of one shim, processed in this order. */
 export interface WriteZnodesRequest {
   readonly clients: readonly ClientWrites[];
   /** The server's `zookeeper.kafka.chroot`, which determines the reserved paths; `/` by default. */
   readonly kafkaChroot?: string;
 }
 
-/** What became of a session, as seen by one connection. */
+/** State of a session from the viewpoint of one connection. `moved` means that another connection has resumed it. */
 export type SessionState = 'live' | 'expired' | 'moved';
 
-/** How the requests of one client are answered. */
+/** The replies to the write requests of one client. */
 export interface ClientReplies {
-  /** Unless it is live, nothing was changed and there are no packets. */
+  /** State of the session. Unless it is `live`, nothing was changed and there are no packets. */
   readonly sessionState: SessionState;
-  /** Whole packets without their length, one for each request. */
+  /** One reply packet per request, without the length prefix. */
   readonly packets: readonly Buffer[];
 }
 
-/** How they are answered. */
+/** The response to a `WriteZnodesRequest`. */
 export interface WriteZnodesResponse {
-  /** In the order of the request. Those missing at its end found no room beside the others, and are to ask again. */
+  /**
+   * Replies by client, in request order. Clients missing at the end did not fit into the batch and must be resubmitted.
+   */
   readonly clients: readonly ClientReplies[];
-  /** They may be sent by whoever has applied the log up to this zxid. */
+  /** A shim may send the replies once it has applied the log up to this zxid. */
   readonly zxid: number;
 }

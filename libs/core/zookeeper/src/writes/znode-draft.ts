@@ -1,27 +1,27 @@
 import type { ZnodeChange, ZnodesEditor, ZnodesImage } from '@milena/metadata';
 
-/** From here on a zxid is a place in a decision, and not yet one in the log. */
+/** Base of provisional zxids, which are positions within a decision that has no log offset yet. */
 const PROVISIONAL = 2 ** 52;
 
-/** The zxid of the newest change once a decision has so many records. */
+/** Returns the provisional zxid after the first `recordCount` records of a decision. */
 export function provisionalZxid(recordCount: number): number {
   return PROVISIONAL + recordCount;
 }
 
-/** What a zxid turns out to be once the decision's first record stands at `baseOffset`. */
+/** Converts a provisional zxid into the final one, given the offset of the decision's first record. */
 export function settledZxid(zxid: number, baseOffset: number): number {
   return zxid < PROVISIONAL ? zxid : baseOffset + (zxid - PROVISIONAL);
 }
 
-/** What there is room for. */
+/** Size limits of a `ZnodeDraft`. */
 export interface DraftRoom {
-  /** What all znodes together may take. */
+  /** Maximum total size of all znodes. */
   readonly sizeInBytesMax: number;
-  /** What the changes may take in the log. */
+  /** Maximum size of the draft's changes in the log. */
   readonly changeBytesMax: number;
 }
 
-/** Changes that are being decided, on top of what is there: each sees those before it. */
+/** Uncommitted changes on top of a znode image. Each change sees the earlier ones. */
 export class ZnodeDraft {
   readonly znodes: ZnodesEditor<ZnodesImage>;
   readonly #changes: ZnodeChange[] = [];
@@ -39,7 +39,7 @@ export class ZnodeDraft {
     return this.#changes;
   }
 
-  /** What the changes take in the log at most. */
+  /** Upper bound on the size of the changes in the log. */
   get changeBytes(): number {
     return this.#changeBytes;
   }
@@ -49,13 +49,13 @@ export class ZnodeDraft {
     this.#changes.length = 0;
   }
 
-  /** Makes a change. Returns false if the change exceeds a limit; the caller must then abort the draft. */
+  /** Applies a change. Returns false if the change exceeds a limit; the caller must then abort the draft. */
   make(change: ZnodeChange): boolean {
     const { sizeInBytesMax, changeBytesMax } = this.room;
     const changeBytes = this.#changeBytes + bytesOf(change);
     const sizeBefore = this.znodes.sizeInBytes;
     this.znodes.change(change, this.moment);
-    // What takes nothing more is allowed where there is no room: how else would there be any again?
+    // A change that does not grow the tree is allowed above the limit, so that clients can free space.
     const isTooMuch = this.znodes.sizeInBytes > Math.max(sizeInBytesMax, sizeBefore);
     if (isTooMuch || changeBytes > changeBytesMax) return false;
     this.#changes.push(change);
@@ -64,10 +64,10 @@ export class ZnodeDraft {
   }
 }
 
-/** Beside what a change and an entry say, for their lengths, tags and numbers. */
+/** Encoding overhead of a change and of an ACL entry: lengths, tags and numbers. */
 const FRAME_BYTES = { change: 64, entry: 24 };
 
-/** What `auth` stands for can be much longer in the log than in the request. */
+/** Estimates the size of a change in the log. An expanded `auth` ACL can be much larger than in the request. */
 function bytesOf(change: ZnodeChange): number {
   const data = 'data' in change ? (change.data?.length ?? 0) : 0;
   const acl = 'acl' in change ? change.acl : [];
