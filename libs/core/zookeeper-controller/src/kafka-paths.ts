@@ -1,26 +1,26 @@
 import type { ConfigResource, ConfigResourceType } from '@milena/metadata';
 
-/** Where live brokers are registered. */
+/** Parent znode of the registrations of live brokers. */
 export const BROKERS_PATH = '/brokers/ids';
-/** Where topics are. */
+/** Parent znode of all topics. */
 export const TOPICS_PATH = '/brokers/topics';
-/** Where topics are marked that are to be deleted. */
+/** Parent znode of the topic deletion markers. */
 export const DELETIONS_PATH = '/admin/delete_topics';
-/** The active controller, ephemeral. */
+/** Ephemeral znode that names the active controller. */
 export const CONTROLLER_PATH = '/controller';
-/** How many controllers there have been; every write depends on its version. */
+/** Znode with the controller epoch. Every controller write is conditional on its version. */
 export const CONTROLLER_EPOCH_PATH = '/controller_epoch';
-/** Levels of features. */
+/** Znode with the finalized feature levels. */
 export const FEATURE_PATH = '/feature';
-/** The last block of producer ids that was handed out. */
+/** Znode with the last allocated block of producer ids. */
 export const PRODUCER_IDS_PATH = '/latest_producer_id_block';
 
-/** Where the next id of a broker comes from that has none: the version of this znode. */
+/** Znode whose version generates ids for brokers that have no configured id. */
 export const BROKER_SEQUENCE_PATH = '/brokers/seqid';
-/** Where configuration is kept that could not be read; not Kafka's. */
+/** Parent znode of the copies of corrupt config znodes. Apache Kafka has no such path. */
 export const DAMAGED_PATH = '/config/damaged';
 
-/** Where each kind of resource has its configuration. */
+/** Parent znode of the configs of each resource type. */
 export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
   TOPIC: '/config/topics',
   BROKER: '/config/brokers',
@@ -28,7 +28,7 @@ export const CONFIG_PATHS: Readonly<Record<ConfigResourceType, string>> = {
   GROUP: '/config/groups',
 };
 
-/** Branches that hold all a controller needs to know: what `loadCluster` wants to see, with everything below. */
+/** Roots of the subtrees that hold all cluster metadata. `loadCluster` needs each of them in full. */
 export const CLUSTER_BRANCHES: readonly string[] = [
   BROKERS_PATH,
   TOPICS_PATH,
@@ -38,7 +38,7 @@ export const CLUSTER_BRANCHES: readonly string[] = [
   ...Object.values(CONFIG_PATHS),
 ];
 
-/** Znodes without data that every broker makes at its start where they are missing, parents first. */
+/** Znodes without data that every broker creates at startup if they are missing, parents first. */
 export const DIRECTORIES: readonly string[] = [
   '/admin',
   DELETIONS_PATH,
@@ -53,42 +53,45 @@ export const DIRECTORIES: readonly string[] = [
   PRODUCER_IDS_PATH,
 ];
 
-/** Name that stands for all brokers; in the metadata log it is the empty one. */
+/** Znode name of the cluster-wide default broker config. In the metadata log, its resource name is empty. */
 const ALL_BROKERS = '<default>';
 
-/** /brokers/topics/T. */
+/** Returns `/brokers/topics/<topic>`. */
 export function topicPath(topic: string): string {
   return `${TOPICS_PATH}/${topic}`;
 }
 
-/** /brokers/topics/T/partitions. */
+/** Returns `/brokers/topics/<topic>/partitions`. */
 export function partitionsPath(topic: string): string {
   return `${TOPICS_PATH}/${topic}/partitions`;
 }
 
-/** /brokers/topics/T/partitions/P. */
+/** Returns `/brokers/topics/<topic>/partitions/<partition>`. */
 export function partitionPath(topic: string, partition: number): string {
   return `${TOPICS_PATH}/${topic}/partitions/${partition}`;
 }
 
-/** /brokers/topics/T/partitions/P/state. */
+/** Returns `/brokers/topics/<topic>/partitions/<partition>/state`. */
 export function statePath(topic: string, partition: number): string {
   return `${partitionPath(topic, partition)}/state`;
 }
 
-/** /admin/delete_topics/T. */
+/** Returns `/admin/delete_topics/<topic>`. */
 export function deletionPath(topic: string): string {
   return `${DELETIONS_PATH}/${topic}`;
 }
 
-/** Where a resource has its configuration. Names that are no part of a path, as groups may have, are percent-encoded. */
+/**
+ * Returns the config znode path of a resource. The name is percent-encoded, since a group id may not be a valid znode
+ * name.
+ */
 export function configPath({ type, name }: ConfigResource): string {
   const part =
     name === '' ? ALL_BROKERS : encodeURIComponent(name).replace(/^\.{1,2}$/, (dots) => '%2E'.repeat(dots.length));
   return `${CONFIG_PATHS[type]}/${part}`;
 }
 
-/** Name of the resource whose configuration is at that place below CONFIG_PATHS. Throws URIError. */
+/** Decodes the name of a znode under `CONFIG_PATHS` into the resource name. Throws URIError. */
 export function configuredName(part: string): string {
   return part === ALL_BROKERS ? '' : decodeURIComponent(part);
 }

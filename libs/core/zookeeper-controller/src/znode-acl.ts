@@ -2,18 +2,18 @@ import type { AclEntry } from '@milena/metadata';
 import { CREATOR_ACL, OPEN_ACL, READ_ONLY_ACL } from '@milena/zookeeper';
 import { CONFIG_PATHS, DAMAGED_PATH } from './kafka-paths';
 
-/** Who may do what with a znode that is made. */
+/** Returns the ACL to set on a new znode at the given path. */
 export type ZnodeAcl = (path: string) => readonly AclEntry[];
 
-/** What may hold passwords. */
+/** Subtrees that may contain passwords. */
 const SENSITIVE_PATHS = ['/config/users', CONFIG_PATHS.BROKER, DAMAGED_PATH, '/delegation_token'];
 
-/** Everybody may do everything. */
+/** ACL policy that grants all permissions to everyone. */
 export const openZnodes: ZnodeAcl = () => OPEN_ACL;
 
 /**
- * Kafka's `zookeeper.set.acl`: only brokers, which all speak for the same one, may change anything; others may read what
- * holds no passwords.
+ * ACL policy of Kafka's `zookeeper.set.acl`: only brokers, which share one identity, may write. Other clients may read
+ * znodes that contain no passwords.
  */
 export const securedZnodes: ZnodeAcl = (path) => {
   const isSensitive = SENSITIVE_PATHS.some((sensitive) => path.startsWith(sensitive));

@@ -1,14 +1,14 @@
 import { MalformedInput } from '@milena/bytes';
 import type { ZnodeStat } from '@milena/zookeeper';
 
-/** A znode as it was read. */
+/** A znode read from ZooKeeper: path, data and stat. */
 export interface FoundZnode {
   readonly path: string;
   readonly data: Buffer | undefined;
   readonly stat: Pick<ZnodeStat, 'czxid' | 'mzxid' | 'version'>;
 }
 
-/** A znode whose data cannot be what Kafka wrote. */
+/** Thrown when the data of a znode is not valid Kafka metadata. */
 export class DamagedZnode extends Error {
   override readonly name = 'DamagedZnode';
 
@@ -20,7 +20,7 @@ export class DamagedZnode extends Error {
   }
 }
 
-/** The znodes of a cluster as a new controller found them. */
+/** The metadata znodes of a cluster, as read by a newly elected controller. */
 export class ClusterZnodes {
   readonly #znodes = new Map<string, FoundZnode>();
   readonly #children = new Map<string, string[]>();
@@ -49,14 +49,14 @@ export class ClusterZnodes {
     return this.#children.get(path) ?? [];
   }
 
-  /** A znode's path and those below it, children before their parents: the order in which they can be deleted. */
+  /** Yields the paths of a subtree, children before parents: the order in which they can be deleted. */
   *branch(path: string): Iterable<string> {
     for (const name of this.children(path)) yield* this.branch(`${path}/${name}`);
     if (this.has(path)) yield path;
   }
 }
 
-/** What a znode says, read by `read`; DamagedZnode in place of its MalformedInput. */
+/** Parses the data of a znode with `read`. Rethrows `MalformedInput` as `DamagedZnode`. */
 export function readZnode<T>({ path, data }: FoundZnode, read: (data: Buffer | undefined) => T): T {
   try {
     return read(data);
@@ -66,7 +66,7 @@ export function readZnode<T>({ path, data }: FoundZnode, read: (data: Buffer | u
   }
 }
 
-/** What `read` gives, or the DamagedZnode it throws: for what can be gone without. */
+/** Returns the result of `read`, or the `DamagedZnode` that it throws. For metadata that can be skipped. */
 export function readOrDamage<T>(read: () => T): T | DamagedZnode {
   try {
     return read();

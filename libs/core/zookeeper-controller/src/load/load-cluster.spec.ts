@@ -16,7 +16,7 @@ function newCluster(): ZnodeStore {
 }
 
 describe('loading a cluster', () => {
-  it('takes up a topic that a tool of former times made: it gets an id, states and a leader', () => {
+  it('adopts a topic created by a legacy tool and gives it an id, partition states and a leader', () => {
     const store = newCluster();
     store.put('/brokers/topics/old', json({ version: 1, partitions: { '0': [9, 2, 3], '1': [1] } }), 50);
     const { image } = new TestController(store);
@@ -26,7 +26,7 @@ describe('loading a cluster', () => {
     expect(store.found().has('/brokers/topics/old/partitions/1/state')).toBe(true);
   });
 
-  it('deletes a topic that is marked', () => {
+  it('deletes a topic that is marked for deletion', () => {
     const store = newCluster();
     store.put('/brokers/topics/gone', json({ version: 1, partitions: { '0': [1] } }), 50);
     store.put('/brokers/topics/gone/partitions', undefined, 50);
@@ -37,7 +37,7 @@ describe('loading a cluster', () => {
       expect(store.found().children(path)).toEqual([]);
   });
 
-  it('never has anybody in sync who has no replica', () => {
+  it('removes non-replicas from the ISR', () => {
     const store = newCluster();
     store.put('/brokers/topics/t', json({ version: 1, partitions: { '0': [1, 2] } }), 50);
     const state = { leader: 3, leaderEpoch: 4, isr: [3, 2], leaderRecoveryState: 'RECOVERED' as const };
@@ -50,7 +50,7 @@ describe('loading a cluster', () => {
     ['alive since before', 2, 50, 2],
     ['dead', 9, 50, -1],
     ['alive again', 2, 11, -1],
-  ])('has a leader that is %s', (_, leader, writtenAt, expected) => {
+  ])('loads a partition whose leader is %s', (_, leader, writtenAt, expected) => {
     const store = newCluster();
     store.put('/brokers/topics/t', json({ version: 1, partitions: { '0': [leader, 3] } }), 11);
     const state = { leader, leaderEpoch: 4, isr: [leader, 3], leaderRecoveryState: 'RECOVERED' as const };
@@ -59,19 +59,19 @@ describe('loading a cluster', () => {
     expect(records).toContainEqual(expect.objectContaining({ type: 'PartitionRecord', leader: expected }));
   });
 
-  it('does without damaged brokers and configuration, and says so', () => {
+  it('skips and reports corrupt broker and config znodes', () => {
     const store = newCluster();
     store.put('/brokers/ids/4', json({ version: 5 }), 50);
     store.put('/config/brokers/1', json({ version: 1, config: 'none' }), 50);
     const { records, leftOut } = loadCluster(store.found(), noTopicId);
     expect(leftOut.map(({ message }) => message)).toEqual([
       '/brokers/ids/4: endpoints is missing',
-      '/config/brokers/1: config is no object',
+      '/config/brokers/1: config is not an object',
     ]);
     expect(records.map(({ type }) => type)).toEqual(Array(3).fill('RegisterBrokerRecord'));
   });
 
-  it('keeps what it could not read, and has nothing in the way of new configuration', () => {
+  it('copies corrupt configs aside and clears their znodes for new configs', () => {
     const store = newCluster();
     const [broker, topic, name] = ['not json', '{"version":1,"config":7}', '{"version":1,"config":{"a":"1"}}'].map(
       (text) => Buffer.from(text),
@@ -97,7 +97,7 @@ describe('loading a cluster', () => {
     expect(loadCluster(store.found(), noTopicId).leftOut).toEqual([]);
   });
 
-  it('refuses damaged topics, features and producer ids by name', () => {
+  it('fails on corrupt topics, features and producer ids, and names the znode', () => {
     const damaged = ['/brokers/topics/t', '/feature', '/latest_producer_id_block'];
     for (const path of damaged) {
       const store = newCluster();

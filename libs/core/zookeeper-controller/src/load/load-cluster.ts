@@ -6,18 +6,19 @@ import { registeredBroker } from './registered-broker';
 import { configRecords, featureRecords, producerIdRecords } from './setting-records';
 import { topicRecords } from './topic-records';
 
-/** What the znodes of a cluster say. */
+/** Cluster metadata loaded from ZooKeeper. */
 export interface LoadedCluster {
-  /** The records of a snapshot. */
+  /** The metadata as snapshot records. */
   readonly records: readonly MetadataRecord[];
-  /** What could not be read and is gone without: brokers that count as dead, configuration whose defaults hold. */
+  /** Corrupt znodes that were skipped. Such a broker counts as offline; such a config falls back to the defaults. */
   readonly leftOut: readonly DamagedZnode[];
 }
 
 /**
- * Reads a cluster that a new controller found in ZooKeeper. What a former one left half done reads as if it had been done,
- * or never begun; `completingWrites` then writes it so, and has to before anything else is written or pushed. Throws
- * DamagedZnode for what cannot be gone without: topics, feature levels, producer ids.
+ * Converts the znodes that a new controller read into metadata records. A change that the previous controller left
+ * incomplete is loaded as either complete or never started; `completingWrites` must make ZooKeeper match before
+ * anything else is written or pushed. Throws `DamagedZnode` for essential metadata: topics, feature levels, producer
+ * ids.
  */
 export function loadCluster(znodes: ClusterZnodes, newTopicId: () => Uuid): LoadedCluster {
   const leftOut: DamagedZnode[] = [];

@@ -6,13 +6,13 @@ import { DamagedZnode, readZnode, type FoundZnode } from './cluster-znodes';
 const UUID_BYTES = 16;
 
 /**
- * The registration that /brokers/ids/N is: a broker is alive while it is there. The broker epoch is the zxid that created
- * the znode, and so names the broker's incarnation too. Directories are unknown to ZooKeeper: each broker chooses among its
- * own. Throws DamagedZnode.
+ * Converts /brokers/ids/N into a broker registration. The broker is alive while the znode exists. The znode's czxid is
+ * the broker epoch and also yields the incarnation id. ZooKeeper holds no log directories: each broker picks its own.
+ * Throws `DamagedZnode`.
  */
 export function registeredBroker(znode: FoundZnode): RegisterBrokerRecord {
   const id = znode.path.slice(znode.path.lastIndexOf('/') + 1);
-  if (!/^\d{1,9}$/.test(id)) throw new DamagedZnode(znode.path, 'its name is no broker id');
+  if (!/^\d{1,9}$/.test(id)) throw new DamagedZnode(znode.path, 'znode name is not a broker id');
   const { czxid } = znode.stat;
   const incarnation = Buffer.alloc(UUID_BYTES);
   incarnation.writeBigInt64BE(BigInt(czxid), UUID_BYTES - 8);

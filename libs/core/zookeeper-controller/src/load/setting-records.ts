@@ -4,7 +4,7 @@ import { readConfigBody, readFeatureBody, readProducerIdBlockBody } from '@milen
 import { CONFIG_PATHS, configuredName, FEATURE_PATH, PRODUCER_IDS_PATH } from '../kafka-paths';
 import { DamagedZnode, readOrDamage, readZnode, type ClusterZnodes } from './cluster-znodes';
 
-/** The levels of features. Throws DamagedZnode: nobody may guess what the cluster can do. */
+/** Loads the finalized feature levels. Throws `DamagedZnode`, because feature levels must not be guessed. */
 export function featureRecords(znodes: ClusterZnodes): readonly FeatureLevelRecord[] {
   const znode = znodes.find(FEATURE_PATH);
   if (znode === undefined) return [];
@@ -12,7 +12,7 @@ export function featureRecords(znodes: ClusterZnodes): readonly FeatureLevelReco
   return levels.map(([name, featureLevel]) => ({ type: 'FeatureLevelRecord', name, featureLevel }));
 }
 
-/** Where producer ids go on. Throws DamagedZnode: no id may be handed out twice. */
+/** Loads the next producer id. Throws `DamagedZnode`, because no id may be allocated twice. */
 export function producerIdRecords(znodes: ClusterZnodes): readonly ProducerIdsRecord[] {
   const znode = znodes.find(PRODUCER_IDS_PATH);
   const block = znode && readZnode(znode, readProducerIdBlockBody);
@@ -21,7 +21,9 @@ export function producerIdRecords(znodes: ClusterZnodes): readonly ProducerIdsRe
   return [{ type: 'ProducerIdsRecord', brokerId, brokerEpoch: ZERO_OFFSET, nextProducerId }];
 }
 
-/** A resource's configuration, or what is wrong with it: then the defaults hold, as for Kafka. */
+/**
+ * Yields the config records of each resource, or the error for a corrupt config. The defaults then apply, as in Kafka.
+ */
 export function* configRecords(
   znodes: ClusterZnodes,
   isTopic: (name: string) => boolean,
@@ -34,7 +36,7 @@ export function* configRecords(
   }
 }
 
-/** What the znode of that name below CONFIG_PATHS sets. Throws DamagedZnode. */
+/** Loads the config records of the znode named `part` under `CONFIG_PATHS`. Throws `DamagedZnode`. */
 export function configOf(
   znodes: ClusterZnodes,
   resourceType: ConfigResourceType,
@@ -52,6 +54,6 @@ function nameIn(path: string, part: string): string {
   try {
     return configuredName(part);
   } catch {
-    throw new DamagedZnode(path, 'its name is not encoded as it should be');
+    throw new DamagedZnode(path, 'znode name has invalid percent-encoding');
   }
 }

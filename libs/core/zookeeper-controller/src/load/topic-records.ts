@@ -4,20 +4,20 @@ import { readPartitionStateBody, readTopicBody, type PartitionAssignment } from 
 import { deletionPath, statePath, topicPath, TOPICS_PATH } from '../kafka-paths';
 import { DamagedZnode, readZnode, type ClusterZnodes } from './cluster-znodes';
 
-/** What a partition is beside its assignment. */
+/** Leader and ISR state of a partition: everything except its replica assignment. */
 type Leadership = Pick<PartitionRecord, 'leader' | 'isr' | 'leaderEpoch' | 'partitionEpoch' | 'leaderRecoveryState'>;
 
-/** What reading topics depends on. */
+/** Inputs for loading topics, other than the znodes. */
 export interface TopicsContext {
-  /** Epochs of the brokers that are alive, by id. */
+  /** Broker epochs of the live brokers, by broker id. */
   readonly liveBrokers: ReadonlyMap<number, Offset>;
-  /** Draws an id for a topic that has none. */
+  /** Generates an id for a topic that has none. */
   newTopicId(): Uuid;
 }
 
 /**
- * Topics and partitions, but for topics that are marked as to be deleted. A damaged one throws DamagedZnode: without it the
- * brokers would take its records for those of a deleted topic.
+ * Yields topic and partition records, skipping topics marked for deletion. Throws `DamagedZnode` for a corrupt topic:
+ * if it were skipped, brokers would treat its logs as those of a deleted topic.
  */
 export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): Iterable<MetadataRecord> {
   const topicIds = new Set<Uuid>();
@@ -26,7 +26,7 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
     const znode = znodes.find(path);
     if (znode === undefined || znodes.has(deletionPath(name))) continue;
     const { topicId = context.newTopicId(), assignment } = readZnode(znode, readTopicBody);
-    if (topicIds.has(topicId)) throw new DamagedZnode(path, 'another topic has the same id');
+    if (topicIds.has(topicId)) throw new DamagedZnode(path, 'duplicate topic id');
     topicIds.add(topicId);
     yield { type: 'TopicRecord', name, topicId };
     for (const [partitionId, assigned] of assignment.entries()) {
@@ -38,9 +38,10 @@ export function* topicRecords(znodes: ClusterZnodes, context: TopicsContext): It
 }
 
 /**
- * A partition without a state is new, whoever made it: all its live replicas are in sync. The assignment may be newer than
- * the state, or older, when a controller died between the two: who has no replica is not in sync. A leader that is gone, or
- * is alive again since the state was written, has to be elected anew: its epoch is over.
+ * Loads the leader and ISR of a partition. A partition without a state znode is new, so its ISR is all its live
+ * replicas. If a controller died between writing assignment and state, the two may disagree, so non-replicas are
+ * dropped from the ISR. A leader that is offline, or has re-registered since the state was written, is cleared to force
+ * an election.
  */
 function leadershipOf(
   znodes: ClusterZnodes,

@@ -3,12 +3,12 @@ import type { ImageChange } from '../write/change-writes';
 import type { PushedRecord, PushRequest, PushRoute, PushType } from './push-request';
 import { changedRecords, wholeImage, type SortedRecord } from './pushed-records';
 
-/** Records of one request: some hundred kilobytes. */
+/** Maximum number of records per push request: a few hundred kilobytes. */
 const PUSH_RECORDS_MAX = 2_000;
 
 type Parcel = Pick<PushRequest, 'type' | 'records'>;
 
-/** What one active controller tells one life of one broker. */
+/** Builds the sequence of push requests from one active controller to one broker incarnation. */
 export class BrokerPushes {
   readonly #route: PushRoute;
   readonly #recordsMax: number;
@@ -20,16 +20,16 @@ export class BrokerPushes {
     this.#recordsMax = recordsMax;
   }
 
-  /** The broker does not have what it was told: the next change tells it all there is. */
+  /** Makes the next push a full image. Called when the broker has lost track of earlier pushes. */
   startOver(): void {
     this.#told = undefined;
   }
 
   /**
-   * The requests that bring the broker to `change.image`, made as they are asked for: all of them are to be sent, one after
-   * the other, each again until it is answered. They say what changed; all there is, when the broker was not told of what
-   * came before. So changes may be left out for a broker that is too slow for them. One that does not concern it is told too:
-   * the broker says how far it has come.
+   * Lazily yields the requests that bring the broker to `change.image`. The caller must send all of them in order,
+   * retrying each until it gets a response. They carry the delta, or the full image if the broker was not sent the
+   * delta's base, so changes may be skipped for a slow broker. A change that does not affect the broker is pushed too,
+   * because the broker reports its metadata offset.
    */
   *requests(change: ImageChange): Iterable<PushRequest> {
     const { delta, image } = change;
@@ -49,7 +49,9 @@ export class BrokerPushes {
   }
 }
 
-/** Sorts records into parcels of bounded size; leaders come first, for their clients wait. */
+/**
+ * Groups records by request type into batches of bounded size. LeaderAndIsr goes first, because clients wait for it.
+ */
 function* parcels(records: Iterable<SortedRecord>, recordsMax: number): Iterable<Parcel> {
   const open: Record<PushType, PushedRecord[]> = { LeaderAndIsr: [], UpdateMetadata: [], StopReplica: [] };
   for (const { type, record } of records) {

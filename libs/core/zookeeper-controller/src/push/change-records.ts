@@ -7,7 +7,9 @@ import type {
 } from '@milena/metadata';
 import type { PushedRecord } from './push-request';
 
-/** Records in this order fit an image: a topic may go and come again under its name in one change. */
+/**
+ * Order in which pushed records can be replayed. One change may delete a topic and re-create it under the same name.
+ */
 const ORDER: readonly PushedRecord['type'][] = [
   'RemoveTopicRecord',
   'UnregisterBrokerRecord',
@@ -18,7 +20,7 @@ const ORDER: readonly PushedRecord['type'][] = [
   'ConfigRecord',
 ];
 
-/** The records of all requests of a change, as they can be replayed: partitions by topic and index. */
+/** Sorts the records of one change into replay order; partitions are sorted by topic id and index. */
 export function inLogOrder(records: readonly PushedRecord[]): readonly PushedRecord[] {
   return ORDER.flatMap((type) => {
     const ofType = records.filter((record) => record.type === type);
@@ -32,8 +34,8 @@ function byPlace(left: PartitionRecord, right: PartitionRecord): number {
 }
 
 /**
- * The records that make of `image` what was pushed. What it already has, or no longer has, needs none: a topic that was made
- * again is not harmed by the end of the former one.
+ * Converts pushed records into the metadata records to replay on `image`. Records that are already applied are skipped,
+ * so deleting a topic does not affect a re-created topic of the same name.
  */
 export function* changeRecords(image: MetadataImage, pushed: readonly PushedRecord[]): Iterable<MetadataRecord> {
   for (const record of inLogOrder(pushed)) {
@@ -58,7 +60,7 @@ function isKnown(image: MetadataImage, record: PushedRecord): boolean {
   }
 }
 
-/** A change for each partition epoch since, as many of them naming the leader as there were leader epochs. */
+/** Yields one change record per partition epoch increment, and sets the leader in one per leader epoch increment. */
 function* partitionChanges(before: PartitionState, after: PartitionRecord): Iterable<PartitionChangeRecord> {
   const { leader, leaderEpoch, partitionEpoch, elr = [], lastKnownElr = [], ...state } = after;
   const { topicId, partitionId } = after;

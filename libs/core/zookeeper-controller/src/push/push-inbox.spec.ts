@@ -32,8 +32,8 @@ function topic(topicId: string): readonly PushedRecord[] {
 
 const codeOf = (result: Result<PushedChange | undefined>) => (result.ok ? 'NONE' : result.error.code);
 
-describe('a broker that is told by controllers', () => {
-  it('refuses a deposed controller, and what is meant for its former life', () => {
+describe('a broker that receives pushes from controllers', () => {
+  it('rejects a stale controller epoch and a stale broker epoch', () => {
     const inbox = new PushInbox(2);
     expect(codeOf(inbox.take(push(0)))).toBe('NONE');
     expect(codeOf(inbox.take(push(0, { controllerEpoch: 6 })))).toBe('NONE');
@@ -44,7 +44,7 @@ describe('a broker that is told by controllers', () => {
     expect(codeOf(inbox.take(push(1, { controllerEpoch: 6, brokerId: 3 })))).toBe('INVALID_REQUEST');
   });
 
-  it('takes requests in order only, and each once', () => {
+  it('accepts requests only in sequence, and applies each once', () => {
     const inbox = new PushInbox(2);
     expect(codeOf(inbox.take(push(1)))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
     expect(codeOf(inbox.take(push(0, { isFull: false })))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
@@ -55,7 +55,7 @@ describe('a broker that is told by controllers', () => {
     expect(taken).toMatchObject({ ok: true, value: { isSnapshot: true, records: topic(NEW_TOPIC) } });
   });
 
-  it('asks for everything anew when a change cannot follow what it was told, and takes nothing else until then', () => {
+  it('accepts only a full image after a change that does not apply to its metadata', () => {
     const inbox = new PushInbox(2);
     expect(codeOf(inbox.take(push(0)))).toBe('NONE');
     const [, partition] = topic(NEW_TOPIC);
@@ -67,7 +67,7 @@ describe('a broker that is told by controllers', () => {
     expect(codeOf(inbox.take(push(3)))).toBe('NONE');
   });
 
-  it('leaves a topic alone that was made again when the former one is to be stopped', () => {
+  it('leaves a re-created topic intact on a StopReplica for the old topic id', () => {
     const inbox = new PushInbox(2);
     expect(codeOf(inbox.take(push(0, { records: topic(NEW_TOPIC) })))).toBe('NONE');
     const stop: PushedRecord = { type: 'RemoveTopicRecord', topicId: OLD_TOPIC };

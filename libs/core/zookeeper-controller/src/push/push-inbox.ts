@@ -20,48 +20,49 @@ import {
 import { changeRecords, inLogOrder } from './change-records';
 import type { PushedRecord, PushRequest } from './push-request';
 
-/** What a broker's follower of metadata is to take in. */
+/** A complete pushed change, for the broker's metadata loader to apply. */
 export interface PushedChange {
-  /** Whether the records are a snapshot, in place of all that was before, or follow what was before. */
+  /** Whether the records are a snapshot that replaces all earlier metadata, rather than a delta. */
   readonly isSnapshot: boolean;
   readonly records: readonly MetadataRecord[];
-  /** Place of the last of them. */
+  /** Offset and epoch of the last record. */
   readonly last: Provenance;
 }
 
-/** Moves the place that a broker has come to. */
+/** No-op record that only advances the broker's metadata offset. */
 const NOTHING_NEW: MetadataRecord = { type: 'NoOpRecord' };
 
 /**
- * What one broker was told by controllers. Requests that are late are refused: those of a deposed controller, those to a
- * former life of the broker, and any but the next one. A request that comes again changes nothing and is answered as before.
+ * Validates and assembles the push requests that a broker receives. Rejects requests with a stale controller epoch, a
+ * stale broker epoch or an unexpected sequence number. A retry of the last request changes nothing and gets the same
+ * response.
  */
 export class PushInbox {
   readonly #brokerId: number;
   #controllerEpoch = NO_EPOCH;
   #brokerEpoch: Offset = NO_OFFSET;
   #sequence = 0;
-  /** Records of the change that is not yet complete, by request. */
+  /** Records of the incomplete change, one array per request. */
   #gathered: (readonly PushedRecord[])[] = [];
   #image: MetadataImage = emptyImage;
-  /** Whether the image is what the controller told until now; otherwise it has to tell all there is. */
+  /** Whether the image reflects all pushes so far. If not, the controller must push a full image. */
   #isCurrent = false;
-  /** For the last request, should it come again. */
+  /** Response to the last request, cached in case it is retried. */
   #answer: Result<undefined> = success(undefined);
 
   constructor(brokerId: number) {
     this.#brokerId = brokerId;
   }
 
-  /** The broker registered anew: what is meant for its former life is refused from now on. */
+  /** Records that the broker has re-registered. Requests for an older broker epoch are rejected from now on. */
   registered(brokerEpoch: Offset): void {
     if (brokerEpoch > this.#brokerEpoch) this.#begin(this.#controllerEpoch, brokerEpoch);
   }
 
   /**
-   * Takes a request; gives the change when it was the last one of it. STALE_CONTROLLER_EPOCH, STALE_BROKER_EPOCH,
-   * OUT_OF_ORDER_SEQUENCE_NUMBER when requests are missing before it, and INVALID_RECORD when the change cannot follow what was
-   * told before: the next request has to begin with all there is.
+   * Accepts a push request, and returns the change if the request completes one. Fails with STALE_CONTROLLER_EPOCH,
+   * STALE_BROKER_EPOCH, OUT_OF_ORDER_SEQUENCE_NUMBER if earlier requests are missing, or INVALID_RECORD if the change
+   * does not apply to the current image; the next request must then start a full image.
    */
   take(request: PushRequest): Result<PushedChange | undefined> {
     const refusal = this.#refusalOf(request);
@@ -82,20 +83,20 @@ export class PushInbox {
     const { controllerId, controllerEpoch, brokerId, brokerEpoch, sequence, isFull } = request;
     const refuse = (code: Failure['code'], message: string): Failure => failure(code, message).error;
     if (brokerId !== this.#brokerId)
-      return refuse('INVALID_REQUEST', `this is broker ${this.#brokerId}, not ${brokerId}`);
+      return refuse('INVALID_REQUEST', `request for broker ${brokerId} was sent to broker ${this.#brokerId}`);
     if (controllerEpoch < this.#controllerEpoch) {
-      const message = `controller ${controllerId} has epoch ${controllerEpoch}, there is one with ${this.#controllerEpoch}`;
+      const message = `controller ${controllerId} has stale epoch ${controllerEpoch}; the current epoch is ${this.#controllerEpoch}`;
       return refuse('STALE_CONTROLLER_EPOCH', message);
     }
     if (brokerEpoch < this.#brokerEpoch) {
-      const message = `broker ${brokerId} is no longer the one with epoch ${brokerEpoch}, but with ${this.#brokerEpoch}`;
+      const message = `stale epoch ${brokerEpoch} for broker ${brokerId}; the current epoch is ${this.#brokerEpoch}`;
       return refuse('STALE_BROKER_EPOCH', message);
     }
     const isNew = controllerEpoch > this.#controllerEpoch || brokerEpoch > this.#brokerEpoch;
     const next = isNew ? 0 : this.#sequence;
     const isExpected = sequence === next ? isFull || (!isNew && this.#isCurrent) : sequence === next - 1;
     if (isExpected) return undefined;
-    return refuse('OUT_OF_ORDER_SEQUENCE_NUMBER', `request ${sequence} came where ${next} was to come`);
+    return refuse('OUT_OF_ORDER_SEQUENCE_NUMBER', `received sequence number ${sequence}, expected ${next}`);
   }
 
   #begin(controllerEpoch: number, brokerEpoch: Offset): void {
@@ -114,10 +115,13 @@ export class PushInbox {
       this.#isCurrent = true;
       return success(change);
     } catch (error) {
-      // What comes from outside is never a broken invariant of this broker.
+      // Invalid input from the network must not crash the broker as an invariant violation.
       if (!(error instanceof InvariantViolation)) throw error;
       this.#isCurrent = false;
-      return failure('INVALID_RECORD', `broker ${this.#brokerId} was told something else before: ${error.message}`);
+      return failure(
+        'INVALID_RECORD',
+        `broker ${this.#brokerId} cannot apply the change to its current metadata: ${error.message}`,
+      );
     }
   }
 

@@ -10,12 +10,12 @@ import type {
 import type { Offset } from '@milena/model';
 
 /**
- * What a broker has to do with the records: LeaderAndIsr has the partitions it is to have a replica of, StopReplica those it
- * no longer has one of, UpdateMetadata all that it only has to know.
+ * Type of a push request. LeaderAndIsr carries partitions that the broker replicates, StopReplica partitions that it no
+ * longer replicates, and UpdateMetadata everything that it only caches.
  */
 export type PushType = 'LeaderAndIsr' | 'UpdateMetadata' | 'StopReplica';
 
-/** A record that is pushed. Those of brokers and partitions say all of them, not what changed. */
+/** A record in a push request. Broker and partition records carry the full state, not a delta. */
 export type PushedRecord =
   | RegisterBrokerRecord
   | UnregisterBrokerRecord
@@ -25,25 +25,28 @@ export type PushedRecord =
   | RemoveTopicRecord
   | ConfigRecord;
 
-/** From whom to whom. */
+/** Sender and recipient of a push request, with their epochs. */
 export interface PushRoute {
   readonly controllerId: number;
   readonly controllerEpoch: number;
   readonly brokerId: number;
-  /** The life of the broker that is meant. */
+  /** Epoch of the broker incarnation that the request is for. */
   readonly brokerEpoch: Offset;
 }
 
-/** One request of the active controller to one broker. The requests of one change take effect together, with the last. */
+/**
+ * A metadata request from the active controller to one broker. The requests of one change take effect atomically, with
+ * the last one.
+ */
 export interface PushRequest extends PushRoute {
   readonly type: PushType;
-  /** Counts the requests of this controller epoch to this life of the broker, from 0. */
+  /** Sequence number, starting at 0 for each pair of controller epoch and broker epoch. */
   readonly sequence: number;
-  /** Whether the change is all there is, and nothing else is left; otherwise it follows the one before. */
+  /** Whether the change is a full image that replaces the broker's metadata, rather than a delta. */
   readonly isFull: boolean;
-  /** Whether the change ends here. */
+  /** Whether this is the last request of the change. */
   readonly isLast: boolean;
-  /** Where the change ends in the controller's metadata. */
+  /** The controller's metadata offset at the end of the change. */
   readonly metadataOffset: Offset;
   readonly records: readonly PushedRecord[];
 }

@@ -11,13 +11,13 @@ import {
 import type { ImageChange } from '../write/change-writes';
 import type { PushedRecord, PushType } from './push-request';
 
-/** A record with the kind of request it goes into. */
+/** A pushed record and the type of request that carries it. */
 export interface SortedRecord {
   readonly type: PushType;
   readonly record: PushedRecord;
 }
 
-/** All of an image, as a broker is told when it knows nothing. */
+/** Yields the records of a full image, for a broker that has no current metadata. */
 export function* wholeImage(image: MetadataImage, brokerId: number): Iterable<SortedRecord> {
   for (const record of imageRecords(image)) {
     if (record.type === 'PartitionRecord') yield { type: partitionPush(brokerId, record), record };
@@ -30,8 +30,8 @@ function isForBrokers(record: MetadataRecord): record is PushedRecord {
 }
 
 /**
- * What changed in an image, as a broker is told that knows what it was: never more records than the controller decided on,
- * so that they have room among its offsets.
+ * Yields the records of a delta, for a broker that has its base image. There are never more of them than the controller
+ * generated, so they fit into the offset range of the change.
  */
 export function* changedRecords(change: ImageChange, brokerId: number): Iterable<SortedRecord> {
   yield* topicChanges(change, brokerId);
@@ -92,7 +92,9 @@ function* configChanges({ delta, image }: ImageChange): Iterable<ConfigRecord> {
   }
 }
 
-/** What was set for a resource. The end of a topic ends what was set for it, so that one made again under its name has none. */
+/**
+ * Returns a resource's config before the change. Deleting a topic deletes its config, so a re-created topic had none.
+ */
 function configBefore(base: MetadataImage, image: MetadataImage, resource: ConfigResource): ResourceConfig {
   const { type, name } = resource;
   const isOther = type === 'TOPIC' && base.topicByName(name)?.id !== image.topicByName(name)?.id;

@@ -17,10 +17,10 @@ import { PushInbox, type PushedChange } from './push-inbox';
 import type { PushRequest } from './push-request';
 
 const SEED = 20261222;
-/** Small, so that changes take several requests. */
+/** Small, so that changes need several requests. */
 const RECORDS_MAX = 3;
 
-/** A broker that takes in what it is told, as it would from the metadata log. */
+/** A test broker that applies pushed changes as it would apply the metadata log. */
 class TestBroker {
   readonly #id: number;
   readonly #inbox: PushInbox;
@@ -34,12 +34,12 @@ class TestBroker {
     this.#pushes = this.#pushesOf(1);
   }
 
-  /** A controller takes over that does not know what the broker was told. */
+  /** Simulates a failover to a controller that does not know what the broker has received. */
   meet(controllerEpoch: number): void {
     this.#pushes = this.#pushesOf(controllerEpoch);
   }
 
-  /** Tells of a change. Ahead of each request comes one that was answered long ago, of whatever controller. */
+  /** Pushes a change. Each request is preceded by a replay of an old request from any controller. */
   tell(change: ImageChange, luck: number): void {
     for (const request of this.#pushes.requests(change)) {
       const late = this.#sent[luck % this.#sent.length];
@@ -67,13 +67,13 @@ class TestBroker {
   }
 }
 
-/** What brokers are told of an image: producer ids they ask for. */
+/** The records of an image that are pushed. Producer ids are excluded, because brokers request them. */
 function contents(image: MetadataImage): readonly MetadataRecord[] {
   return [...imageRecords(image)].filter(({ type }) => type !== 'ProducerIdsRecord');
 }
 
-describe('brokers that are pushed every change', () => {
-  it('have the image that the controller has, whatever they missed, heard late, or heard from a deposed one', () => {
+describe('brokers that receive pushed changes', () => {
+  it("converge on the controller's image despite missed, late and stale requests", () => {
     const happening = fc.record({ kind: fc.nat(8), topic: fc.nat(3), partition: fc.nat(5), how: fc.nat(99) });
     const story = fc.array(fc.tuple(happening, fc.nat(9), fc.nat(99)), { minLength: 5, maxLength: 40, size: 'max' });
     fc.assert(

@@ -1,7 +1,7 @@
 import type { MetadataImage, MetadataRecord, PartitionState, TopicImage } from '@milena/metadata';
 import { producerId, uuidFromBytes, ZERO_OFFSET, ZERO_UUID } from '@milena/model';
 
-/** One thing that happens in a cluster: what, to which topic, to which partition, how. */
+/** A random cluster event: its kind, topic and partition, and a number that selects the variant. */
 export interface Happening {
   readonly kind: number;
   readonly topic: number;
@@ -9,10 +9,10 @@ export interface Happening {
   readonly how: number;
 }
 
-/** Brokers that have replicas, all alive. */
+/** Ids of the brokers that host replicas. All are alive. */
 export const BROKER_IDS = [1, 2, 3, 4] as const;
 
-/** The records that a controller might decide on for it; none where it does not fit. `serial` makes topic ids unique. */
+/** Returns the records that a controller might generate for an event, if any apply. `serial` makes topic ids unique. */
 export function recordsOf(image: MetadataImage, happening: Happening, serial: number): readonly MetadataRecord[] {
   const { kind, how } = happening;
   const name = `t${happening.topic}`;
@@ -83,7 +83,7 @@ function newPartition(topicId: string, partitionId: number, how: number): Metada
   };
 }
 
-/** Another leader, another ISR, or both. */
+/** Returns a change of the leader, the ISR, or both. */
 function election({ replicas, isr }: PartitionState, how: number): Partial<PartitionState> {
   const leader = isr[how % isr.length] ?? -1;
   if (how % 5 === 0) return { leader: -1 };
@@ -91,7 +91,7 @@ function election({ replicas, isr }: PartitionState, how: number): Partial<Parti
   return { isr: replicas, leaderRecoveryState: 'RECOVERED', ...(how % 2 === 0 ? { leader } : {}) };
 }
 
-/** Begins a reassignment, or ends it: then a replica is gone, and the leader is named again. */
+/** Starts a reassignment, or completes one by removing a replica and setting the leader again. */
 function reassignment({ replicas, removingReplicas }: PartitionState, how: number): Partial<PartitionState> {
   const kept = replicas.filter((id) => !removingReplicas.includes(id));
   if (removingReplicas.length > 0) {

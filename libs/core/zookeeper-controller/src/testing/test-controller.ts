@@ -18,11 +18,11 @@ import type { ZnodeStore } from './znode-store';
 import { openZnodes } from '../znode-acl';
 
 const CONTEXT: WriteContext = { controllerId: 1, controllerEpoch: 1, acl: openZnodes };
-/** Small, so that even small changes take several multis. */
+/** Small limits, so that even small changes need several multi requests. */
 const LIMITS = { bytes: 700, bytesMax: 100_000 };
 const FIRST_OFFSET = offset(100);
 
-/** Registers the brokers that are alive. */
+/** Registers the live brokers. */
 export function registerBrokers(store: ZnodeStore): void {
   for (const id of BROKER_IDS) {
     const listener = { name: 'PLAINTEXT', host: `b${id}`, port: 9092, securityProtocol: 'PLAINTEXT' as const };
@@ -30,12 +30,12 @@ export function registerBrokers(store: ZnodeStore): void {
   }
 }
 
-/** A controller that loads, decides and writes, as the server does, but all at once. */
+/** A synchronous test controller that loads, changes and writes metadata as the real one does. */
 export class TestController {
   readonly #store: ZnodeStore;
   #image: MetadataImage;
 
-  /** Loads what is there and ends what a former controller began. */
+  /** Loads the store and completes the previous controller's unfinished changes. */
   constructor(store: ZnodeStore) {
     this.#store = store;
     const found = store.found();
@@ -47,7 +47,7 @@ export class TestController {
     return this.#image;
   }
 
-  /** Writes a change, or only the first multis of it, because the controller dies. */
+  /** Writes a change. `multisMax` limits it to the first multi requests, to simulate a controller crash. */
   write(records: readonly MetadataRecord[], multisMax = Infinity): ImageChange {
     const delta = createDelta(this.#image);
     const next = addOffset(this.#image.provenance.offset, 1);
@@ -68,7 +68,7 @@ export class TestController {
   }
 }
 
-/** The image that what was loaded makes, at any place of the log. */
+/** Builds the metadata image of a loaded cluster, at the given offset and epoch. */
 export function imageOf({ records }: LoadedCluster, place = { offset: FIRST_OFFSET, epoch: 1 }): MetadataImage {
   const delta = createSnapshotDelta(emptyImage, place);
   for (const record of records) delta.load(record);

@@ -2,13 +2,13 @@ import { controllerEpochBody, type MultiRequest, type TransactionStep, type Zook
 import { ClusterZnodes, type FoundZnode } from '../load/cluster-znodes';
 import { CONTROLLER_EPOCH_PATH, DIRECTORIES } from '../kafka-paths';
 
-/** Znodes in memory with just what a controller relies on: versions, parents, and multis that take effect as a whole. */
+/** In-memory znodes with only the semantics that a controller relies on: versions, parents and atomic multis. */
 export class ZnodeStore {
   #znodes: ReadonlyMap<string, FoundZnode>;
-  /** Above those of what is put there. */
+  /** Last zxid. Starts above the czxids that callers pass to `put`. */
   #zxid = 100;
 
-  /** As a cluster's first broker leaves it, with an epoch that has version 0. */
+  /** Creates the znodes that the first broker of a cluster would create, with /controller_epoch at version 0. */
   constructor() {
     const stat = { czxid: 0, mzxid: 0, version: 0 };
     const epoch = { path: CONTROLLER_EPOCH_PATH, data: controllerEpochBody(0), stat };
@@ -20,12 +20,12 @@ export class ZnodeStore {
     return new ClusterZnodes(this.#znodes.values());
   }
 
-  /** A znode that is there for other reasons than a controller's. */
+  /** Adds a znode that is not written by a controller. */
   put(path: string, data: Buffer | undefined, czxid: number): void {
     this.#znodes = new Map(this.#znodes).set(path, { path, data, stat: { czxid, mzxid: czxid, version: 0 } });
   }
 
-  /** Does all steps, or none and tells why. */
+  /** Applies all steps atomically, or applies none and returns the error. */
   multi({ steps }: MultiRequest): ZookeeperError | undefined {
     const after = new Map(this.#znodes);
     this.#zxid += 1;

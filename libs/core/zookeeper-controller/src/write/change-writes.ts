@@ -4,15 +4,16 @@ import { configPath, FEATURE_PATH, PRODUCER_IDS_PATH, topicPath } from '../kafka
 import { partitionCreation, stateUpdates, topicCreation, topicData, topicDeletion } from './topic-writes';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
-/** Records replayed on an image, and the image that came of it. */
+/** A metadata delta and the image that results from it. */
 export interface ImageChange {
   readonly delta: MetadataDelta;
   readonly image: MetadataImage;
 }
 
 /**
- * The writes that bring the znodes from `delta.base` to `image`, in an order in which they may end anywhere: what is left
- * was never begun, or `completingWrites` of the next controller ends it. Brokers are not written: each keeps its own znode.
+ * Yields the writes that take the znodes from `delta.base` to `image`. The order is crash-safe: each remaining part has
+ * either not started or is finished by the next controller's `completingWrites`. Broker registrations are not written,
+ * because each broker owns its znode.
  */
 export function* changeWrites({ delta, image }: ImageChange, context: WriteContext): Iterable<WriteGroup> {
   for (const id of delta.deletedTopics.keys()) {
@@ -33,8 +34,8 @@ export function* changeWrites({ delta, image }: ImageChange, context: WriteConte
 }
 
 /**
- * States come before the assignment, so that nobody is ever in sync who has no replica; new partitions come behind it, as
- * when a topic is made.
+ * Yields the writes for a changed topic. States are written before the assignment, so that the ISR never contains a
+ * non-replica. New partitions are written after it, as in topic creation.
  */
 function* topicChange(
   change: { readonly before: TopicImage; readonly after: TopicImage; readonly partitions: ReadonlySet<number> },
@@ -62,7 +63,9 @@ function assignmentText({ replicas, addingReplicas, removingReplicas }: Partitio
   return [replicas, addingReplicas, removingReplicas].join(';');
 }
 
-/** The configuration of a topic is there as long as the topic; that of all else while something is set. */
+/**
+ * Yields the config writes. A topic's config znode exists as long as the topic; any other only while it is not empty.
+ */
 function* configChanges({ delta, image }: ImageChange, context: WriteContext): Iterable<WriteGroup> {
   for (const resource of delta.changedConfigs) {
     const [path, config] = [configPath(resource), image.config(resource)];

@@ -18,8 +18,9 @@ import { topicData } from './topic-writes';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
 /**
- * The writes after which the znodes found say what the image made of them says: topics are deleted that were to be, states
- * made that were missing, ids given to topics of before Kafka 2.8. Only then do `changeWrites` fit. Nothing, as a rule.
+ * Yields the recovery writes that make the loaded znodes match the image built from them: finishes topic deletions,
+ * creates missing partition states, and assigns ids to topics from before Kafka 2.8. They must precede any
+ * `changeWrites`. Usually there are none.
  */
 export function* completingWrites(
   image: MetadataImage,
@@ -51,8 +52,8 @@ function* topicCompletion(topic: TopicImage, found: ClusterZnodes, context: Writ
 }
 
 /**
- * Configuration of topics that are not there, and znodes in which nothing is set, would be in the way of new ones. So would
- * damaged ones, and the next change would write over them: their bytes are kept elsewhere, for whoever can read them.
+ * Removes config znodes that are empty or belong to no topic, since they would block later creates. Corrupt ones are
+ * removed or reset too, after their data is copied to `DAMAGED_PATH` for manual recovery.
  */
 function* configCompletion(image: MetadataImage, found: ClusterZnodes, context: WriteContext): Iterable<WriteGroup> {
   const kept = new Set<string>();
@@ -69,7 +70,9 @@ function* configCompletion(image: MetadataImage, found: ClusterZnodes, context: 
   }
 }
 
-/** Its last change is in the name: the same resource may have been damaged before. */
+/**
+ * Creates the copy of a corrupt znode. The name includes the mzxid, since the resource may have been corrupt before.
+ */
 function damagedCopy(znode: FoundZnode | undefined, name: string, context: WriteContext): TransactionStep {
   return creation(`${DAMAGED_PATH}/${name}:${znode?.stat.mzxid}`, znode?.data, context);
 }

@@ -2,13 +2,13 @@ import { controllerBody, controllerEpochBody, type MultiRequest } from '@milena/
 import { CONTROLLER_EPOCH_PATH, CONTROLLER_PATH } from '../kafka-paths';
 import type { ZnodeAcl } from '../znode-acl';
 
-/** What /controller_epoch said when the race began. */
+/** Value and znode version of /controller_epoch at the start of a controller election. */
 export interface FormerEpoch {
   readonly epoch: number;
   readonly version: number;
 }
 
-/** A broker that wants to be the active controller. */
+/** A broker that is a candidate for active controller. */
 export interface Claimant {
   readonly brokerId: number;
   readonly timestampMs: number;
@@ -18,8 +18,9 @@ export interface Claimant {
 const EPHEMERAL = 1;
 
 /**
- * The race for /controller: whoever makes it also raises the epoch, which only one can from the same version. NodeExists and
- * BadVersion mean that another one won, or that the answer to one's own success was lost: then /controller names oneself.
+ * Builds the multi that creates /controller and increments the controller epoch; only one broker can succeed per epoch
+ * version. NodeExists or BadVersion means that another broker won, or that this broker won and the response was lost,
+ * in which case /controller names this broker.
  */
 export function controllerClaim(
   { epoch, version }: FormerEpoch,

@@ -11,7 +11,7 @@ const made = (name: string, bytes: number): WriteGroup => [
 ];
 
 describe('the writes of a controller', () => {
-  it('go into several multis when they are many, in order, each with the check of the epoch', () => {
+  it('are split in order into several multis, each with an epoch check', () => {
     const limits = { bytes: 1000, bytesMax: 5000 };
     const multis = intoMultis([made('a', 300), made('b', 300), [], made('c', 300), made('d', 3000)], 7, limits);
     const paths = multis.ok ? multis.value.map(({ steps }) => steps.map(({ path }) => path.split('/').at(-1))) : [];
@@ -22,12 +22,12 @@ describe('the writes of a controller', () => {
     ]);
   });
 
-  it('are refused before anything is written when ZooKeeper would not take them', () => {
+  it("are rejected before anything is written if they exceed ZooKeeper's size limit", () => {
     const multis = intoMultis([made('a', 10), made('b', 5000)], 7, { bytes: 1000, bytesMax: 5000 });
     expect(multis).toMatchObject({ ok: false, error: { code: 'MESSAGE_TOO_LARGE' } });
   });
 
-  it('change nothing once another controller won', () => {
+  it('have no effect once another controller is elected', () => {
     const store = new ZnodeStore();
     const claim = controllerClaim({ epoch: 0, version: 0 }, { brokerId: 2, timestampMs: 5, acl: openZnodes });
     expect(store.multi(claim)).toBeUndefined();

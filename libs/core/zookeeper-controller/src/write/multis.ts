@@ -3,24 +3,24 @@ import type { MultiRequest, TransactionStep } from '@milena/zookeeper';
 import { CONTROLLER_EPOCH_PATH } from '../kafka-paths';
 import type { WriteGroup } from './write-group';
 
-/** How much one multi holds. */
+/** Size limits of one multi request. */
 export interface MultiLimits {
-  /** Bytes at which the next multi begins: some milliseconds of work for ZooKeeper, which does one after the other. */
+  /** Size at which a new multi is started: a few milliseconds of work for ZooKeeper, which runs requests serially. */
   readonly bytes: number;
-  /** Bytes that no request may reach: ZooKeeper's `jute.maxbuffer`, which its own record of a multi must fit in too. */
+  /** Hard size limit. ZooKeeper's `jute.maxbuffer` must hold both the request and its transaction record. */
   readonly bytesMax: number;
 }
 
-/** ZooKeeper's defaults, with room for what it adds to a request. */
+/** Limits for ZooKeeper's default `jute.maxbuffer`, with a margin for what ZooKeeper adds to a request. */
 const MULTI_LIMITS: MultiLimits = { bytes: 128 * 1024, bytesMax: 1000 * 1024 };
 
-/** Headers and numbers of a step, more than there are. */
+/** Upper bound on the size of the headers and numeric fields of one multi operation. */
 const STEP_BYTES = 64;
 
 /**
- * Puts writes into as few multis as may be, in order. Each begins with a check that /controller_epoch still has the version
- * this controller gave it: a deposed one changes nothing. MESSAGE_TOO_LARGE when steps that belong together do not fit into
- * any, before anything is written.
+ * Packs write groups, in order, into as few multi requests as possible. Each starts with a version check on
+ * /controller_epoch, which fences a deposed controller. Fails with MESSAGE_TOO_LARGE, before anything is written, if
+ * one group exceeds the hard limit.
  */
 export function intoMultis(
   groups: Iterable<WriteGroup>,
@@ -33,7 +33,10 @@ export function intoMultis(
     if (group.length === 0) continue;
     const added = group.reduce((sum, step) => sum + bytesOf(step), 0);
     if (added + STEP_BYTES > bytesMax) {
-      return failure('MESSAGE_TOO_LARGE', `${group[0]?.path}: ${added} bytes are more than ZooKeeper takes at once`);
+      return failure(
+        'MESSAGE_TOO_LARGE',
+        `${group[0]?.path}: write of ${added} bytes exceeds the ZooKeeper request size limit`,
+      );
     }
     if (size + added > bytes) {
       multis.push([{ operation: 'check', path: CONTROLLER_EPOCH_PATH, version: epochVersion }]);

@@ -19,7 +19,7 @@ function newCluster(): ZnodeStore {
   return store;
 }
 
-/** Whether the znodes say what the controller knows, and nothing more. */
+/** Asserts that the znodes contain exactly the controller's metadata. */
 function expectSame({ image }: TestController, store: ZnodeStore): void {
   const loaded = loadCluster(store.found(), noTopicId);
   expect(loaded.leftOut).toEqual([]);
@@ -30,8 +30,8 @@ function expectSame({ image }: TestController, store: ZnodeStore): void {
 }
 
 /**
- * What an image says, item by item. A topic goes by its id, so that one made again is another. Its assignment and its
- * leadership are two items, as they are two znodes.
+ * Flattens an image into comparable items. Topics are keyed by id, so a re-created topic differs. Assignment and
+ * leadership are separate items, because they are separate znodes.
  */
 function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
   const items = new Map<string, string>();
@@ -52,7 +52,7 @@ function itemsOf(image: MetadataImage): ReadonlyMap<string, string> {
   return items;
 }
 
-/** Whether each item is as it was or as it was to be. */
+/** Asserts that each item has either its old or its new value. */
 function expectBetween(before: MetadataImage, after: MetadataImage, found: MetadataImage): void {
   const [old, planned, actual] = [itemsOf(before), itemsOf(after), itemsOf(found)];
   for (const item of new Set([...old.keys(), ...planned.keys(), ...actual.keys()])) {
@@ -61,7 +61,7 @@ function expectBetween(before: MetadataImage, after: MetadataImage, found: Metad
 }
 
 describe('a cluster in ZooKeeper', () => {
-  it('reads as it was written, whatever happened to it', () => {
+  it('loads as it was written, after any sequence of changes', () => {
     fc.assert(
       fc.property(fc.array(happening, { minLength: 5, maxLength: 40, size: 'max' }), (happenings) => {
         const store = newCluster();
@@ -75,7 +75,7 @@ describe('a cluster in ZooKeeper', () => {
     );
   });
 
-  it('is carried on with by the next controller, after whichever multi the former one died', () => {
+  it('is recovered by the next controller after a crash between any two multis', () => {
     const story = fc.array(fc.tuple(happening, fc.nat(9)), { minLength: 5, maxLength: 30, size: 'max' });
     fc.assert(
       fc.property(story, (happenings) => {

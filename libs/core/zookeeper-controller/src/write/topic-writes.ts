@@ -3,21 +3,21 @@ import { configBody, partitionStateBody, topicBody, type TransactionStep } from 
 import { configPath, deletionPath, partitionPath, partitionsPath, statePath, topicPath } from '../kafka-paths';
 import { creation, deletion, update, type WriteContext, type WriteGroup } from './write-group';
 
-/** A partition of a topic, as it is to be. */
+/** A partition and the state to write for it. */
 export interface WrittenPartition {
   readonly topic: string;
   readonly partition: number;
   readonly state: PartitionState;
 }
 
-/** The data of /brokers/topics/T. */
+/** Encodes the data of `/brokers/topics/<topic>`. */
 export function topicData(topic: TopicImage): Buffer {
   return topicBody({ topicId: topic.id, assignment: [...topic.partitions()] });
 }
 
 /**
- * Makes a topic: first what says which partitions there are, then each of them. Whoever finds fewer states than partitions
- * can make the others.
+ * Yields the writes that create a topic: the assignment first, then each partition. After a crash, the next controller
+ * can create the missing partition states from the assignment.
  */
 export function* topicCreation(topic: TopicImage, config: ResourceConfig, context: WriteContext): Iterable<WriteGroup> {
   const { name } = topic;
@@ -31,7 +31,7 @@ export function* topicCreation(topic: TopicImage, config: ResourceConfig, contex
   }
 }
 
-/** Makes the znodes of a partition. */
+/** Returns the writes that create the znodes of a partition. */
 export function partitionCreation(written: WrittenPartition, context: WriteContext): WriteGroup {
   const { topic, partition, state } = written;
   const data = partitionStateBody(state, context.controllerEpoch);
@@ -43,8 +43,8 @@ export function partitionCreation(written: WrittenPartition, context: WriteConte
 }
 
 /**
- * Writes the state of a partition whose znode has version `from`: once for each partition epoch since, because the two go
- * together.
+ * Returns the writes that update a partition state znode from version `from`. There is one write per partition epoch
+ * increment, because the znode version is the partition epoch.
  */
 export function stateUpdates(
   { topic, partition, state }: WrittenPartition,
@@ -57,8 +57,8 @@ export function stateUpdates(
 }
 
 /**
- * Deletes a topic. Its mark comes first and goes last: whoever finds the mark deletes what is left, as when a tool of
- * former times had asked for it.
+ * Yields the writes that delete a topic. The deletion marker is created first and removed last, so the next controller
+ * finishes an interrupted deletion, as it does for a marker from a legacy admin tool.
  */
 export function* topicDeletion({ name, partitionCount }: TopicImage, context: WriteContext): Iterable<WriteGroup> {
   yield [creation(deletionPath(name), undefined, context)];

@@ -1,32 +1,32 @@
 import type { TransactionStep } from '@milena/zookeeper';
 import type { ZnodeAcl } from '../znode-acl';
 
-/** Steps that are taken together or not at all. */
+/** Operations that must be applied atomically, in the same multi request. */
 export type WriteGroup = readonly TransactionStep[];
 
-/** Who writes, and for whom. */
+/** The controller that writes, and the ACLs for the znodes that it creates. */
 export interface WriteContext {
   readonly controllerId: number;
-  /** What /controller_epoch says while this controller is active. */
+  /** Value of /controller_epoch while this controller is active. */
   readonly controllerEpoch: number;
   readonly acl: ZnodeAcl;
 }
 
 const PERSISTENT = 0;
-/** Matches whatever version a znode has. */
+/** Expected version that matches any znode version. */
 const ANY_VERSION = -1;
 
-/** Makes a znode that stays. */
+/** Returns the operation that creates a persistent znode. */
 export function creation(path: string, data: Buffer | undefined, { acl }: WriteContext): TransactionStep {
   return { operation: 'create', path, data, acl: acl(path), flags: PERSISTENT };
 }
 
-/** Replaces the data of a znode, of a certain version when that matters. */
+/** Returns the operation that sets the data of a znode, optionally conditional on its version. */
 export function update(path: string, data: Buffer, version: number = ANY_VERSION): TransactionStep {
   return { operation: 'setData', path, data, version };
 }
 
-/** Deletes a znode without children. */
+/** Returns the operation that deletes a childless znode. */
 export function deletion(path: string): TransactionStep {
   return { operation: 'delete', path, version: ANY_VERSION };
 }
