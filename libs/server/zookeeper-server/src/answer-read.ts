@@ -11,25 +11,28 @@ import {
   type ZnodeTree,
 } from '@milena/zookeeper';
 
-/** Bytes of one multiRead's answer from which on its reads are throttled: how many they are, and of what, clients choose. */
+/**
+ * Response size at which the remaining reads of a multiRead get ThrottledOp. Without it, a client could request an
+ * unbounded response.
+ */
 const MULTI_READ_BYTES_MAX = 4 * 1024 * 1024;
 const STAT_BYTES = 68;
 
-/** Who reads. */
+/** The client that performs a read: its ACL check and its watch registration. */
 export interface Reader {
   readonly isAllowed: AccessCheck;
-  /** Sets a watch of the client that asks; false when it has too many. */
+  /** Sets a watch for the client. Returns false if a watch limit is reached. */
   readonly arm: (kind: WatchKind & ('data' | 'child'), path: string) => boolean;
 }
 
-/** Requests that are answered from the tree alone. */
+/** Requests that are served from the local tree alone. */
 export type TreeRead = WatchableRead | RequestOf<'getAcl' | 'getAllChildrenNumber' | 'multiRead'>;
 
 const NO_NODE: Reply = { kind: 'error', error: 'NoNode' };
 const NO_AUTH: Reply = { kind: 'error', error: 'NoAuth' };
 const THROTTLED: Reply = { kind: 'error', error: 'ThrottledOp' };
 
-/** Answers a read from the tree as it is now. */
+/** Serves a read from the current tree. */
 export function answerRead(tree: ZnodeTree, request: TreeRead, reader: Reader): Reply {
   switch (request.operation) {
     case 'exists':
@@ -51,7 +54,7 @@ export function answerRead(tree: ZnodeTree, request: TreeRead, reader: Reader): 
   }
 }
 
-/** Whoever may not change a list is told of passwords only that there are some. */
+/** Serves getAcl. Password digests are masked for a client without the admin permission. */
 function answerGetAcl(tree: ZnodeTree, { path }: RequestOf<'getAcl'>, { isAllowed }: Reader): Reply {
   const znode = tree.find(path);
   if (znode === undefined) return NO_NODE;
@@ -71,7 +74,7 @@ function answerWatchable(
 ): Reply {
   const znode = tree.find(path);
   if (znode !== undefined && !isAllowed(znode.acl, 'read')) return NO_AUTH;
-  // A watch by exists waits for a znode that is not there yet; the others are about one that is.
+  // Only `exists` can watch a znode that does not exist yet.
   const isArmed = !watch || (znode === undefined && operation !== 'exists') || arm(watchKind(operation), path);
   if (!isArmed) return THROTTLED;
   if (znode === undefined) return NO_NODE;
@@ -111,7 +114,7 @@ function sizeInBytes(result: StepResult): number {
   return 4;
 }
 
-/** Each read of a multiRead stands for itself: the failure of one does not touch the others. None sets a watch. */
+/** Serves one read of a multiRead. Reads fail independently of each other and never set a watch. */
 function stepResult(tree: ZnodeTree, read: WatchableRead, reader: Reader): StepResult {
   const reply = answerWatchable(tree, { operation: read.operation, path: read.path, watch: false }, reader);
   if (reply.kind === 'data') return { step: 'getData', data: reply.data, stat: reply.stat };

@@ -19,40 +19,40 @@ import { isStranger, type SaslExchange } from './sasl-login';
 import type { ServerParts } from './server-parts';
 import { setWatches } from './set-watches';
 
-/** Longest wait of a sync for the active controller and the log. */
+/** Maximum time that a sync waits for the active controller and the metadata log. */
 const SYNC_WAIT_MAX_MS = 5_000;
 
-/** What comes of a request: a reply, and maybe something for the connection. */
+/** The outcome of a request: the reply and any effect on the connection. */
 export interface Answer {
-  /** Undefined when the connection is closed without one. */
+  /** The reply to send; undefined if the connection is closed without one. */
   readonly reply: Reply | undefined;
-  /** That of the tree unless given. */
+  /** zxid for the reply header. Default: the tree's last zxid. */
   readonly zxid?: number;
-  /** The connection speaks for these from now on. */
+  /** If set, the connection's new identities. */
   readonly identities?: readonly ClientIdentity[];
-  /** Why the connection is closed behind the reply. */
+  /** If set, the connection is closed after the reply, for this reason. */
   readonly closing?: string;
 }
 
-/** Who asks, and what there is to answer from. */
+/** The client that sent a request, and the server state needed to handle it. */
 export interface AnswerContext {
   readonly client: AttachedClient;
   readonly session: Session;
   readonly parts: ServerParts;
-  /** Undefined where the port has no SASL. */
+  /** The connection's SASL exchange; undefined if the port has no SASL. */
   readonly login: SaslExchange | undefined;
 }
 
 const NOTHING: Reply = { kind: 'nothing' };
 
-/** Answers a request from what this server knows; only sync, sasl and setWatches take more than one step. */
+/** Handles a request from local state. Only sync, sasl and setWatches may complete asynchronously. */
 export function answerRequest(
   operation: Operation | undefined,
   packet: Buffer,
   context: AnswerContext,
 ): Answer | Promise<Answer> {
   if (isStranger(context.parts.logins, context.session) && operation !== 'sasl' && operation !== 'auth')
-    return { ...refused('SessionClosedRequireSaslAuth'), zxid: 0, closing: 'it has not logged in' };
+    return { ...refused('SessionClosedRequireSaslAuth'), zxid: 0, closing: 'SASL authentication required' };
   if (operation === undefined) return refused('Unimplemented');
   const request = readable(operation, packet);
   return request === undefined ? refused('MarshallingError') : answer(request, context);
@@ -68,7 +68,7 @@ function answer(request: ZookeeperRequest, context: AnswerContext): Answer | Pro
       return session.isReadOnly ? refused('NotReadOnly') : sync(request, context);
     case 'auth': {
       const identities = withIdentity(session.identities, request, parts.sha1);
-      if (identities === undefined) return { ...refused('AuthFailed'), zxid: 0, closing: 'an identity it cannot have' };
+      if (identities === undefined) return { ...refused('AuthFailed'), zxid: 0, closing: 'addAuth failed' };
       return { reply: NOTHING, zxid: 0, identities };
     }
     case 'sasl':
@@ -106,12 +106,12 @@ function answer(request: ZookeeperRequest, context: AnswerContext): Answer | Pro
     case 'reconfig':
       return refused('ReconfigDisabled');
     case 'check':
-      // It is a step of a multi, and no request of its own.
+      // `check` is valid only inside a multi.
       return refused('Unimplemented');
     case 'closeSession':
-      return { reply: NOTHING, closing: 'its session is closed' };
+      return { reply: NOTHING, closing: 'session closed by client' };
     default:
-      // Whose session the log knows writes by the active controller, and never gets here.
+      // Only local read-only sessions get here: the writes of all others go to the active controller.
       return refused('NotReadOnly');
   }
 }
@@ -121,8 +121,9 @@ function refused(error: (Reply & { readonly kind: 'error' })['error']): Answer &
 }
 
 /**
- * Waits until the tree has all that was committed when the active controller was asked. Where nobody can say it the connection
- * ends, as with a ZooKeeper that lost its leader: recipes expect that of `sync`, and no error.
+ * Waits until the tree contains everything that the active controller had committed at the time of the request. On a
+ * timeout it closes the connection, like a ZooKeeper server that lost its leader: client recipes expect that of `sync`,
+ * not an error.
  */
 async function sync({ path }: RequestOf<'sync'>, { session, parts }: AnswerContext): Promise<Answer> {
   const { platform, askLeaderPosition, waitForZxid } = parts;
@@ -131,9 +132,7 @@ async function sync({ path }: RequestOf<'sync'>, { session, parts }: AnswerConte
   const position = await askLeaderPosition(waitMs);
   const leftMs = deadlineMs - platform.clock.monotonicMs();
   const isLevel = position !== undefined && (await waitForZxid(position, leftMs));
-  return isLevel
-    ? { reply: { kind: 'path', path } }
-    : { reply: undefined, closing: 'nobody could say what is committed' };
+  return isLevel ? { reply: { kind: 'path', path } } : { reply: undefined, closing: 'sync timed out' };
 }
 
 async function logIn(
@@ -144,7 +143,7 @@ async function logIn(
   const step = await login(token.toString());
   if ('refusal' in step) {
     const error = parts.logins?.isRequired === true ? 'SessionClosedRequireSaslAuth' : 'AuthFailed';
-    return { ...refused(error), zxid: 0, closing: 'its login has failed' };
+    return { ...refused(error), zxid: 0, closing: 'SASL authentication failed' };
   }
   const proven =
     step.proven === undefined
@@ -163,10 +162,10 @@ function ephemerals(prefix: string, { session, parts }: AnswerContext): readonly
 }
 
 function setWatchesAnswer(isSet: boolean): Answer {
-  return isSet ? { reply: NOTHING } : { reply: undefined, closing: 'more watches than a client may have' };
+  return isSet ? { reply: NOTHING } : { reply: undefined, closing: 'watch limit exceeded' };
 }
 
-/** The request in a packet; undefined when its body is not one. */
+/** Parses the request in a packet. Returns undefined if its body is malformed. */
 function readable(operation: Operation, packet: Buffer): ZookeeperRequest | undefined {
   const reader = new ByteReader(packet);
   readRequestHeader(reader);

@@ -2,26 +2,26 @@ import type { ConnectionStatistics, Session, WatchEvent } from '@milena/zookeepe
 import type { ClientChannel } from './client-channel';
 import type { SaslLogins } from './sasl-login';
 
-/** A client as those see it who keep or look after all of them. */
+/** A client connection, as seen by the components that manage all clients. */
 export interface AttachedClient {
-  /** Undefined until hands are shaken. */
+  /** The client's session. Undefined until the handshake completes. */
   readonly session: Session | undefined;
-  /** When it last gave a sign of life. */
+  /** Monotonic time of the client's last packet. */
   readonly lastHeardMs: number;
-  /** The longest time between two of its packets on this connection. */
+  /** The longest gap between two packets from the client on this connection. */
   readonly longestIdleMs: number;
-  /** Whether packets for it wait until its session is renewed. */
+  /** Whether outgoing packets are deferred until the session is renewed. */
   readonly hasDeferredPackets: boolean;
-  /** Packets received and sent. */
+  /** Number of packets received. `sent` counts the packets sent. */
   readonly received: number;
   readonly sent: number;
-  /** Requests that are not answered yet. */
+  /** Number of requests that have no response yet. */
   readonly outstanding: number;
   readonly statistics: ConnectionStatistics;
   readonly channel: ClientChannel;
-  /** Undefined if its port has no SASL. */
+  /** SASL settings of the client's port; undefined if it has no SASL. */
   readonly logins: SaslLogins | undefined;
-  /** Whether nothing more is sent to it. */
+  /** Whether the connection is closing, so that nothing more is sent. */
   readonly isClosing: boolean;
   /** Sends a reply. */
   send(packet: Buffer): void;
@@ -29,8 +29,8 @@ export interface AttachedClient {
   sendDeferred(): void;
   /** Closes the connection after the response to closeSession, which needs no lease. */
   sessionClosed(): void;
-  /** Closes the connection; the session is not ended by it. */
+  /** Closes the connection without ending the session. */
   close(reason: string): void;
-  /** Tells of an event, before anything that is answered later. */
+  /** Sends a watch event, ahead of any later reply. */
   tell(event: WatchEvent): void;
 }

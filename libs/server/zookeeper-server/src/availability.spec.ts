@@ -1,8 +1,8 @@
 import { bodyOf } from '@milena/zookeeper/testing';
 import { ShimScene } from './testing/shim-scene';
 
-describe('what a shim does without a quorum', () => {
-  it('takes nobody before it has read what was committed when it came', async () => {
+describe('a shim without a quorum', () => {
+  it('accepts no client before it has caught up with the log', async () => {
     const scene = new ShimScene();
     const early = scene.client();
     expect([await early.connect({ readOnly: true }), early.isClosed]).toEqual([undefined, true]);
@@ -17,7 +17,7 @@ describe('what a shim does without a quorum', () => {
     expect(scene.following).toEqual([true]);
   });
 
-  it('takes nobody while it has only a part of what was committed, though all of that part', async () => {
+  it('accepts no client while it has applied only part of the committed log', async () => {
     const scene = new ShimScene();
     scene.hold();
     scene.cluster.leader(101);
@@ -28,7 +28,7 @@ describe('what a shim does without a quorum', () => {
     expect([scene.server.isFollowing(), await scene.client().connect()]).toEqual([false, undefined]);
   });
 
-  it('goes on for a while, then drops everybody and takes only who takes a read-only server', async () => {
+  it('keeps serving for a while, then disconnects all clients and accepts only read-only ones', async () => {
     const scene = await ShimScene.started();
     const [strict, lenient] = [scene.client(), scene.client()];
     await strict.connect({ timeoutMs: 10_000 });
@@ -38,7 +38,7 @@ describe('what a shim does without a quorum', () => {
     expect(scene.server.isFollowing()).toBe(false);
     expect(strict.ask('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
     await scene.time.advance(2_000);
-    // Who was told that this server is no read-only one must come again to be told that it is.
+    // A client must reconnect to learn that the server is now read-only.
     expect([strict.isClosed, lenient.isClosed]).toEqual([true, true]);
     expect(await scene.client().connect()).toBeUndefined();
     const again = scene.client();
@@ -48,7 +48,7 @@ describe('what a shim does without a quorum', () => {
     expect(again.ask('getChildren', bodyOf.watchable('/brokers/ids')).error).toBe(0);
     scene.isHealthy = true;
     await scene.time.advance(200);
-    // It can have a session that writes now, which only a handshake gives.
+    // The client can now get a read-write session, which requires a new handshake.
     expect([again.isClosed, scene.server.isFollowing()]).toEqual([true, true]);
   });
 

@@ -2,16 +2,18 @@ import type { RaftDriver } from '@milena/raft-driver';
 import type { ZookeeperSettings } from './zookeeper-settings';
 
 /**
- * What a shim may do. `starting`: it has not yet read all that was committed when it came. `following`: everything.
- * `stale`: the quorum was lost a moment ago, reads go on. `lost`: for too long, or since a restart; only clients that take a read-only server
- * are served, until all that was committed meanwhile is read.
+ * Availability of a shim:
+ * - `starting`: still catching up with the metadata log.
+ * - `following`: fully available.
+ * - `stale`: the quorum was lost recently; reads are still served.
+ * - `lost`: no quorum for too long, or since a restart. Only read-only clients are served until the shim catches up.
  */
 export type AvailabilityState = 'starting' | 'following' | 'stale' | 'lost';
 
-/** Where the metadata log stands at its leader, and whether somebody leads it. */
+/** The health of the metadata quorum and its leader's high watermark. */
 export type FollowedLog = Pick<RaftDriver, 'health' | 'leaderHighWatermark'>;
 
-/** How far the tree is. */
+/** How far the tree has applied the metadata log. */
 export interface TreeProgress {
   readonly lastZxid: number;
   /** Whether the tree was restored from this node's disk. */
@@ -19,12 +21,12 @@ export interface TreeProgress {
 }
 
 /**
- * Share of a tick after the loss of the quorum until read-only mode begins. It outlasts a controller failover, and is less than
- * ZooKeeper's whole tick because the loss itself may take a fetch timeout to detect.
+ * Fraction of a tick between the loss of the quorum and read-only mode. It outlasts a controller failover, and is less
+ * than ZooKeeper's full tick because detecting the loss may itself take a fetch timeout.
  */
 const READ_ONLY_TICK_SHARE = 1 / 4;
 
-/** Works out what a shim may do from how it follows the metadata log. */
+/** Derives a shim's availability from the quorum's health and the shim's progress in the metadata log. */
 export class Availability {
   #state: AvailabilityState = 'starting';
   /** When a live quorum was last seen, or else when the shim started. */
@@ -45,7 +47,7 @@ export class Availability {
     return this.#isReadOnly;
   }
 
-  /** Computes the state again. */
+  /** Recomputes and returns the state. */
   check(nowMs: number, tree: TreeProgress): AvailabilityState {
     const isHealthy = this.log.health();
     if (isHealthy || this.#lastHealthyMs === undefined) this.#lastHealthyMs = nowMs;

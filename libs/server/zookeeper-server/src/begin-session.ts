@@ -5,23 +5,23 @@ import type { ServerParts } from './server-parts';
 
 const READER_ID_BYTES = 7;
 
-/** The session of a connection, and what its client takes it up with from elsewhere. */
+/** A newly attached session, with the password that the client needs to reconnect. */
 export type BegunSession = Pick<Session, 'id' | 'attached' | 'askedMs'> & { readonly password: Uint8Array };
 
-/** Why a connection gets no session. */
-export type NoSession = 'expired' | 'moved' | 'no controller answered';
+/** The reason why a connection gets no session. */
+export type NoSession = 'expired' | 'moved' | 'no response from the active controller';
 
-/** Whose session it is to be. */
+/** Options of `beginSession`. */
 export interface BeginSessionOptions {
   readonly parts: ServerParts;
-  /** Whether the metadata log is to know of it; otherwise only this server does, and its client reads. */
+  /** Whether the session is recorded in the metadata log. Otherwise it is local to this shim and read-only. */
   readonly isLogged: boolean;
 }
 
-/** Share of the timeout that a client waits for its session: half of the time until the session must be renewed. */
+/** Fraction of the session timeout that a handshake may wait: half the time until the session must be renewed. */
 const WAIT_SHARE = 1 / 6;
 
-/** Begins a session, or takes up one that is `known`, and waits until the tree knows of it. */
+/** Creates a session, or resumes the `known` one, and waits until the local tree contains it. */
 export async function beginSession(
   known: ZookeeperSession | undefined,
   timeoutMs: number,
@@ -38,11 +38,11 @@ export async function beginSession(
   const waitMs = timeoutMs * WAIT_SHARE;
   const request = known === undefined ? { timeoutMs, password } : { timeoutMs, sessionId: known.id };
   const response = await callController(attachZookeeperSessionRpc, request, waitMs);
-  if (response === undefined) return 'no controller answered';
+  if (response === undefined) return 'no response from the active controller';
   const { session: attached, zxid } = response;
   if (attached === undefined) return 'expired';
   const isKnown = await waitForZxid(zxid, waitMs - (platform.clock.monotonicMs() - askedMs));
-  if (!isKnown) return 'no controller answered';
+  if (!isKnown) return 'no response from the active controller';
   const state = sessionState(parts.tree().znodes, attached);
   return state === 'live' ? { id: clientSessionId(attached.sessionId), attached, askedMs, password } : state;
 }

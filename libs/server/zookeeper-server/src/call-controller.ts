@@ -3,17 +3,20 @@ import type { Rpc } from '@milena/cluster-protocol';
 import type { ChannelFailure, Platform } from '@milena/platform';
 import type { ControllerCalls } from '@milena/raft-driver';
 
-/** Asks the active controller, by way of a failover if there is one. Undefined when nobody answers in time; never rejects. */
+/**
+ * Calls the active controller, following a failover if necessary. Resolves to undefined on failure or timeout; never
+ * rejects.
+ */
 export type CallController = <Request, Response>(
   rpc: Rpc<Request, Response>,
   request: Request,
   timeoutMs: number,
 ) => Promise<Response | undefined>;
 
-/** Pause before a call is repeated that found the controller busy. */
+/** Backoff before retrying a call that the controller throttled. */
 const BUSY_PAUSE_MS = 50;
 
-/** Makes the calls from a channel to the active controller. */
+/** Creates a `CallController` on a channel to the active controller. */
 export function createCallController(
   channel: ControllerCalls,
   { clock, timers, logger }: Pick<Platform, 'clock' | 'timers' | 'logger'>,
@@ -25,7 +28,7 @@ export function createCallController(
       const outcome = await channel.unary(rpc.method, bytes, leftMs);
       if (outcome.ok) return decoded(rpc, outcome.value);
       if (!isBusy(outcome.error)) {
-        logger.debug('the active controller did not do it', { method: rpc.method, reason: outcome.error.message });
+        logger.debug('failed to call the active controller', { method: rpc.method, reason: outcome.error.message });
         return undefined;
       }
       await new Promise<void>((resolve) => timers.after(BUSY_PAUSE_MS, resolve));
@@ -34,7 +37,7 @@ export function createCallController(
   };
 }
 
-/** Whether nothing was done because others have too much under way. */
+/** Whether the controller throttled the call, without executing it, because too many requests are in flight. */
 function isBusy({ failure }: ChannelFailure): boolean {
   return failure?.code === 'THROTTLING_QUOTA_EXCEEDED';
 }

@@ -1,22 +1,22 @@
-/** The way back to one client: what the server uses of a connection. */
+/** The server's interface to one client's socket. */
 export interface ClientChannel {
   /** `host:port` of the client. */
   readonly remoteAddress: string;
-  /** Who its certificate says it is, as `User:name`. */
+  /** Principal from the client's TLS certificate, as `User:name`. */
   readonly principal?: string | undefined;
-  /** Sends one packet, after all that were sent before; nothing once the channel is closed. */
+  /** Sends one packet, preserving order. Does nothing once the channel is closed. */
   send(packet: Buffer): void;
-  /** Closes the connection after what was sent; the client's `closed` is called later. */
+  /** Flushes pending output and closes the connection. `ClientConnection.closed` is called later. */
   close(): void;
 }
 
-/** One client as its connection sees it. */
+/** The socket's interface to the server, for one client. */
 export interface ClientConnection {
   /**
-   * One packet, without its length; it may be reused once this returned and the promise, if there is one, settled. The
-   * next packet must wait for that promise. Never throws or rejects for what a client sent.
+   * Handles one packet, without its length prefix. The buffer may be reused once the call returns and the returned
+   * promise, if any, settles; the next packet must wait for that promise. Client input never makes it throw or reject.
    */
   receive(packet: Buffer): Promise<void> | undefined;
-  /** The connection is gone. */
+  /** Reports that the connection has closed. */
   closed(): void;
 }

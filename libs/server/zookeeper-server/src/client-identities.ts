@@ -2,9 +2,9 @@ import { superUsersIn } from '@milena/security';
 import { SUPER_USER, type ClientIdentity, type RequestOf } from '@milena/zookeeper';
 import type { Sha1 } from './zookeeper-settings';
 
-/** Identities one connection may collect. */
+/** Maximum number of identities per connection. */
 const IDENTITIES_MAX = 16;
-/** Bytes of a name that is kept. */
+/** Maximum length of a digest user name in bytes. */
 const USER_BYTES_MAX = 256;
 
 /**
@@ -18,7 +18,7 @@ export function authenticatedIdentities(
   return superUsersIn(superUsers).includes(`User:${identity.user}`) ? [identity, SUPER_USER] : [identity];
 }
 
-/** The identities that a client has by its address and its certificate. */
+/** Returns a connection's initial identities, from its IP address and its certificate. */
 export function firstIdentities(
   { remoteAddress, principal }: { readonly remoteAddress: string; readonly principal?: string | undefined },
   superUsers: string,
@@ -29,8 +29,8 @@ export function firstIdentities(
 }
 
 /**
- * The identities after an auth packet; undefined when it fails. Whoever knows the password is the user: access control lists
- * name both, as `user:base64(sha1(user:password))`, which is all that is kept of it.
+ * Returns the identities after an auth packet, or undefined if authentication fails. A digest password is not verified:
+ * the identity is `user:base64(sha1(user:password))`, which ACLs match, and the password is discarded.
  */
 export function withIdentity(
   identities: readonly ClientIdentity[],
@@ -46,7 +46,7 @@ export function withIdentity(
   return identities.length < IDENTITIES_MAX ? [...identities, { scheme, user }] : undefined;
 }
 
-/** Identities as clients are told them: of a digest the name alone. */
+/** Returns the identities for a whoAmI response, with digest hashes removed. */
 export function shownIdentities(identities: readonly ClientIdentity[]): readonly ClientIdentity[] {
   return identities.map(({ scheme, user }) => ({
     scheme,

@@ -2,7 +2,7 @@ import type { ZnodesImage } from '@milena/metadata';
 import { createAccessCheck, type AccessCheck, type WatchEvent, type ZnodeTree } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 
-/** The znodes now, and those that were there before what is told. */
+/** The current tree, and the client-created znodes before the batch of events. */
 export interface ToldTrees {
   readonly tree: ZnodeTree;
   readonly before: ZnodesImage;

@@ -5,10 +5,10 @@ import type { Platform, Timer } from '@milena/platform';
 import type { CommittedLeaderChange, MetadataLog, SnapshotTriggers } from '@milena/raft-driver';
 import { ClientTree, type LogChange, type OnZnodeEvent } from '@milena/zookeeper';
 
-/** Clients that may wait for a zxid at one time. */
+/** Maximum number of concurrent waits for a zxid. */
 const WAITERS_MAX = 10_000;
 
-/** What the tree is made from. */
+/** Options of `FollowedTree`. */
 export interface FollowedTreeOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer' | 'logger'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe' | 'createSnapshot'>;
@@ -18,11 +18,11 @@ export interface FollowedTreeOptions {
   readonly kafkaChroot: string;
   /** Called when a client's znode at `conflict` unmounts Kafka's metadata, and with undefined when it is mounted again. */
   readonly onMountChange: (conflict: string | undefined) => void;
-  /** Whether anybody wants to hear what happens. */
+  /** Whether any watch is registered. If not, no events are collected. */
   readonly isWatched: () => boolean;
   /**
-   * What one batch did, in order, told when all of it is in the tree and before anybody reads it; `before` are the znodes
-   * that clients had made until then.
+   * Called with the events of one batch, in order, after the batch is applied and before any read sees it. `before`
+   * holds the client-created znodes before the batch.
    */
   readonly onEvents: (events: readonly ZnodeEvent[], before: ZnodesImage) => void;
 }
@@ -33,7 +33,7 @@ interface Waiter {
   readonly timer: Timer;
 }
 
-/** The tree that clients see, kept up to the metadata log. */
+/** Keeps the client-visible tree up to date with the metadata log. */
 export class FollowedTree {
   readonly tree: ClientTree;
   readonly #follower: MetadataFollower;
@@ -61,7 +61,7 @@ export class FollowedTree {
     this.#follower.start();
   }
 
-  /** Whether the cluster has the feature by which the log holds znodes. */
+  /** Whether the `znodes.version` feature is enabled, so that the log can hold znodes and sessions. */
   get takesZnodes(): boolean {
     return this.#takesZnodes;
   }
@@ -87,7 +87,7 @@ export class FollowedTree {
     });
   }
 
-  /** Ends all waits; the tree stays as it is. */
+  /** Stops following the log and fails all pending waits. The tree remains readable. */
   close(): void {
     this.#isClosed = true;
     this.#follower.close();

@@ -21,20 +21,20 @@ import {
 import type { AttachedClient } from './attached-client';
 import type { ZookeeperSettings } from './zookeeper-settings';
 
-/** A server that serves. */
+/** The state of a shim that is serving clients. */
 export interface ServingFacts {
   readonly status: ServerStatus;
   readonly tree: ClientTree;
   readonly watches: WatchRegistry<AttachedClient>;
 }
 
-/** What the answers are made from; `serving` is undefined while nothing is served. */
+/** Inputs of the four-letter words. `serving` is undefined while the shim serves no clients. */
 export interface FourLetterFacts {
   readonly settings: ZookeeperSettings;
   readonly serving: ServingFacts | undefined;
 }
 
-/** The answer to a four-letter word, whole. */
+/** Returns the complete response to a four-letter word. */
 export function fourLetterAnswer(word: string, facts: FourLetterFacts): string {
   const enabled = facts.settings.enabledWords.find((each) => each === word);
   return enabled === undefined ? notWhitelisted(word) : answer(enabled, facts);

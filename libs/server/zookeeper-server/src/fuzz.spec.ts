@@ -5,14 +5,14 @@ import { ShimScene } from './testing/shim-scene';
 
 const logins: SaslLogins = { isRequired: true, begin: () => () => Promise.resolve({ reply: 'again' }) };
 
-/** Without a place for znodes a session costs the log nothing, and a million of them fit. */
+/** With znodes disabled, sessions are not written to the log, so a million of them fit. */
 async function shim(): Promise<ShimScene> {
   const scene = new ShimScene(undefined, {}, logins);
   scene.cluster.leader(101);
   return scene.start();
 }
 
-it('a first packet is answered or ends its connection, however it is damaged', async () => {
+it('a corrupt first packet gets a response or closes its connection', async () => {
   const scene = await shim();
   await fuzz(connectPacket({ readOnly: true }), async (bytes) => {
     const client = scene.client();
@@ -29,7 +29,7 @@ it.each([
   ['auth', requestPacket(-4, 'auth', bodyOf.auth('digest', 'ann:pencil'))],
   ['sasl', requestPacket(1, 'sasl', bodyOf.token('username="ann"'))],
 ])(
-  "a stranger's %s is answered or ends its connection, however it is damaged, and never as another operation",
+  'a corrupt %s from an unauthenticated client gets a response or closes its connection, and never runs as another operation',
   async (_, sound) => {
     const scene = await shim();
     await fuzz(sound, async (bytes) => {
@@ -37,12 +37,13 @@ it.each([
       client.sendPacket(connectPacket({}));
       await client.settled();
       if (client.connected() === undefined) throw new Error('there is no session');
-      // A reply repeats the number of its request, and with -1 would pass for an event.
+      // A reply echoes the request's xid, and with -1 it would look like an event.
       client.sendPacket(bytes.fill(0, 0, Math.min(1, bytes.length)));
       await client.settled();
       const [reply] = client.replies();
       if (reply === undefined && !client.isClosed) throw new Error('nothing came of it');
-      if (reply?.error === 0 && ![100, 102].includes(bytes.readInt32BE(4))) throw new Error('a stranger was served');
+      if (reply?.error === 0 && ![100, 102].includes(bytes.readInt32BE(4)))
+        throw new Error('an unauthenticated client was served');
       client.hangUp();
       return reply?.error === 0;
     });

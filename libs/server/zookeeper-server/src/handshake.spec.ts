@@ -4,7 +4,7 @@ import { ShimScene } from './testing/shim-scene';
 const EXPIRED = { timeoutMs: 0, sessionId: 0n, password: Buffer.alloc(16) };
 
 describe('the handshake', () => {
-  it('gives a session, its timeout brought within bounds, and says read-only only to who asked', async () => {
+  it('creates a session with a clamped timeout, and sends the read-only flag only if the client did', async () => {
     const scene = await ShimScene.started();
     const first = await scene.client().connect({ timeoutMs: 1 });
     expect(first).toMatchObject({ timeoutMs: 1_000 });
@@ -16,7 +16,7 @@ describe('the handshake', () => {
     expect([first?.password.length, (first?.sessionId ?? 0n) >> 56n]).toEqual([16, 1n]);
   });
 
-  it('has a session taken up at another shim; what its former connection still sends changes nothing', async () => {
+  it('resumes a session on another shim, after which writes from the old connection have no effect', async () => {
     const here = await ShimScene.started();
     const there = await here.beside();
     const former = here.client();
@@ -29,7 +29,7 @@ describe('the handshake', () => {
     expect((await next.write('create', bodyOf.create('/late'))).error).toBe(0);
   });
 
-  it('has a session taken up at the same shim, and tells its former connection soon', async () => {
+  it('resumes a session on the same shim, and soon closes the old connection', async () => {
     const scene = await ShimScene.started();
     const [former, elsewhere] = [scene.client(), await scene.beside()];
     const { sessionId, password } = (await former.connect())!;
@@ -41,7 +41,7 @@ describe('the handshake', () => {
     expect(next.isClosed).toBe(true);
   });
 
-  it('tells a wrong password that the session expired, without disturbing its owner', async () => {
+  it('reports an expired session for a wrong password, without disturbing the owner', async () => {
     const scene = await ShimScene.started();
     const owner = scene.client();
     const { sessionId, password } = (await owner.connect())!;
@@ -52,7 +52,7 @@ describe('the handshake', () => {
     }
   });
 
-  it('gives no session back that its client closed', async () => {
+  it('does not resume a session that its client closed', async () => {
     const scene = await ShimScene.started();
     const client = scene.client();
     const { sessionId, password } = (await client.connect())!;
@@ -61,7 +61,7 @@ describe('the handshake', () => {
     expect(await scene.client().connect({ sessionId, password })).toEqual(EXPIRED);
   });
 
-  it('waits a little for what the client has seen elsewhere', async () => {
+  it("waits briefly to reach the client's last zxid", async () => {
     const scene = await ShimScene.started();
     const client = scene.client();
     scene.hold();
@@ -73,7 +73,7 @@ describe('the handshake', () => {
     expect(client.connected()).toMatchObject({ timeoutMs: 6_000 });
   });
 
-  it('sends a client away that waited until there was no quorum any more', async () => {
+  it('disconnects a waiting client if the quorum is lost', async () => {
     const scene = await ShimScene.started({ staleReadsMs: 500 });
     const client = scene.client();
     scene.hold();
@@ -86,7 +86,7 @@ describe('the handshake', () => {
     expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
   });
 
-  it('gives no session back that was closed while it waited', async () => {
+  it('does not resume a session that was closed during the wait', async () => {
     const scene = await ShimScene.started();
     const elsewhere = await scene.beside();
     const owner = elsewhere.client();
@@ -101,14 +101,17 @@ describe('the handshake', () => {
     expect(late.connected()).toEqual(EXPIRED);
   });
 
-  it.each([1_000n, 1n << 60n])('sends a client away without an answer that has seen zxid %s', async (lastZxidSeen) => {
-    const scene = await ShimScene.started();
-    const client = scene.client();
-    expect(await client.connect({ lastZxidSeen })).toBeUndefined();
-    await scene.time.advance(2_100);
-    await scene.time.resolve(client.settled());
-    expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
-  });
+  it.each([1_000n, 1n << 60n])(
+    'disconnects, without a response, a client that has seen zxid %s',
+    async (lastZxidSeen) => {
+      const scene = await ShimScene.started();
+      const client = scene.client();
+      expect(await client.connect({ lastZxidSeen })).toBeUndefined();
+      await scene.time.advance(2_100);
+      await scene.time.resolve(client.settled());
+      expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
+    },
+  );
 
   it('during an election waits for the next controller', async () => {
     const scene = await ShimScene.started();
@@ -124,7 +127,7 @@ describe('the handshake', () => {
     expect((await client.write('create', bodyOf.create('/a'))).error).toBe(0);
   });
 
-  it('during an election that lasts sends the client away, and holds nobody for long', async () => {
+  it('during a long election disconnects the client after a bounded wait', async () => {
     const scene = await ShimScene.started();
     scene.cluster.isReachable = false;
     const client = scene.client();
@@ -133,14 +136,14 @@ describe('the handshake', () => {
     expect([client.connected(), client.isClosed]).toEqual([undefined, true]);
   });
 
-  it('closes what sends something else', async () => {
+  it('closes a connection whose first packet is not a ConnectRequest', async () => {
     const scene = await ShimScene.started();
     const client = scene.client();
     client.sendPacket(Buffer.from('nonsense'));
     expect(client.isClosed).toBe(true);
   });
 
-  it('is given up when it never comes', async () => {
+  it('times out if the client sends nothing', async () => {
     const scene = await ShimScene.started();
     const mute = scene.client();
     await scene.time.advance(9_900);

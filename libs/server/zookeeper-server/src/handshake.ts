@@ -13,24 +13,25 @@ import { firstIdentities } from './client-identities';
 import { beginSession } from './begin-session';
 import type { ServerParts } from './server-parts';
 
-/** Longest wait for what a client has seen elsewhere. */
+/** Maximum time that a handshake waits for this shim to reach the client's last zxid. */
 const CATCH_UP_WAIT_MAX_MS = 2_000;
 
-/** A connection that shakes hands. */
+/** The connection on which a handshake runs. */
 export interface HandshakePartner {
   readonly parts: ServerParts;
   readonly remoteAddress: string;
   readonly principal?: string | undefined;
   readonly isGone: () => boolean;
   send(response: Buffer): void;
-  /** Closes the connection after what was sent. */
+  /** Flushes pending output and closes the connection. */
   refuse(reason: string): void;
   attach(session: Session): void;
 }
 
 /**
- * Answers the first packet: a new session, one that is taken up, or none. A client that cannot be served here now is sent away
- * without an answer, which makes it try another server. Throws MalformedInput.
+ * Handles a ConnectRequest by creating or resuming a session, or reporting it expired. If this shim cannot serve the
+ * client now, it closes the connection without a response, so that the client tries another server. Throws
+ * MalformedInput.
  */
 export function handshake(packet: Buffer, partner: HandshakePartner): Promise<void> {
   return answer(readConnectRequest(packet), partner);
@@ -41,11 +42,12 @@ async function answer(request: ConnectRequest, partner: HandshakePartner): Promi
   const acceptsReadOnly = request.readOnly === true;
   if (parts.service(acceptsReadOnly) === 'none') return partner.refuse('not serving');
   const timeoutMs = negotiatedTimeoutMs(request.timeoutMs, parts.settings.sessionTimeouts);
-  if (!(await hasCaughtUp(request, timeoutMs, parts))) return partner.refuse('it has seen more than this server');
-  // The quorum may have been lost meanwhile.
+  if (!(await hasCaughtUp(request, timeoutMs, parts)))
+    return partner.refuse('client has seen a newer zxid than this server');
+  // The quorum may have been lost during the wait.
   const service = parts.service(acceptsReadOnly);
   if (service === 'none') return partner.refuse('not serving');
-  // The password is looked at before anything else: a wrong one must not disturb the session's own client.
+  // Check the password first: a wrong one must not disturb the session's real client.
   const known = request.sessionId === 0n ? undefined : claimed(request, parts);
   const flag = request.readOnly === undefined ? {} : { readOnly: service === 'read-only' };
   const isOver = request.sessionId !== 0n && known === undefined;
@@ -66,21 +68,21 @@ async function answer(request: ConnectRequest, partner: HandshakePartner): Promi
   });
 }
 
-/** Waits for what the client has seen elsewhere, the beginning of its session included. */
+/** Waits until the tree has reached the client's last zxid and the record that created its session. */
 async function hasCaughtUp(request: ConnectRequest, timeoutMs: number, parts: ServerParts): Promise<boolean> {
   const zxid = Math.max(Number(request.lastZxidSeen), (loggedSessionId(request.sessionId) ?? -1) + 1);
   if (zxid <= parts.tree().lastZxid) return true;
   return zxid <= Number.MAX_SAFE_INTEGER && parts.waitForZxid(zxid, Math.min(timeoutMs / 3, CATCH_UP_WAIT_MAX_MS));
 }
 
-/** The session that a client asks for, if it is there and the client's. */
+/** Returns the session that a client wants to resume, if it exists and the password matches. */
 function claimed({ sessionId, password }: ConnectRequest, parts: ServerParts): ZookeeperSession | undefined {
   const id = loggedSessionId(sessionId);
   const session = id === undefined ? undefined : parts.tree().znodes.session(id);
   return session?.password !== undefined && isSame(session.password, password) ? session : undefined;
 }
 
-/** Compares in a time that does not tell how much is right. */
+/** Compares a password in constant time. */
 function isSame(secret: Buffer, guess: Buffer): boolean {
   let difference = secret.length ^ guess.length;
   for (const [index, byte] of secret.entries()) difference |= byte ^ (guess[index] ?? 0);

@@ -88,7 +88,7 @@ describe('zookeeper.kafka.chroot', () => {
     expect(client.story()).toEqual(['NodeDeleted /infra/kafka/controller']);
   });
 
-  it('leaves the whole tree to clients with none', async () => {
+  it('leaves the entire tree to clients if set to none', async () => {
     const scene = await ShimScene.started({ kafkaChroot: 'none' });
     const client = await scene.connected();
     expect(ls(client, '/')).toEqual(['consumers', 'zookeeper']);

@@ -5,17 +5,18 @@ import type { Platform } from '@milena/platform';
 import type { ControllerCalls } from '@milena/raft-driver';
 
 /**
- * Asks the active controller how far the log is committed now, once it is sure to lead (read index, Raft dissertation 6.4): a
- * deposed one does not know what its successor committed. Undefined when nobody answers in time. Never rejects.
+ * Fetches the committed offset from the active controller, which first confirms that it still leads (read index, Raft
+ * dissertation 6.4): a deposed leader does not know its successor's commits. Resolves to undefined on timeout; never
+ * rejects.
  */
 export type AskLeaderPosition = (timeoutMs: number) => Promise<Offset | undefined>;
 
-/** How long one controller may take to make sure; then another one is asked, for it may lead. */
+/** Time allowed for one controller to confirm its leadership. The request is then retried, since another may lead. */
 const LEADER_TIMEOUT_MS = 1_000;
-/** Pause before the question is asked again, while nobody leads or the one asked does not. */
+/** Backoff before retrying while there is no leader or the contacted controller is not the leader. */
 const ASK_AGAIN_MS = 50;
 
-/** Makes the question from a channel to the active controller. */
+/** Creates an `AskLeaderPosition` on a channel to the active controller. */
 export function createAskLeaderPosition(
   channel: ControllerCalls,
   { clock, timers }: Pick<Platform, 'clock' | 'timers'>,

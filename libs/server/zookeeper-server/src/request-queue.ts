@@ -13,10 +13,10 @@ import type { AttachedClient } from './attached-client';
 import { isStranger, type SaslExchange } from './sasl-login';
 import type { ServerParts } from './server-parts';
 
-/** What may wait for one client; beyond it nothing more is read from it. */
+/** Limits of one client's request queue. Once either is reached, the server stops reading from the client. */
 const WAITING_MAX = { requests: 256, bytes: 1024 * 1024 };
 
-/** Requests that may change something, and which the active controller decides. */
+/** Operations that may change state and are therefore forwarded to the active controller. */
 const WRITES: ReadonlySet<Operation | undefined> = new Set<Operation>([
   'create',
   'create2',
@@ -29,7 +29,7 @@ const WRITES: ReadonlySet<Operation | undefined> = new Set<Operation>([
   'closeSession',
 ]);
 
-/** Requests that change nothing in the log, and still have to be waited for. */
+/** Operations that do not write to the log but may complete asynchronously. */
 const SLOW_READS: ReadonlySet<Operation | undefined> = new Set<Operation>([
   'sync',
   'sasl',
@@ -39,16 +39,16 @@ const SLOW_READS: ReadonlySet<Operation | undefined> = new Set<Operation>([
 
 interface WaitingRequest {
   readonly header: RequestHeader;
-  /** Undefined when nobody knows it. */
+  /** The request's operation; undefined for an unknown opcode. */
   readonly operation: Operation | undefined;
   readonly packet: Buffer;
   readonly receivedMs: number;
 }
 
 /**
- * The requests of a client in its session, answered in the order they came. Reads with no write before them are answered at once.
- * Writes go to the active controller, those that wait in a row together, and are answered when the tree has them; what comes
- * behind them waits, so that a client sees its own writes.
+ * The request queue of one client session; responses are in FIFO order. A read with no write ahead of it is served
+ * immediately. Consecutive writes go to the active controller together and are acknowledged once the local tree has
+ * them. Later requests wait, so a client reads its own writes.
  */
 export class RequestQueue {
   readonly #waiting: WaitingRequest[] = [];
@@ -64,17 +64,19 @@ export class RequestQueue {
     this.#login = parts.logins?.begin(client.channel.remoteAddress);
   }
 
-  /** Requests that are not answered yet. */
+  /** Number of requests that have no response yet. */
   get size(): number {
     return this.#waiting.length;
   }
 
-  /** Takes a request; the promise, if there is one, resolves when there is room for another. Throws MalformedInput. */
+  /**
+   * Accepts a request. If the queue is full, returns a promise that resolves when it has space. Throws MalformedInput.
+   */
   take(packet: Buffer): Promise<void> | undefined {
     const header = readRequestHeader(new ByteReader(packet));
     const operation = operationOf(header.operationId);
     const request = { header, operation, packet, receivedMs: this.parts.platform.clock.monotonicMs() };
-    // A ping is about the connection: its answer has no place among the others.
+    // A ping concerns only the connection, so its response bypasses the queue.
     if (operation === 'ping' || (this.size === 0 && !SLOW_READS.has(operation) && !this.#isWrite(request))) {
       void this.#answer(request);
       return undefined;
@@ -95,7 +97,9 @@ export class RequestQueue {
     }
   }
 
-  /** Behind a read nothing more is taken: its reply may be large, and what a client has not taken is looked at between packets. */
+  /**
+   * The queue also counts as full behind a read: its reply may be large, and backpressure applies only between packets.
+   */
   #isFull(): boolean {
     const last = this.#waiting.at(-1);
     const isReadLast = last !== undefined && !this.#isWrite(last);
@@ -107,7 +111,7 @@ export class RequestQueue {
     return session.attached !== undefined && WRITES.has(operation) && !isStranger(parts.logins, session);
   }
 
-  /** The writes at the head; nothing comes behind the end of a session. */
+  /** Returns the consecutive writes at the head of the queue, up to and including a closeSession. */
   #writesInARow(countMax: number): readonly WaitingRequest[] {
     const first = this.#waiting.slice(0, countMax);
     const end = first.findIndex((request) => !this.#isWrite(request));
@@ -116,10 +120,10 @@ export class RequestQueue {
     return last < 0 ? writes : writes.slice(0, last + 1);
   }
 
-  /** Has the writes at the head carried out, and gives their number once the tree has them. */
+  /** Sends the writes at the head of the queue to the controller. Resolves to their count once the tree has them. */
   async #write(): Promise<number> {
     const { attached, identities, timeoutMs } = this.session;
-    invariant(attached !== undefined, 'a session that only reads does not write');
+    invariant(attached !== undefined, 'a session that writes must be in the metadata log');
     let writes: readonly WaitingRequest[] = [];
     const nextPackets = (countMax: number): readonly Buffer[] => {
       writes = this.#writesInARow(countMax);
@@ -128,7 +132,7 @@ export class RequestQueue {
     const written = await this.parts.writer.write({ session: attached, identities, timeoutMs, nextPackets });
     if (!written.ok) this.client.close(written.reason);
     else if (await this.parts.waitForZxid(written.zxid, timeoutMs)) this.#finishWrites(writes, written.replies);
-    else this.client.close('the metadata log does not come');
+    else this.client.close('timed out waiting for the metadata log');
     return writes.length;
   }
 
@@ -138,7 +142,7 @@ export class RequestQueue {
     if (writes.at(-1)?.operation === 'closeSession') this.client.sessionClosed();
   }
 
-  /** Answers from what this server knows; a promise only where something is waited for. */
+  /** Handles a request from local state. Returns a promise only if it completes asynchronously. */
   #answer(request: WaitingRequest): Promise<void> | undefined {
     const { client, session, parts } = this;
     const answer = answerRequest(request.operation, request.packet, { client, session, parts, login: this.#login });

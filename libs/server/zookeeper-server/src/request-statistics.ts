@@ -6,7 +6,7 @@ interface Series {
   readonly latency: Distribution;
 }
 
-/** Counts requests, for the four-letter words and for the meter. */
+/** Request and packet statistics, for the four-letter words and the metrics. */
 export class RequestStatistics {
   readonly #series: ReadonlyMap<Operation, Series>;
   readonly #events: Counter;
@@ -23,8 +23,12 @@ export class RequestStatistics {
       operations.map((request) => [
         request,
         {
-          requests: meter.counter('zookeeper_server_requests_total', 'Requests of ZooKeeper clients.', { request }),
-          latency: meter.histogram('zookeeper_server_request_seconds', 'Time to answer a request.', { request }),
+          requests: meter.counter('zookeeper_server_requests_total', 'Requests from ZooKeeper clients.', { request }),
+          latency: meter.histogram(
+            'zookeeper_server_request_seconds',
+            'Latency of ZooKeeper client requests in seconds.',
+            { request },
+          ),
         },
       ]),
     );

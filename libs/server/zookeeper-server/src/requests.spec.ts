@@ -5,7 +5,7 @@ const NO_NODE = -101;
 const NO_AUTH = -102;
 
 describe('requests', () => {
-  it('are answered from the tree, with the newest zxid', async () => {
+  it('are served from the tree, with the latest zxid', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     const children = client.ask('getChildren', bodyOf.watchable('/brokers/ids'));
@@ -19,7 +19,7 @@ describe('requests', () => {
     expect(client.ask('getChildren2', bodyOf.watchable('/a/')).error).toBe(NO_NODE);
   });
 
-  it('that would change what Kafka keeps are refused, and so is reconfig', async () => {
+  it("that would change Kafka's metadata are rejected, and so is reconfig", async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     expect((await client.write('create', bodyOf.create('/brokers/ids/9'))).error).toBe(NO_AUTH);
@@ -27,7 +27,7 @@ describe('requests', () => {
     expect(client.ask('reconfig').error).toBe(-123);
   });
 
-  it("of many reads in one are answered up to a bound, because their sum is the client's to choose", async () => {
+  it('of type multiRead are served only up to a response size limit', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.cluster.topic('wide', 2_000);
@@ -40,7 +40,7 @@ describe('requests', () => {
     expect(last.toString('hex')).toBe('ffffffff00ffffff81ffffff81' + 'ffffffff01ffffffff');
   });
 
-  it('that nobody knows, or that are garbled, get an error and leave the connection open', async () => {
+  it('that are unknown or malformed get an error and leave the connection open', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     for (const id of [20, -10, 0, 77]) expect(client.ask(id).error).toBe(-6);
@@ -51,7 +51,7 @@ describe('requests', () => {
     expect(client.isClosed).toBe(false);
   });
 
-  it('of authentication add an identity, or end the connection', async () => {
+  it('of type auth add an identity or close the connection', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     expect(client.ask('auth', bodyOf.auth('digest', 'ann:secret'), -4)).toMatchObject({ xid: -4, zxid: 0, error: 0 });
@@ -62,7 +62,7 @@ describe('requests', () => {
     expect(client.isClosed).toBe(true);
   });
 
-  it('of authentication keep a name, however long the secret, and no name that is as long', async () => {
+  it('of type auth accept a long password but not a long user name', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     expect(client.ask('auth', bodyOf.auth('digest', `ann:${'s'.repeat(100_000)}`), -4).error).toBe(0);
@@ -70,7 +70,7 @@ describe('requests', () => {
     expect(client.isClosed).toBe(true);
   });
 
-  it('to sync wait for what the active controller has committed, and nothing behind them overtakes', async () => {
+  it("of type sync wait for the controller's committed offset, and block later requests", async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.hold();
@@ -85,7 +85,7 @@ describe('requests', () => {
     expect(client.story()).toEqual([`reply 1 zxid ${zxid} error 0`, `reply 2 zxid ${zxid} error ${NO_NODE}`]);
   });
 
-  it('to sync wait a third of the session timeout, however it is spent; then the connection ends, as without a leader', async () => {
+  it('of type sync wait a third of the session timeout in total, then close the connection', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected({ timeoutMs: 6_000 });
     scene.hold();
@@ -98,7 +98,7 @@ describe('requests', () => {
     expect([client.replies(), client.isClosed]).toEqual([[], true]);
   });
 
-  it('to sync ask again while one controller takes over from another', async () => {
+  it('of type sync are retried during a controller failover', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.cluster.isReachable = false;
@@ -112,7 +112,7 @@ describe('requests', () => {
 });
 
 describe('four-letter words', () => {
-  it('are answered in the shapes that tools take apart', async () => {
+  it('return the formats that tools parse', async () => {
     const scene = await ShimScene.started();
     await scene.connected();
     expect(scene.server.answerWord('ruok')).toBe('imok');
@@ -130,7 +130,7 @@ describe('four-letter words', () => {
     expect(scene.server.answerWord('hash')).toBe('hash is not executed because it is not in the whitelist.\n');
   });
 
-  it('list sessions, what they own and what they watch', async () => {
+  it('list sessions, their ephemeral znodes and their watches', async () => {
     const scene = await ShimScene.started();
     const client = scene.client();
     const id = `0x${(await client.connect())?.sessionId.toString(16)}`;
@@ -150,7 +150,7 @@ describe('four-letter words', () => {
     expect(scene.server.answerWord('wchc')).toBe(`${id}\n\t/mine\n\t/\n`);
   });
 
-  it('say so while nothing is served', () => {
+  it('report that the shim is not serving', () => {
     const scene = new ShimScene();
     expect(scene.server.answerWord('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
     expect([scene.server.answerWord('ruok'), scene.server.answerWord('isro')]).toEqual(['imok', 'null']);

@@ -3,12 +3,12 @@ import { ShimScene } from './testing/shim-scene';
 
 const [NO_AUTH, AUTH_FAILED, LOGIN_REQUIRED] = [-102, -115, -124];
 
-/** Whoever says a name is believed. */
+/** A SASL step that accepts any non-empty user name. */
 const step = (user: string) => Promise.resolve(user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } });
 const shim = (isRequired: boolean) => ShimScene.started({}, { isRequired, begin: () => step });
 
-describe('where clients have to log in', () => {
-  it('a write of a stranger reaches no controller, and ends its connection', async () => {
+describe('when SASL is required', () => {
+  it('an unauthenticated write never reaches the controller, and closes the connection', async () => {
     const scene = await shim(true);
     const client = await scene.connected();
     const { zxid } = scene.cluster;
@@ -16,7 +16,7 @@ describe('where clients have to log in', () => {
     expect([client.isClosed, scene.cluster.zxid]).toEqual([true, zxid]);
   });
 
-  it('a session that is taken up has to log in again', async () => {
+  it('a resumed session must authenticate again', async () => {
     const scene = await shim(true);
     const first = scene.client();
     const { sessionId = 0n, password = Buffer.alloc(0) } = (await first.connect()) ?? {};
@@ -26,20 +26,20 @@ describe('where clients have to log in', () => {
     expect(second.watch('getChildren', '/')).toBe(LOGIN_REQUIRED);
   });
 
-  it('a stranger has ten seconds, however much it says', async () => {
+  it('a client must authenticate within ten seconds, even if it keeps sending', async () => {
     const scene = await shim(true);
-    const [ann, stranger] = [await scene.connected(), await scene.connected()];
+    const [ann, anonymous] = [await scene.connected(), await scene.connected()];
     await ann.write('sasl', bodyOf.token('ann'));
     const closed = [];
     for (let second = 1; second <= 11; second += 1) {
-      for (const client of [ann, stranger]) client.send('auth', bodyOf.auth('ip', ''));
+      for (const client of [ann, anonymous]) client.send('auth', bodyOf.auth('ip', ''));
       await scene.time.advance(990);
-      if (second >= 10) closed.push([ann.isClosed, stranger.isClosed].join());
+      if (second >= 10) closed.push([ann.isClosed, anonymous.isClosed].join());
     }
     expect(closed).toEqual(['false,false', 'false,true']);
   });
 
-  it('no word tells of znodes, sessions or clients', async () => {
+  it('no four-letter word reveals znodes, sessions or clients', async () => {
     const { server, logins } = await shim(true);
     expect(server.answerWord('ruok', logins)).toBe('imok');
     for (const word of ['dump', 'cons', 'stat', 'wchc', 'wchp', 'conf', 'envi'])
@@ -47,17 +47,17 @@ describe('where clients have to log in', () => {
   });
 });
 
-describe('where clients may log in', () => {
-  it('a user keeps strangers from its znodes', async () => {
+describe('when SASL is optional', () => {
+  it('a user can protect its znodes from unauthenticated clients', async () => {
     const scene = await shim(false);
-    const [ann, stranger] = [await scene.connected(), await scene.connected()];
+    const [ann, anonymous] = [await scene.connected(), await scene.connected()];
     await ann.write('sasl', bodyOf.token('ann'));
     await ann.write('create', bodyOf.create('/a'));
     await ann.write('setAcl', bodyOf.acl('/a', 31, 'sasl', 'ann'));
-    expect([ann.watch('getData', '/a'), stranger.watch('getData', '/a')]).toEqual([0, NO_AUTH]);
+    expect([ann.watch('getData', '/a'), anonymous.watch('getData', '/a')]).toEqual([0, NO_AUTH]);
   });
 
-  it('a login that fails ends its connection', async () => {
+  it('failed authentication closes the connection', async () => {
     const client = await (await shim(false)).connected();
     expect([(await client.write('sasl', bodyOf.token(''))).error, client.isClosed]).toEqual([AUTH_FAILED, true]);
   });

@@ -1,21 +1,21 @@
 import type { SaslStep } from '@milena/security';
 import type { Session } from '@milena/zookeeper';
 
-/** How the clients of a port with SASL log in. */
+/** SASL authentication of a client port. */
 export interface SaslLogins {
-  /** Whether nothing else is answered before (`sessionRequireClientSASLAuth`). */
+  /** Whether clients must authenticate before any other request (`sessionRequireClientSASLAuth`). */
   readonly isRequired: boolean;
-  /** Begins a login; what it gives is called with each token of the client, and never rejects. */
+  /** Starts a SASL exchange. The returned function is called with each client token and never rejects. */
   begin(remoteAddress: string): SaslExchange;
 }
 
-/** The login of one connection. */
+/** The SASL exchange of one connection: takes a client token and returns the next step. */
 export type SaslExchange = (token: string) => Promise<SaslStep>;
 
-/** The words that tell of no znode, session or client. */
+/** Four-letter words that stay available when SASL is required, because they reveal no znode, session or client. */
 export const WORDS_BEFORE_LOGIN: readonly string[] = ['ruok', 'isro', 'srvr', 'mntr'];
 
-/** Whether a connection has to log in, and has not. */
+/** Whether SASL is required and the connection has not authenticated yet. */
 export function isStranger(logins: SaslLogins | undefined, { identities }: Session): boolean {
   return logins?.isRequired === true && !identities.some(({ scheme }) => scheme === 'sasl');
 }

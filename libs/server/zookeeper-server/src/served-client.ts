@@ -32,7 +32,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
   /** Packets that wait, in order, until the session's lease is long enough to send them. */
   readonly #deferred: Buffer[] = [];
   #deferredBytes = 0;
-  /** Resume the requests that wait for the same. */
+  /** Callbacks that resume the requests waiting for a lease renewal. */
   readonly #onMaySend: (() => void)[] = [];
 
   constructor(
@@ -47,7 +47,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     return this.#requests?.session;
   }
 
-  /** While nothing is read from it, its silence says nothing. */
+  /** Time of the client's last packet, or the current time while the server is not reading from it. */
   get lastHeardMs(): number {
     return this.#isHeld ? this.parts.platform.clock.monotonicMs() : this.#lastHeardMs;
   }
@@ -102,14 +102,18 @@ export class ServedClient implements AttachedClient, ClientConnection {
     if (this.#isClosing) return;
     this.#stopSending();
     const session = this.session === undefined ? undefined : sessionIdText(this.session.id);
-    this.parts.platform.logger.debug('closing a client', { client: this.channel.remoteAddress, session, reason });
+    this.parts.platform.logger.debug('closing client connection', {
+      client: this.channel.remoteAddress,
+      session,
+      reason,
+    });
     this.channel.close();
   }
 
   sessionClosed(): void {
     this.#isSessionClosed = true;
     this.#flush();
-    this.close('its session is closed');
+    this.close('session closed by client');
   }
 
   tell(event: WatchEvent): void {
@@ -131,7 +135,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
   /** Closes the connection if the shim has not reached the controller for too long; false once the connection is closing. */
   #isServed(): boolean {
     const isRenewed = this.session === undefined || this.parts.renewal.isRenewed(this.session);
-    if (!isRenewed) this.close('its session is not renewed');
+    if (!isRenewed) this.close('failed to renew the session with the active controller');
     return !this.#isClosing;
   }
 
@@ -144,7 +148,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
     if (this.#maySend()) return this.channel.send(packet);
     this.#deferred.push(packet);
     this.#deferredBytes += packet.length;
-    if (this.#deferredBytes > DEFERRED_BYTES_MAX) this.close('too many packets wait for the renewal of its session');
+    if (this.#deferredBytes > DEFERRED_BYTES_MAX) this.close('too many packets deferred until session renewal');
     else if (this.#deferred.length === 1) this.parts.renewal.renewNow(this);
   }
 
@@ -179,7 +183,7 @@ export class ServedClient implements AttachedClient, ClientConnection {
       return this.#requests === undefined ? this.#connect(packet) : this.#requests.take(packet);
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
-      this.close('a packet that cannot be read');
+      this.close('malformed packet');
       return undefined;
     }
   }

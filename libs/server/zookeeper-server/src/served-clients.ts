@@ -1,7 +1,7 @@
 import { clientSessionId, type AttachedSession } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 
-/** The connections of a server and the sessions they carry. */
+/** The client connections of a server, indexed by session. */
 export class ServedClients {
   readonly #clients = new Set<AttachedClient>();
   readonly #bySession = new Map<bigint, AttachedClient>();
@@ -14,7 +14,7 @@ export class ServedClients {
     return [...this.#clients];
   }
 
-  /** The client that carries a session by this very connection. */
+  /** Returns the client that holds exactly this attachment of a session. */
   carrying({ sessionId, attachment }: AttachedSession): AttachedClient | undefined {
     const client = this.#bySession.get(clientSessionId(sessionId));
     return client?.session?.attached?.attachment === attachment ? client : undefined;
@@ -24,11 +24,11 @@ export class ServedClients {
     this.#clients.add(client);
   }
 
-  /** The session is the client's from now on; another connection that carried it is closed. */
+  /** Binds a session to a client, and closes the session's previous connection. */
   attach(client: AttachedClient, sessionId: bigint): void {
     const former = this.#bySession.get(sessionId);
     this.#bySession.set(sessionId, client);
-    former?.close('its session moved to another connection');
+    former?.close('session moved to another connection');
   }
 
   remove(client: AttachedClient): void {

@@ -10,12 +10,12 @@ import type { SessionRenewal } from './session-renewal';
 import type { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
-/** What all clients of one port of a server share. */
+/** The server components shared by all clients of one port. */
 export interface ServerParts {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly settings: ZookeeperSettings;
   readonly sha1: Sha1;
-  /** Undefined where the port has no SASL. */
+  /** SASL settings of the port; undefined if it has no SASL. */
   readonly logins: SaslLogins | undefined;
   readonly watches: WatchRegistry<AttachedClient>;
   readonly clients: ServedClients;
@@ -24,11 +24,11 @@ export interface ServerParts {
   readonly callController: CallController;
   readonly writer: ZnodeWriter;
   readonly askLeaderPosition: AskLeaderPosition;
-  /** How a client that does or does not take a read-only server is served now. */
+  /** Returns the level of service available now to a client that does or does not accept a read-only server. */
   service(acceptsReadOnly: boolean): 'none' | 'full' | 'read-only';
-  /** The tree; there is one whenever `service` is not 'none', and from then on. */
+  /** Returns the tree. It exists from the first time that `service` is not 'none'. */
   tree(): ClientTree;
-  /** Whether the log may hold znodes and sessions; without them clients read. */
+  /** Whether the log can hold znodes and sessions (feature `znodes.version`). If not, clients can only read. */
   takesZnodes(): boolean;
   waitForZxid: (zxid: number, timeoutMs: number) => Promise<boolean>;
 }

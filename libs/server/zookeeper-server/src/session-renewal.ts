@@ -6,12 +6,12 @@ import type { CallController } from './call-controller';
 import type { ServedClients } from './served-clients';
 import type { ZookeeperSettings } from './zookeeper-settings';
 
-/** Renewals begun in the time that the client with the shortest timeout may go without one. */
+/** Number of periodic renewals per grace period of the minimum session timeout. */
 const RENEWALS_PER_GRACE = 4;
-/** Sessions of one call. */
+/** Maximum number of sessions per renewal call. */
 const SESSIONS_PER_CALL = 1_000;
 
-/** What a renewal works with. */
+/** Options of `SessionRenewal`. */
 export interface SessionRenewalOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers'>;
   readonly clients: ServedClients;
@@ -141,7 +141,7 @@ export class SessionRenewal {
         leaseStartMs: isLost ? before.leaseStartMs : Math.max(before.leaseStartMs, leaseStartMs),
       });
       // A client with a request in flight may have closed its session itself, and receives that response first.
-      if (isLost && client.outstanding === 0) client.close('its session ended or moved');
+      if (isLost && client.outstanding === 0) client.close('session expired or moved');
       else client.sendDeferred();
     }
   }

@@ -5,7 +5,7 @@ import { ShimScene } from './testing/shim-scene';
 const EPHEMERAL = 1;
 const PING_XID = -2;
 
-/** Lets time pass while clients ping as real ones do: every third of 3 s. */
+/** Advances time while the clients ping like real ones: every third of their 3 s timeout. */
 async function pinging(scene: ShimScene, clients: readonly SceneClient[], seconds: number): Promise<void> {
   for (let second = 0; second < seconds; second += 1) {
     for (const client of clients) client.send('ping', undefined, PING_XID);
@@ -14,7 +14,7 @@ async function pinging(scene: ShimScene, clients: readonly SceneClient[], second
 }
 
 describe('a session', () => {
-  it('lives as long as its client pings, and then a timeout more; its ephemeral znodes go with it', async () => {
+  it('lives while its client pings, then expires after the timeout with its ephemeral znodes', async () => {
     const scene = await ShimScene.started();
     const [lively, silent] = [await scene.connected({ timeoutMs: 3_000 }), await scene.connected({ timeoutMs: 3_000 })];
     await lively.write('create', bodyOf.create('/lively', EPHEMERAL));
@@ -29,7 +29,7 @@ describe('a session', () => {
     expect([lively.isClosed, silent.isClosed]).toEqual([false, true]);
   });
 
-  it('moves to another shim with what it owns when its shim dies', async () => {
+  it('moves to another shim with its ephemeral znodes when its shim dies', async () => {
     const scene = await ShimScene.started();
     const elsewhere = await scene.beside();
     const client = scene.client();
@@ -44,7 +44,7 @@ describe('a session', () => {
     expect(readStat(moved.ask('exists', bodyOf.watchable('/mine')).body).ephemeralOwner).toBe(sessionId);
   });
 
-  it('is over for its client before it ends, when its shim loses the controller', async () => {
+  it('appears disconnected to its client before it expires, if its shim loses the controller', async () => {
     const scene = await ShimScene.started({ staleReadsMs: 60_000 });
     const client = await scene.connected({ timeoutMs: 3_000 });
     await client.write('create', bodyOf.create('/lock', EPHEMERAL));
@@ -58,7 +58,7 @@ describe('a session', () => {
       if (client.replies().length > 0) lastPacketMs = scene.time.nowMs();
       await scene.time.advance(50);
     }
-    // By then it takes itself for disconnected: after two thirds of the timeout without a packet.
+    // The client considers itself disconnected after two thirds of the timeout without a packet.
     await scene.time.advance(lastPacketMs + 2_000 - scene.time.nowMs());
     expect(scene.cluster.znodes.znode('/lock')).toBeDefined();
     await scene.time.advance(2_000);
@@ -66,11 +66,11 @@ describe('a session', () => {
     expect(scene.cluster.znodes.znode('/lock')).toBeUndefined();
   });
 
-  it('that is not renewed has its client told of no event either', async () => {
+  it('that is not renewed receives no watch events either', async () => {
     const scene = await ShimScene.started({ staleReadsMs: 60_000 });
     const client = await scene.connected({ timeoutMs: 3_000 });
     client.watch('exists', '/brokers/ids/1');
-    // The shim renews 250 ms after its start, and looks after its clients every 100 ms: now is between 1250 and 1300 ms.
+    // The shim renews 250 ms after its start and checks its clients every 100 ms. It is now between 1250 and 1300 ms.
     await scene.time.advance(55);
     scene.cluster.isReachable = false;
     await scene.time.advance(1_010);
@@ -81,7 +81,7 @@ describe('a session', () => {
     expect(client.isClosed).toBe(true);
   });
 
-  it('goes on without a word to its client while one controller takes over from another', async () => {
+  it('survives a controller failover without its client noticing', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected({ timeoutMs: 6_000 });
     scene.cluster.isReachable = false;
@@ -93,7 +93,7 @@ describe('a session', () => {
     expect(client.replies()).toContainEqual(expect.objectContaining({ xid: 1, error: 0 }));
   });
 
-  it('that only reads is given where the log may not hold znodes yet, and replaced when it may', async () => {
+  it('is read-only while znodes are disabled, and is replaced once they are enabled', async () => {
     const scene = await ShimScene.started();
     scene.cluster.takeZnodes(0);
     const client = await scene.connected();

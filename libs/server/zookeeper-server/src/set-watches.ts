@@ -16,9 +16,9 @@ const NO_WATCHES = { data: [], exist: [], child: [], persistent: [], persistentR
 const KINDS = Object.keys(NO_WATCHES) as (keyof typeof NO_WATCHES)[];
 
 /**
- * Restores the watches of a client's former connection, and sends the events that the client missed. Returns false if the
- * watches exceed a limit or the connection closes. Each slice of a large request sees the tree as it is then, as if the client
- * had sent several requests, which the Java client does.
+ * Restores the watches of a client's previous connection, and sends the events that the client missed. Returns false if
+ * the watches exceed a limit or the connection closes. Each slice of a large request sees the tree as it is then, as if
+ * the client had sent several requests, which the Java client does.
  */
 export function setWatches(request: SetWatches, context: WatchContext): boolean | Promise<boolean> {
   const count = KINDS.reduce((sum, kind) => sum + request[kind].length, 0);

@@ -2,7 +2,7 @@ import { bodyOf } from '@milena/zookeeper/testing';
 import { ShimScene } from './testing/shim-scene';
 
 describe('watches', () => {
-  it('tell of a change before any reply that shows it, and once', async () => {
+  it('fire once, before any reply that shows the change', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     client.watch('getChildren', '/brokers/ids');
@@ -18,7 +18,7 @@ describe('watches', () => {
     ]);
   });
 
-  it('by exists wait for what is not there; the other reads leave none on it', async () => {
+  it('on a missing znode are set by exists, but not by other reads', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.cluster.fence(2);
@@ -69,7 +69,7 @@ describe('watches', () => {
     expect(scene.server.answerWord('mntr')).toContain('zk_watch_count\t0\n');
   });
 
-  it('of a connection that is gone tell nobody and cost nothing', async () => {
+  it('of a closed connection deliver no events and use no memory', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     client.watch('getChildren', '/brokers/ids');
@@ -79,7 +79,7 @@ describe('watches', () => {
     expect(scene.server.answerWord('mntr')).toContain('zk_watch_count\t0\n');
   });
 
-  it('are bounded: a read that would set one too many is throttled, and setting too many again ends the connection', async () => {
+  it('are limited: a read above the limit is throttled, and setWatches above it closes the connection', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     const long = `/${'x'.repeat(3_000)}`;
@@ -90,7 +90,7 @@ describe('watches', () => {
     expect(client.isClosed).toBe(true);
   });
 
-  it('can be looked for and removed', async () => {
+  it('can be checked and removed', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     client.watch('getChildren', '/brokers/ids');
@@ -101,7 +101,7 @@ describe('watches', () => {
     expect(client.story()).toEqual([]);
   });
 
-  it('that last are told of everything', async () => {
+  it('that are persistent fire on every change', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     expect(client.ask('addWatch', bodyOf.version('/brokers', 1)).error).toBe(0);

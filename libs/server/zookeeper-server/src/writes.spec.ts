@@ -6,7 +6,7 @@ const NO_NODE = -101;
 const NO_AUTH = -102;
 
 describe('a write', () => {
-  it('is answered when the tree has it, and the reads behind it see it', async () => {
+  it('is acknowledged once the tree has it, and later reads see it', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.hold();
@@ -27,7 +27,7 @@ describe('a write', () => {
     expect(readChildren(read!.body)).toContain('a');
   });
 
-  it('lets one read wait behind it and no more, because what it is answered with may be large', async () => {
+  it('lets only one read queue behind it, because a read response may be large', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.hold();
@@ -40,7 +40,7 @@ describe('a write', () => {
     expect(client.replies()).toMatchObject([{ error: 0 }, { error: 0 }]);
   });
 
-  it('is told to who watches before who wrote has the reply', async () => {
+  it('notifies watchers before the writer gets its reply', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     expect(client.watch('exists', '/a')).toBe(NO_NODE);
@@ -49,7 +49,7 @@ describe('a write', () => {
     expect(client.story()).toEqual(['NodeCreated /a', `reply 2 zxid ${scene.cluster.zxid} error 0`]);
   });
 
-  it('that comes between a read and the watch it sets is told, whoever made it', async () => {
+  it('between a read and the watch that it sets is reported, whichever client made it', async () => {
     const scene = await ShimScene.started();
     const [reader, writer] = [await scene.connected(), await (await scene.beside()).connected()];
     await writer.write('create', bodyOf.create('/a'));
@@ -60,7 +60,7 @@ describe('a write', () => {
     expect(reader.story()).toEqual(['NodeDeleted /a']);
   });
 
-  it('goes with those that wait beside it: 10,000 in a row take less than a hundred calls, in order and in bounds', async () => {
+  it('is batched with queued writes: 10,000 take fewer than a hundred calls, in order and within limits', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.cluster.answersAfterMs = 1;
@@ -76,7 +76,7 @@ describe('a write', () => {
     expect(scene.cluster.writes.length).toBeLessThan(100);
   });
 
-  it('goes with those of all clients: 500 clients wait for a few calls, and each has its own replies', async () => {
+  it('is batched across clients: 500 clients need only a few calls, and each gets its own replies', async () => {
     const scene = await ShimScene.started();
     const clients = await Promise.all(Array.from({ length: 500 }, () => scene.connected()));
     scene.cluster.answersAfterMs = 1;
@@ -94,7 +94,7 @@ describe('a write', () => {
     expect(Math.max(...scene.cluster.writes)).toBe(128);
   });
 
-  it('is carried out although others of the same call fill it, one after the other', async () => {
+  it('is still applied, in a later call, if other clients fill the current one', async () => {
     const scene = await ShimScene.started();
     const clients = [await scene.connected(), await scene.connected(), await scene.connected()];
     scene.cluster.answersAfterMs = 1;
@@ -104,10 +104,10 @@ describe('a write', () => {
     for (const client of clients) expect(client.replies()).toMatchObject([{ error: 0 }]);
   });
 
-  it('does not go down with that of a client whose session ended', async () => {
+  it('does not fail with the write of a client whose session ended', async () => {
     const scene = await ShimScene.started();
     const [client, gone] = [await scene.connected(), await scene.connected()];
-    // Of the younger one.
+    // The id of the newer session.
     const sessionId = Math.max(...[...scene.cluster.znodes.sessions()].map(({ id }) => id));
     scene.cluster.append([{ type: 'EndZookeeperSessionRecord', sessionId }]);
     for (const each of [gone, client]) each.send('create', bodyOf.create('/a'));
@@ -116,7 +116,7 @@ describe('a write', () => {
     expect(client.replies()).toMatchObject([{ error: 0 }]);
   });
 
-  it('waits where the controller has too much under way', async () => {
+  it('is retried while the controller throttles calls', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected();
     scene.cluster.busyCalls = 3;
@@ -147,7 +147,7 @@ describe('a write', () => {
     }
   });
 
-  it('whose client is gone in the meantime disturbs nobody', async () => {
+  it('whose client disconnects in the meantime does not affect other clients', async () => {
     const scene = await ShimScene.started();
     const [client, witness] = [await scene.connected(), await scene.connected()];
     scene.cluster.answersAfterMs = 20;
@@ -158,7 +158,7 @@ describe('a write', () => {
     expect(witness.ask('exists', bodyOf.watchable('/a')).error).toBe(0);
   });
 
-  it('that nobody answers ends the connection, because its outcome is not known', async () => {
+  it('without a response from the controller closes the connection, because its outcome is unknown', async () => {
     const scene = await ShimScene.started();
     const client = await scene.connected({ timeoutMs: 3_000 });
     scene.cluster.isReachable = false;
@@ -171,25 +171,25 @@ describe('a write', () => {
 describe('an access control list', () => {
   const ann = bodyOf.auth('digest', 'ann:secret');
 
-  it('opens a znode to who knows the password, for reads and watches as for writes', async () => {
+  it('admits clients that know the password, for reads, watches and writes', async () => {
     const scene = await ShimScene.started();
-    const [owner, stranger] = [await scene.connected(), await scene.connected()];
+    const [owner, anonymous] = [await scene.connected(), await scene.connected()];
     owner.ask('auth', ann, -4);
     await owner.write('create', bodyOf.create('/hers'));
-    expect(stranger.watch('getData', '/hers')).toBe(0);
+    expect(anonymous.watch('getData', '/hers')).toBe(0);
     expect((await owner.write('setAcl', bodyOf.acl('/hers', 31, 'auth', ''))).error).toBe(0);
     for (const read of ['exists', 'getData', 'getChildren', 'getChildren2'] as const) {
-      expect(stranger.watch(read, '/hers')).toBe(NO_AUTH);
+      expect(anonymous.watch(read, '/hers')).toBe(NO_AUTH);
     }
     for (const read of ['getAcl', 'getAllChildrenNumber'] as const) {
-      expect(stranger.ask(read, bodyOf.path('/hers')).error).toBe(NO_AUTH);
+      expect(anonymous.ask(read, bodyOf.path('/hers')).error).toBe(NO_AUTH);
     }
     expect(readData(owner.ask('getData', bodyOf.watchable('/hers')).body).data).toEqual(Buffer.from('x'));
     await owner.write('delete', bodyOf.version('/hers', -1));
-    expect(stranger.story()).toEqual([]);
+    expect(anonymous.story()).toEqual([]);
   });
 
-  it('is shown without the hash of the password to who may not change it', async () => {
+  it('is returned without the password hash to a client without the admin permission', async () => {
     const scene = await ShimScene.started();
     const [owner, reader] = [await scene.connected(), await scene.connected()];
     owner.ask('auth', ann, -4);

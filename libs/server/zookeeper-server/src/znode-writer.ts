@@ -3,20 +3,27 @@ import type { Timers } from '@milena/platform';
 import type { ClientWrites, WriteZnodesResponse } from '@milena/zookeeper';
 import type { CallController } from './call-controller';
 
-/** What one call takes along; beyond it clients wait for the next. */
+/** Size of one WriteZnodes call at which the remaining clients wait for the next call. */
 const CALL_MAX = { packets: 128, bytes: 1024 * 1024 };
 
-/** How long a call waits for as many clients as the one before had, who mostly write again once they are answered. */
+/**
+ * Maximum linger for a call to collect as many clients as the previous one had. Most write again right after a
+ * response.
+ */
 const GATHER_MS_MAX = 3;
 
-/** A client that has something to write. */
+/** A client with pending writes. */
 export interface WritingClient extends Omit<ClientWrites, 'packets'> {
   readonly timeoutMs: number;
-  /** Packets to be carried out in order, at least one; asked when they leave, so that those that came meanwhile go along. */
+  /**
+   * Returns the next write packets in order, at least one. Called at send time, so that late arrivals join the call.
+   */
   nextPackets(countMax: number): readonly Buffer[];
 }
 
-/** The replies, one for each packet, for when the tree has `zxid`; or why the connection cannot go on. */
+/**
+ * Result of a client's writes: one reply per packet, to send once the tree reaches `zxid`, or a reason to disconnect.
+ */
 export type WrittenZnodes =
   | { readonly ok: true; readonly replies: readonly Buffer[]; readonly zxid: number }
   | { readonly ok: false; readonly reason: string };
@@ -27,25 +34,25 @@ interface WaitingClient {
 }
 
 /**
- * Has the active controller carry out what the clients of a server write: one call at a time for all of them, which takes along
- * what came during the one before, because a call costs controllers far more than the writes in it. Where nobody answers it is
- * not known whether they were carried out, which a client takes from a connection that ends.
+ * Forwards the writes of all clients of a shim to the active controller. Only one call is in flight, and it batches the
+ * writes that arrived during the previous one, because a call costs the controller far more than a write. Without a
+ * response the outcome is unknown, which is signalled by closing the client's connection.
  */
 export class ZnodeWriter {
   readonly #waiting: WaitingClient[] = [];
   #isCalling = false;
-  /** Clients of the last call. */
+  /** Number of clients in the last call. */
   #calledCount = 0;
   #onGathered: (() => void) | undefined;
 
   constructor(
     private readonly callController: CallController,
     private readonly timers: Timers,
-    /** `zookeeper.kafka.chroot` */
+    /** Value of `zookeeper.kafka.chroot`. */
     private readonly kafkaChroot: string,
   ) {}
 
-  /** Writes for a client, which asks again only when it has the outcome. */
+  /** Queues a client's writes. The client must wait for the result before it calls again. */
   write(client: WritingClient): Promise<WrittenZnodes> {
     return new Promise((done) => {
       this.#waiting.push({ client, done });
@@ -56,7 +63,7 @@ export class ZnodeWriter {
 
   async #callWhileAnyWait(): Promise<void> {
     this.#isCalling = true;
-    // What stands behind it in the same chunk of the connection goes along.
+    // Yield once, so that later requests from the same socket read join the call.
     await Promise.resolve();
     while (this.#waiting.length > 0) {
       if (this.#waiting.length < this.#calledCount) await this.#gather();
@@ -74,7 +81,7 @@ export class ZnodeWriter {
       };
     });
     this.#onGathered = undefined;
-    // What the last of them has written behind its first request comes in the same moment.
+    // Yield once, so that the last client's pipelined requests join the call.
     await new Promise<void>((resolve) => this.timers.after(0, resolve));
   }
 
@@ -85,7 +92,7 @@ export class ZnodeWriter {
     const timeoutMs = Math.max(...called.map(({ client }) => client.timeoutMs));
     const response = await this.callController(writeZnodesRpc, { clients, kafkaChroot: this.kafkaChroot }, timeoutMs);
     const answered = response?.clients.length ?? 0;
-    // Those at the end that found no room go first in the next call; the first of a call always has room.
+    // Clients that did not fit go first in the next call. The first client of a call always fits.
     if (answered > 0) this.#waiting.unshift(...called.splice(answered));
     for (const [index, { done }] of called.entries()) done(outcomeOf(response, index, clients[index]?.packets.length));
   }
@@ -104,16 +111,17 @@ export class ZnodeWriter {
   }
 }
 
-/** What a response says to the client at `index`, which sent so many packets. */
+/** Extracts the result for the client at `index`, which sent `packetCount` packets. */
 function outcomeOf(
   response: WriteZnodesResponse | undefined,
   index: number,
   packetCount: number | undefined,
 ): WrittenZnodes {
   const answer = response?.clients[index];
-  if (response === undefined || answer === undefined) return { ok: false, reason: 'no controller answered' };
+  if (response === undefined || answer === undefined)
+    return { ok: false, reason: 'no response from the active controller' };
   const { sessionState, packets: replies } = answer;
-  if (sessionState !== 'live') return { ok: false, reason: `its session is ${sessionState}` };
-  if (replies.length !== packetCount) return { ok: false, reason: 'not every write was answered' };
+  if (sessionState !== 'live') return { ok: false, reason: `session ${sessionState}` };
+  if (replies.length !== packetCount) return { ok: false, reason: 'controller response is missing replies' };
   return { ok: true, replies, zxid: response.zxid };
 }

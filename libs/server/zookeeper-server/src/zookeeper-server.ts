@@ -27,14 +27,14 @@ import { createEventSender } from './event-sender';
 import { ZnodeWriter } from './znode-writer';
 import type { Sha1, ZookeeperSettings } from './zookeeper-settings';
 
-/** How often it is looked whether the quorum is followed and which clients have fallen silent. */
+/** Interval of the periodic check of quorum health and client timeouts. */
 const LOOK_INTERVAL_MS = 100;
-/** How long a connection may take to shake hands. */
+/** Time within which a connection must complete the handshake. */
 const HANDSHAKE_MS = 10_000;
-/** How long after that to log in, where it has to. */
+/** Time after the handshake within which a client must authenticate, if SASL is required. */
 const LOGIN_MS = 10_000;
 
-/** What a server is made from. */
+/** Options of `createZookeeperServer`. */
 export interface ZookeeperServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly settings: ZookeeperSettings;
@@ -45,27 +45,27 @@ export interface ZookeeperServerOptions {
   readonly sha1: Sha1;
   /** The role of this node in the metadata quorum, for the four-letter words. */
   readonly role: () => ServerRole;
-  /** Told when it begins or ceases to follow a live quorum. */
+  /** Called when the shim starts or stops following a live quorum. */
   readonly onFollowing: (isFollowing: boolean) => void;
 }
 
-/** A ZooKeeper shim minus its sockets. Clients may come before `start`; they are sent away. */
+/** A ZooKeeper shim without its sockets. Clients that connect before `start` are disconnected. */
 export interface ZookeeperServer {
-  /** Follows the metadata log of a cluster. */
+  /** Starts following the metadata log of a cluster. */
   start(clusterId: string): void;
-  /** Closes all clients and follows no more. */
+  /** Closes all client connections and stops following the log. */
   stop(): void;
   /** Serves a connection. `logins` is set if its port has SASL. */
   accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection;
-  /** Answers a four-letter word. `logins` is set if its port has SASL. */
+  /** Returns the response to a four-letter word. `logins` is set if its port has SASL. */
   answerWord(word: string, logins?: SaslLogins): string;
-  /** Whether a live quorum is followed and all that it committed before is in the tree. */
+  /** Whether the shim follows a live quorum and has caught up with it. */
   isFollowing(): boolean;
-  /** One line for people: why not, while it does not. */
+  /** Returns a human-readable reason why `isFollowing` is false; otherwise undefined. */
   whyNotFollowing(): string | undefined;
 }
 
-/** Makes a server. */
+/** Creates a ZooKeeper shim server. */
 export function createZookeeperServer(options: ZookeeperServerOptions): ZookeeperServer {
   return new Server(options);
 }
@@ -114,7 +114,7 @@ class Server implements ZookeeperServer {
   }
 
   start(clusterId: string): void {
-    invariant(this.#followed === undefined, 'a server starts once');
+    invariant(this.#followed === undefined, 'a server must be started only once');
     const { platform, metadataLog, settings, snapshotTriggers } = this.#options;
     this.#clusterId = clusterId;
     this.#followed = new FollowedTree({
@@ -136,7 +136,7 @@ class Server implements ZookeeperServer {
     this.#timer?.cancel();
     this.#renewal.stop();
     this.#followed?.close();
-    for (const client of this.#clients.all()) client.close('the server stops');
+    for (const client of this.#clients.all()) client.close('server is stopping');
   }
 
   accept(channel: ClientChannel, logins?: SaslLogins): ClientConnection {
@@ -163,7 +163,7 @@ class Server implements ZookeeperServer {
   whyNotFollowing(): string | undefined {
     switch (this.#availability.state) {
       case 'starting':
-        return this.#clusterId === undefined ? 'no controller has answered yet' : 'the metadata log is not read yet';
+        return this.#clusterId === undefined ? 'no controller has responded yet' : 'catching up with the metadata log';
       case 'following':
         return undefined;
       case 'stale':
@@ -179,7 +179,7 @@ class Server implements ZookeeperServer {
   }
 
   #tree(): ClientTree {
-    invariant(this.#followed !== undefined, 'requests are taken when there is a tree');
+    invariant(this.#followed !== undefined, 'the tree must exist before requests are handled');
     return this.#followed.tree;
   }
 
@@ -209,10 +209,11 @@ class Server implements ZookeeperServer {
     const state = this.#availability.check(nowMs, { lastZxid: this.#tree().lastZxid, isRestored });
     if (this.#availability.isReadOnly && !wasReadOnly) {
       // A handshake that waits for a controller would delay the read-only session that its client can have now.
-      for (const client of this.#clients.all()) if (client.session === undefined) client.close('read-only mode begins');
+      for (const client of this.#clients.all())
+        if (client.session === undefined) client.close('entering read-only mode');
     }
     if (state !== before) {
-      logger.info('service of zookeeper clients changed', { state, before });
+      logger.info('zookeeper shim availability changed', { state, before });
       if ((state === 'following') !== (before === 'following')) this.#options.onFollowing(state === 'following');
     }
     for (const client of this.#clients.all()) this.#lookAt(client, nowMs);
@@ -221,21 +222,21 @@ class Server implements ZookeeperServer {
 
   #lookAt(client: AttachedClient, nowMs: number): void {
     const { session } = client;
-    // Who takes a read-only server must still be told that it meets one, which only a handshake can.
+    // Even a client that accepts a read-only server must reconnect, because only a handshake reports read-only mode.
     if (session !== undefined && this.#service(session.isReadOnly) === 'none') {
-      client.close('the quorum is lost');
+      client.close('metadata quorum lost');
     } else if (session !== undefined && this.#couldWrite(session)) {
-      client.close('it can have a session that writes');
+      client.close('a read-write session is now available');
     } else if (session !== undefined && !this.#renewal.isRenewed(session)) {
-      client.close('its session is not renewed');
+      client.close('failed to renew the session with the active controller');
     } else if (session !== undefined && nowMs - session.askedMs > LOGIN_MS && isStranger(client.logins, session)) {
-      client.close('it has not logged in');
+      client.close('timed out waiting for SASL authentication');
     } else if (nowMs - client.lastHeardMs > (session?.timeoutMs ?? HANDSHAKE_MS)) {
-      client.close('nothing was heard of it');
+      client.close('client idle timeout');
     }
   }
 
-  /** Whether a client that can only read would fare better with a new connection. */
+  /** Whether a read-only client would get a read-write session by reconnecting. */
   #couldWrite({ attached, isReadOnly }: Session): boolean {
     return attached === undefined && this.isFollowing() && (isReadOnly || this.#parts.takesZnodes());
   }
@@ -269,14 +270,22 @@ class Server implements ZookeeperServer {
 
   #measure(): void {
     const { meter } = this.#options.platform;
-    meter.gauge('zookeeper_server_sessions', 'Sessions with a connection.', () => this.#clients.sessionCount);
-    meter.gauge('zookeeper_server_watches', 'Watches set.', () => this.#watches.count);
+    meter.gauge(
+      'zookeeper_server_sessions',
+      'ZooKeeper sessions connected to this shim.',
+      () => this.#clients.sessionCount,
+    );
+    meter.gauge('zookeeper_server_watches', 'Watches registered on this shim.', () => this.#watches.count);
     meter.gauge('zookeeper_server_znodes', 'Znodes in the tree.', () => this.#followed?.tree.znodeCount ?? 0);
     meter.gauge(
       'zookeeper_server_kafka_chroot_conflict',
       "1 while a client's znode keeps Kafka's metadata unmounted.",
       () => (this.#followed?.tree.mountConflict === undefined ? 0 : 1),
     );
-    meter.gauge('zookeeper_server_last_zxid', 'Newest zxid in the tree.', () => this.#followed?.tree.lastZxid ?? 0);
+    meter.gauge(
+      'zookeeper_server_last_zxid',
+      'Last zxid applied to the tree.',
+      () => this.#followed?.tree.lastZxid ?? 0,
+    );
   }
 }

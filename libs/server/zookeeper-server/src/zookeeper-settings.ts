@@ -1,16 +1,16 @@
 import type { AnsweredWord, SessionTimeouts, WatchLimits } from '@milena/zookeeper';
 
-/** What a shim is told; times are milliseconds. */
+/** Settings of a ZooKeeper shim. Times are in milliseconds. */
 export interface ZookeeperSettings {
-  /** As in `3.8.4-<revision>, built on <date>`. */
+  /** Reported version, in the form `3.8.4-<revision>, built on <date>`. */
   readonly version: string;
   /** ZooKeeper's tickTime: a session expires within one tick after its timeout. It also determines when read-only mode begins. */
   readonly tickMs: number;
   readonly sessionTimeouts: SessionTimeouts;
-  /** How long reads are answered after the quorum was lost. */
+  /** How long reads are still served after the quorum is lost. */
   readonly staleReadsMs: number;
   readonly watchLimits: WatchLimits;
-  /** Name of the listener that brokers use among themselves, which no client is shown. */
+  /** Name of the inter-broker listener, which is hidden from clients. */
   readonly hiddenListener: string;
   /** Where Kafka's metadata is mounted: a path, or `none`. */
   readonly kafkaChroot: string;
@@ -18,11 +18,11 @@ export interface ZookeeperSettings {
   readonly superUsers: string;
   /** The four-letter words that the shim executes. */
   readonly enabledWords: readonly AnsweredWord[];
-  /** What `conf` answers, by ZooKeeper's names. */
+  /** The values that `conf` reports, under ZooKeeper's names. */
   readonly configuration: Readonly<Record<string, string | number>>;
-  /** What `envi` answers, by ZooKeeper's names. */
+  /** The values that `envi` reports, under ZooKeeper's names. */
   readonly environment: Readonly<Record<string, string>>;
 }
 
-/** SHA-1, by which ZooKeeper's access control lists name who knows a password. */
+/** SHA-1 hash function, used for the identities of the digest ACL scheme. */
 export type Sha1 = (bytes: Buffer) => Buffer;

@@ -12,7 +12,7 @@ import {
 } from '@milena/zookeeper/testing';
 import type { ClientChannel, ClientConnection } from '../client-channel';
 
-/** What a reply says, for a spec to look at. */
+/** A parsed reply header and its body, for assertions. */
 export interface SceneReply {
   readonly xid: number;
   readonly zxid: number;
@@ -20,7 +20,7 @@ export interface SceneReply {
   readonly body: ByteReader;
 }
 
-/** What a client is made from. */
+/** Options of `SceneClient`. */
 export interface SceneClientOptions {
   readonly accept: (channel: ClientChannel) => ClientConnection;
   readonly remoteAddress: string;
@@ -29,7 +29,7 @@ export interface SceneClientOptions {
   readonly time: VirtualTime;
 }
 
-/** A client without a socket: it sends packets and keeps what comes back, in order. */
+/** A test client without a socket. It sends packets and records the received ones in order. */
 export class SceneClient {
   readonly #packets: Buffer[] = [];
   readonly #connection: ClientConnection;
@@ -47,14 +47,14 @@ export class SceneClient {
     });
   }
 
-  /** Shakes hands; undefined when there was no answer, yet or ever. */
+  /** Performs the handshake. Resolves to undefined if no response has arrived. */
   async connect(options: Parameters<typeof connectPacket>[0] = {}): Promise<ConnectAnswer | undefined> {
     this.sendPacket(connectPacket(options));
     await this.options.time.settle();
     return this.connected();
   }
 
-  /** The answer to the handshake, when it came late. */
+  /** Takes a handshake response that arrived late. */
   connected(): ConnectAnswer | undefined {
     const answer = this.#packets.shift();
     return answer === undefined ? undefined : readConnectAnswer(answer);
@@ -68,14 +68,14 @@ export class SceneClient {
     this.#waiting = this.#connection.receive(packet) ?? Promise.resolve();
   }
 
-  /** Sends a request that changes something, and takes its reply. */
+  /** Sends a write request and returns its reply. */
   async write(operation: Operation, body?: WriteBody): Promise<SceneReply> {
     this.send(operation, body);
     await this.options.time.settle();
     return this.#onlyReply();
   }
 
-  /** Sends a request that is answered at once, and takes its reply. */
+  /** Sends a request that is served synchronously, and returns its reply. */
   ask(operation: Operation | number, body?: WriteBody, xid?: number): SceneReply {
     this.send(operation, body, xid);
     return this.#onlyReply();
@@ -87,7 +87,7 @@ export class SceneClient {
     return reply;
   }
 
-  /** Watches a path and gives the error of the reply. */
+  /** Sets a watch on a path and returns the reply's error code. */
   watch(operation: 'exists' | 'getData' | 'getChildren' | 'getChildren2', path: string): number {
     return this.ask(operation, bodyOf.watchable(path, true)).error;
   }
@@ -99,7 +99,7 @@ export class SceneClient {
     });
   }
 
-  /** Everything that came since, replies by xid, zxid and error. */
+  /** Takes all received packets as text: events by type and path, replies by xid, zxid and error. */
   story(): readonly string[] {
     return this.#packets.splice(0).map((packet) => {
       const read = readServerPacket(packet);
@@ -109,12 +109,12 @@ export class SceneClient {
     });
   }
 
-  /** The connection is gone. */
+  /** Simulates the connection closing. */
   hangUp(): void {
     this.#connection.closed();
   }
 
-  /** Resolves when more would be read from it. */
+  /** Resolves when the server would read the client's next packet. */
   settled(): Promise<void> {
     return this.#waiting;
   }

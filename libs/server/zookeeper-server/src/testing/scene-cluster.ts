@@ -13,20 +13,20 @@ import type { MetadataLogListener } from '@milena/raft-driver';
 import { decideAttach, decideExpiry, decideWrites, SessionLeases } from '@milena/zookeeper';
 import { LogWriter } from '@milena/zookeeper/testing';
 
-/** Name of the cluster in specs. */
+/** Cluster id used in specs. */
 export const CLUSTER_ID = 'scene-cluster';
 const EXPIRY_INTERVAL_MS = 100;
 
 type Deliver = (listener: MetadataLogListener) => void;
 
-/** A metadata log in memory and its active controller, which decides as the real one does, under virtual time. */
+/** An in-memory metadata log and active controller on virtual time, using the real controller's decision logic. */
 export class SceneCluster {
-  /** Whether shims reach the controller. It goes on without them: sessions end. */
+  /** Whether shims can reach the controller. While they cannot, it keeps running and expires sessions. */
   isReachable = true;
-  /** Calls that are refused because others have too much under way. */
+  /** Number of upcoming calls to reject with THROTTLING_QUOTA_EXCEEDED. */
   busyCalls = 0;
   answersAfterMs = 0;
-  /** Packets of each call that wrote. */
+  /** Number of packets in each WriteZnodes call. */
   readonly writes: number[] = [];
   readonly #log = new LogWriter();
   readonly #leases = new SessionLeases();
@@ -37,17 +37,17 @@ export class SceneCluster {
     this.#expire();
   }
 
-  /** zxid of everything written so far. */
+  /** zxid of the last record in the log. */
   get zxid(): number {
     return this.#log.nextOffset;
   }
 
-  /** What clients made, as the controller has it. */
+  /** The controller's view of the client-created znodes. */
   get znodes(): ZnodesImage {
     return this.#log.image.znodes;
   }
 
-  /** Hands on everything that was and will be written. */
+  /** Subscribes a follower to all past and future batches. */
   follow(follower: (deliver: Deliver) => void): void {
     this.#followers.push(follower);
     this.#delivered.forEach(follower);
@@ -84,7 +84,7 @@ export class SceneCluster {
     this.append([{ type: 'BrokerRegistrationChangeRecord', brokerId, brokerEpoch, fenced }]);
   }
 
-  /** Says whether the log may hold znodes. */
+  /** Sets the `znodes.version` feature level, which determines whether the log can hold znodes. */
   takeZnodes(featureLevel = 1): void {
     this.append([{ type: 'FeatureLevelRecord', name: 'znodes.version', featureLevel }]);
   }
@@ -107,7 +107,7 @@ export class SceneCluster {
     return this;
   }
 
-  /** A call of a shim, which waits for a controller as long as it may. */
+  /** Handles a call from a shim, waiting up to its timeout for the controller to be reachable. */
   async unary(method: string, request: Uint8Array, timeoutMs: number): Promise<UnaryOutcome> {
     const deadlineMs = this.time.nowMs() + timeoutMs;
     if (this.answersAfterMs > 0) await this.#pause(this.answersAfterMs);
@@ -117,7 +117,7 @@ export class SceneCluster {
     }
     if (this.busyCalls > 0 && method !== renewZookeeperSessionsRpc.method) {
       this.busyCalls -= 1;
-      const { error } = failure('THROTTLING_QUOTA_EXCEEDED', 'too much is under way');
+      const { error } = failure('THROTTLING_QUOTA_EXCEEDED', 'too many requests in flight');
       return { ok: false, error: { reason: 'status', message: error.message, failure: error } };
     }
     return { ok: true, value: this.#answer(method, request) };

@@ -15,7 +15,7 @@ import type { ZookeeperSettings } from '../zookeeper-settings';
 import { CLUSTER_ID, SceneCluster } from './scene-cluster';
 import { SceneClient } from './scene-client';
 
-/** What a shim is told in a scene: session timeouts of 1 to 10 s, reads for 3 s without a quorum. */
+/** Shim settings for specs: session timeouts of 1 to 10 s, and reads for 3 s without a quorum. */
 export const SCENE_SETTINGS: ZookeeperSettings = {
   version: '3.8.4-scene, built on 2026-01-01 00:00 UTC',
   tickMs: 500,
@@ -30,12 +30,12 @@ export const SCENE_SETTINGS: ZookeeperSettings = {
   environment: { 'host.name': 'scene' },
 };
 
-/** A shim with a cluster in memory and clients without sockets, under virtual time. */
+/** Test fixture: a shim with an in-memory cluster and socketless clients, on virtual time. */
 export class ShimScene {
   readonly logger: RecordingLogger = createRecordingLogger();
   readonly server: ZookeeperServer;
   readonly following: boolean[] = [];
-  /** Whether the shim hears of the quorum. */
+  /** Whether the shim sees a healthy quorum. */
   isHealthy = true;
   role: ServerRole = { mode: 'observer' };
   #held: (() => void)[] | undefined;
@@ -70,7 +70,7 @@ export class ShimScene {
     });
   }
 
-  /** A shim that follows a log in which leader 101 and brokers 1 and 2 stand, and which may hold znodes. */
+  /** Starts a shim on a log with leader 101, brokers 1 and 2, and znodes enabled. */
   static async started(settings?: Partial<ZookeeperSettings>, logins?: SaslLogins): Promise<ShimScene> {
     const scene = new ShimScene(new SceneCluster(), settings, logins);
     scene.cluster.leader(101);
@@ -79,7 +79,7 @@ export class ShimScene {
     return scene.start();
   }
 
-  /** Another shim of the same cluster. */
+  /** Starts another shim on the same cluster. */
   beside(): Promise<ShimScene> {
     return new ShimScene(this.cluster).start();
   }
@@ -88,18 +88,18 @@ export class ShimScene {
     return this.cluster.time;
   }
 
-  /** While held, the shim learns nothing new. */
+  /** Holds back new log batches from the shim until `release`. */
   hold(): void {
     this.#held = [];
   }
 
-  /** Delivers the first `count` of what is held, and as nothing is left, ends the hold. */
+  /** Delivers the first `count` held batches, and ends the hold if none remain. */
   release(count = Infinity): void {
     for (const deliver of this.#held?.splice(0, count) ?? []) deliver();
     if (this.#held?.length === 0) this.#held = undefined;
   }
 
-  /** A client that has not shaken hands. */
+  /** Returns a new client that has not performed the handshake. */
   client(principal?: string): SceneClient {
     this.#clients += 1;
     const remoteAddress = `10.0.0.1:${this.#clients}`;
@@ -107,14 +107,14 @@ export class ShimScene {
     return new SceneClient({ accept, remoteAddress, principal, time: this.time });
   }
 
-  /** A client with a session. */
+  /** Returns a new client with a session. */
   async connected(options?: Parameters<SceneClient['connect']>[0]): Promise<SceneClient> {
     const client = this.client();
     await client.connect(options);
     return client;
   }
 
-  /** Begins to follow what the cluster has. */
+  /** Starts the shim and lets it catch up with the cluster. */
   async start(): Promise<this> {
     this.server.start(CLUSTER_ID);
     await this.time.advance(200);
