@@ -1,12 +1,12 @@
 import type { ZookeeperCall, ZookeeperResult } from '@milena/zookeeper';
 import type { ZookeeperSession } from './zookeeper-session';
 
-/** How far asking runs ahead of taking answers: enough for a server always to have something to do. */
+/** Maximum number of outstanding calls in a pipeline: enough to keep a server busy. */
 const AHEAD_MAX = 512;
 
 /**
- * Asks for many things and gives the answers in the same order. Asks for more only as answers are taken, so that any number
- * of znodes can be read in one go.
+ * Pipelines many calls and yields their results in order. It submits more only as results are consumed, so any number
+ * of znodes can be read.
  */
 export async function* answersTo<Answer>(
   session: Pick<ZookeeperSession, 'ask'>,

@@ -7,10 +7,10 @@ import { openZookeeperSession, type ZookeeperSession } from './zookeeper-session
 
 const TIMEOUT_MS = 6_000;
 
-/** Two shims of one cluster, and the sessions that a spec opens there. */
+/** Test fixture: two shims of one cluster, and the sessions that a spec opens on them. */
 class Scene {
   readonly connector: SceneConnector;
-  /** What sessions were told, in order. */
+  /** Events that the sessions received, in order. */
   readonly told: string[] = [];
 
   private constructor(private readonly shims: readonly [ShimScene, ShimScene]) {
@@ -26,7 +26,7 @@ class Scene {
     return this.shims[0].time;
   }
 
-  /** Warnings, of all sessions. */
+  /** Warnings logged by all sessions. */
   get warnings(): readonly string[] {
     return this.shims[0].logger.lines.filter(({ level }) => level === 'warn').map(({ message }) => message);
   }
@@ -50,7 +50,7 @@ class Scene {
 describe('a session', () => {
   let scene: Scene;
   let session: ZookeeperSession;
-  /** The server it is at, and the other one. */
+  /** Index of the server that the session is connected to. `there` is the other one. */
   let here: number;
   let there: number;
   beforeEach(async () => {
@@ -61,7 +61,7 @@ describe('a session', () => {
     there = 1 - here;
   });
 
-  it('lives on at another server, with what is ephemeral, and is told what its watches missed', async () => {
+  it('resumes on another server, keeps its ephemeral znodes and receives missed watch events', async () => {
     await scene.ask(session, callTo.exists('/news', { watch: true }));
     const other = scene.session([there]);
     scene.connector.trouble(here, 'refuses');
@@ -71,7 +71,7 @@ describe('a session', () => {
     expect(scene.connector.tried.at(-1)).toBe(there);
   });
 
-  it('does not know what became of a write whose answer never came, and does not repeat it', async () => {
+  it('reports an unknown outcome for a write whose response was lost, and does not retry it', async () => {
     scene.connector.trouble(here, 'is silent');
     const written = session.ask(callTo.create('/n-', undefined, { isSequential: true }));
     const read = session.ask(callTo.getChildren('/'));
@@ -82,7 +82,7 @@ describe('a session', () => {
   });
 
   it.each(['is silent', 'talks nonsense'] as const)(
-    'leaves a server that %s before its time is over',
+    'leaves a server that %s before the session expires',
     async (trouble) => {
       scene.connector.trouble(here, trouble);
       await scene.time.advance(TIMEOUT_MS);
@@ -91,13 +91,13 @@ describe('a session', () => {
     },
   );
 
-  it('ends once when no server was there for too long', async () => {
+  it('ends exactly once if no server is reachable for too long', async () => {
     const [before, witness] = [scene.connector.tried.length, scene.session([there])];
     await scene.ask(witness, callTo.exists('/mine', { watch: true }));
     for (const port of [here, there]) scene.connector.trouble(port, 'refuses');
     await scene.time.advance(3 * TIMEOUT_MS);
     expect(scene.connector.tried.length).toBeGreaterThan(before + 20);
-    const cutOff = 'no connection to zookeeper, trying until there is one';
+    const cutOff = 'no connection to zookeeper; retrying';
     expect(scene.warnings).toEqual([cutOff, cutOff]);
     expect(await scene.ask(session, callTo.exists('/mine'))).toEqual({ ok: false, error: 'ConnectionLoss' });
     for (const port of [here, there]) scene.connector.trouble(port, 'none');
@@ -107,7 +107,7 @@ describe('a session', () => {
     expect(await scene.ask(scene.session(), callTo.exists('/mine'))).toEqual({ ok: true, value: undefined });
   });
 
-  it('takes what is ephemeral with it when it is closed, and leaves nothing running', async () => {
+  it('deletes its ephemeral znodes on close, and leaves nothing running', async () => {
     const witness = scene.session([there]);
     await scene.ask(witness, callTo.exists('/mine', { watch: true }));
     await scene.time.resolve(Promise.all([session.close(), session.close()]));
@@ -118,7 +118,7 @@ describe('a session', () => {
     expect(scene.connector.tried).toHaveLength(tried);
   });
 
-  it('reads any number of znodes in one go, in order, whatever becomes of its connections', async () => {
+  it('reads any number of znodes in order, across connection failures', async () => {
     const paths = Array.from({ length: 2_000 }, (_, index) => `/${index}`);
     for (const path of paths) void session.ask(callTo.create(path, Buffer.from(path)));
     await scene.ask(session, callTo.exists('/'));

@@ -19,54 +19,54 @@ import {
   type ZookeeperResult,
 } from '@milena/zookeeper';
 
-/** Longest pause before another connection is tried; its length is drawn, so that clients do not come all at once. */
+/** Maximum backoff before reconnecting. The actual delay is random, so that clients do not reconnect all at once. */
 const RECONNECT_PAUSE_MS = 500;
-/** Requests without an answer, sent or not. */
+/** Maximum number of pending requests, queued or in flight. */
 const REQUESTS_MAX = 10_000;
-/** ZooKeeper's jute.maxbuffer. */
+/** Default of ZooKeeper's `jute.maxbuffer`. */
 const REQUEST_BYTES_MAX = 0xfffff;
-/** Kafka's zookeeper.max.in.flight.requests. */
+/** Default of Kafka's `zookeeper.max.in.flight.requests`. */
 const IN_FLIGHT_MAX = 10;
 
-/** What a session is made of. */
+/** Options of `openZookeeperSession`. */
 export interface ZookeeperSessionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger'>;
   readonly connector: PacketConnector;
-  /** Kafka's `zookeeper.connect`. */
+  /** The servers and chroot, parsed from Kafka's `zookeeper.connect`. */
   readonly address: ZookeeperAddress;
-  /**
-   * How long the session may live without a sign of life; the server may decide on another time. Kafka's
-   * `zookeeper.session.timeout.ms`.
-   */
+  /** Requested session timeout (Kafka's `zookeeper.session.timeout.ms`). The server may negotiate a different one. */
   readonly timeoutMs: number;
-  /** How long requests wait for a connection, `timeoutMs` when not given; Kafka's `zookeeper.connection.timeout.ms`. */
+  /** How long requests wait for a connection (Kafka's `zookeeper.connection.timeout.ms`). Default: `timeoutMs`. */
   readonly connectionTimeoutMs?: number;
-  /** Requests sent and not answered, 10 when not given; Kafka's `zookeeper.max.in.flight.requests`. */
+  /** Maximum number of requests in flight (Kafka's `zookeeper.max.in.flight.requests`). Default: 10. */
   readonly inFlightMax?: number;
-  /** Longest request that the servers take, 1 MiB less one byte when not given; their `jute.maxbuffer`. */
+  /** Maximum request size that the servers accept (their `jute.maxbuffer`). Default: 1 MiB minus one byte. */
   readonly requestBytesMax?: number;
-  /** Whom the session speaks for, beside the address it comes from. */
+  /** Credentials that the session authenticates with on each connection. */
   readonly credentials?: readonly ClientCredentials[];
-  /** A watch fired, which it does once. Told before any answer that shows the change. */
+  /** Called when a one-time watch fires, before any response that reflects the change. */
   readonly onWatchEvent: (event: WatchEvent) => void;
-  /** The session is over, and with it what was ephemeral; who goes on opens another. Told once, never after `close`. */
+  /**
+   * Called once, and never after `close`, when the session ends and its ephemeral znodes are lost. The caller must open
+   * a new session to continue.
+   */
   readonly onEnded: (why: SessionEnd) => void;
 }
 
-/** A session at a ZooKeeper, which outlives its connections. */
+/** A ZooKeeper client session that reconnects automatically. */
 export interface ZookeeperSession {
-  /** What the Stat of its ephemeral znodes names as owner; 0n before the first connection. */
+  /** Session id, which is the `ephemeralOwner` of its ephemeral znodes. 0n before the first connection. */
   readonly id: bigint;
   /**
-   * Asks for something; never rejects. Requests are carried out in the order in which they were asked, several under way at
-   * a time. Reads survive a broken connection, writes get ConnectionLoss.
+   * Submits a call; the promise never rejects. Requests are pipelined and run in submission order. On a lost
+   * connection, reads are retried and writes fail with ConnectionLoss.
    */
   ask<Answer>(call: ZookeeperCall<Answer>): Promise<ZookeeperResult<Answer>>;
-  /** Ends the session, after what was asked before; resolves when no connection and no timer is left. */
+  /** Closes the session after all earlier calls. Resolves when its connection and timers are released. */
   close(): Promise<void>;
 }
 
-/** Opens a session. Requests may be asked at once: they wait for the first connection. */
+/** Opens a ZooKeeper session. Calls may be submitted immediately; they wait for the first connection. */
 export function openZookeeperSession(options: ZookeeperSessionOptions): ZookeeperSession {
   return new DrivenSession(options);
 }
@@ -77,9 +77,9 @@ class DrivenSession implements ZookeeperSession {
   readonly #silence: DeadlineTimer;
   #attempts: number;
   #connection: PacketConnection | undefined;
-  /** To the next ping, or without a connection to the next attempt. */
+  /** Timer for the next ping or, while disconnected, for the next connection attempt. */
   #timer: Timer | undefined;
-  /** No server has been heard since a connection was lost or could not be made. */
+  /** Whether no server has responded since the last lost connection or failed attempt. */
   #isCutOff = false;
   #onLeft: () => void = () => undefined;
   #left: Promise<void> | undefined;
@@ -118,7 +118,10 @@ class DrivenSession implements ZookeeperSession {
   async close(): Promise<void> {
     if (this.#session.phase === 'connected') {
       const ended = await this.ask(callTo.closeSession());
-      if (!ended.ok) this.#options.platform.logger.debug('left a session to its timeout', { error: ended.error });
+      if (!ended.ok)
+        this.#options.platform.logger.debug('failed to close zookeeper session; it will expire', {
+          error: ended.error,
+        });
     }
     this.#session.end();
     await this.#leave();
@@ -127,7 +130,7 @@ class DrivenSession implements ZookeeperSession {
   #connect(): void {
     const { connector, address, platform } = this.#options;
     const server = address.servers[this.#attempts % address.servers.length];
-    invariant(server !== undefined, 'a zookeeper has servers', { chroot: address.chroot });
+    invariant(server !== undefined, 'a zookeeper address must have at least one server', { chroot: address.chroot });
     this.#attempts += 1;
     this.#session.contact.connecting(platform.clock.monotonicMs());
     const connection = connector.connect(server, {
@@ -167,7 +170,7 @@ class DrivenSession implements ZookeeperSession {
 
   #breakOff(why: string): void {
     const { clock, logger } = this.#options.platform;
-    logger.info('broke off a connection to zookeeper', { session: sessionIdText(this.id), why });
+    logger.info('closing unhealthy connection to zookeeper', { session: sessionIdText(this.id), why });
     this.#session.disconnected(clock.monotonicMs());
     this.#connection?.close();
   }
@@ -180,8 +183,8 @@ class DrivenSession implements ZookeeperSession {
     this.#session.disconnected(clock.monotonicMs());
     if (this.#session.phase === 'over') return this.#onLeft();
     const fields = { server: endpointText(server), reason };
-    if (this.#isCutOff) logger.debug('still no connection to zookeeper', fields);
-    else logger.warn('no connection to zookeeper, trying until there is one', fields);
+    if (this.#isCutOff) logger.debug('failed to reconnect to zookeeper', fields);
+    else logger.warn('no connection to zookeeper; retrying', fields);
     this.#isCutOff = true;
     this.#timer = timers.after(random.below(RECONNECT_PAUSE_MS), () => {
       this.#timer = undefined;
@@ -195,7 +198,7 @@ class DrivenSession implements ZookeeperSession {
     this.#options.onEnded(why);
   }
 
-  /** The session is over; resolves when nothing of it is left here. */
+  /** Releases the timers and the connection of a session that has ended. */
   #leave(): Promise<void> {
     this.#left ??= new Promise((resolve) => {
       this.#timer?.cancel();

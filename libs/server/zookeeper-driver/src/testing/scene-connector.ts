@@ -4,7 +4,7 @@ import type { ShimScene } from '@milena/zookeeper-server/testing';
 
 const LATENCY_MS = 1;
 
-/** What may be wrong with a server as its clients see it. */
+/** A fault injected into a server, as seen by its clients. */
 type Trouble = 'none' | 'refuses' | 'is silent' | 'talks nonsense';
 
 interface Server {
@@ -12,7 +12,7 @@ interface Server {
   trouble: Trouble;
 }
 
-/** Connections to shims under virtual time; the port of an endpoint is the place of a shim in the list. */
+/** Test connector to shims on virtual time. The port of an endpoint is the index of a shim in the list. */
 export class SceneConnector implements PacketConnector {
   readonly #servers: readonly Server[];
   readonly #connections: SceneConnection[] = [];
@@ -30,7 +30,7 @@ export class SceneConnector implements PacketConnector {
     return connection;
   }
 
-  /** From now on; a server that refuses breaks off what it has. */
+  /** Sets a server's fault from now on. `refuses` also closes its open connections. */
   trouble(port: number, trouble: Trouble): void {
     const server = this.#server(port);
     server.trouble = trouble;
@@ -39,7 +39,7 @@ export class SceneConnector implements PacketConnector {
     }
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   breakOff(): void {
     for (const connection of this.#connections) connection.close();
   }
