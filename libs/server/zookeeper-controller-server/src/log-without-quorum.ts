@@ -1,16 +1,19 @@
 import { failure, ZERO_OFFSET, type Offset, type Result } from '@milena/model';
 import type { LeaderInfo, MetadataLogListener, QuorumDescription } from '@milena/raft-driver';
 
-/** The answer to whatever is about voters. */
+/** The error response to any request about the metadata quorum. */
 export const NO_QUORUM: Result<never> = failure(
   'UNSUPPORTED_VERSION',
   'this cluster is in ZooKeeper mode: it has no metadata quorum',
 );
 
-/** What both metadata logs of ZooKeeper mode have in common: who leads, and that there is no quorum and nothing on disk. */
+/**
+ * Base class of the broker's and the controller's metadata log in ZooKeeper mode. It tracks the leader; there is no
+ * quorum and nothing on disk.
+ */
 export abstract class LogWithoutQuorum {
   protected listener: MetadataLogListener | undefined;
-  /** Behind everything that was delivered. */
+  /** Offset after the last delivered record. */
   protected end: Offset | undefined;
   #leader: LeaderInfo = { leaderId: undefined, epoch: 0 };
 
@@ -20,7 +23,7 @@ export abstract class LogWithoutQuorum {
     return this.#leader;
   }
 
-  /** ZooKeeper says who is the active controller. */
+  /** Sets the active controller, as read from ZooKeeper. */
   setLeader(leader: LeaderInfo): void {
     this.#leader = leader;
     this.listener?.onLeaderChange(leader);
@@ -47,7 +50,12 @@ export abstract class LogWithoutQuorum {
   }
 
   createSnapshot(): Promise<Result<void>> {
-    return Promise.resolve(failure('OPERATION_NOT_ATTEMPTED', 'in ZooKeeper mode the metadata are in ZooKeeper'));
+    return Promise.resolve(
+      failure(
+        'OPERATION_NOT_ATTEMPTED',
+        'snapshots are not used in ZooKeeper mode: the metadata is stored in ZooKeeper',
+      ),
+    );
   }
 
   describe(): QuorumDescription {

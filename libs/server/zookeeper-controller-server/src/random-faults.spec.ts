@@ -11,7 +11,7 @@ const ALL = [1, 2, 3] as const;
 const TOPIC = 'ledger';
 const STEPS = 60;
 
-/** Topics and partitions as text, but for directories, which ZooKeeper does not know. */
+/** Formats topics and partitions as text, without log directories, which ZooKeeper does not store. */
 function topicsIn(records: Iterable<MetadataRecord>): readonly string[] {
   const texts: string[] = [];
   for (const record of records) {
@@ -23,7 +23,7 @@ function topicsIn(records: Iterable<MetadataRecord>): readonly string[] {
   return texts.sort();
 }
 
-/** A story of faults, drawn from a seed. */
+/** A random fault scenario generated from a seed. */
 class Story {
   readonly #random;
   readonly acknowledged: string[] = [];
@@ -80,7 +80,7 @@ class Story {
     }
   }
 
-  /** What a server did not answer is never answered on the same connection. */
+  /** Reconnects the broker, because a dropped response is never resent on the same connection. */
   #reconnect(id: number): void {
     if (!this.scene.isAlive(id)) return;
     const { zookeeper } = this.scene.broker(id);
@@ -97,7 +97,7 @@ class Story {
     else await this.scene.ask(id, createTopicsRpc, { ...asked, topics: [topic], validateOnly: false });
   }
 
-  /** Whoever takes himself for the leader may take it. */
+  /** Produces to every broker, so that any broker that considers itself the leader may accept the record. */
   #produce(): void {
     for (const id of ALL.filter((each) => this.scene.isAlive(each))) {
       const value = `${this.#sent++}`;
@@ -109,8 +109,8 @@ class Story {
 }
 
 describe('brokers in ZooKeeper mode', () => {
-  // The last two found leaders of former lives, whom nobody followed.
-  it.each([1, 2, 3, 4, 164, 263])('agree and have lost nothing after faults of any kind, story %i', async (seed) => {
+  // The last two seeds found partitions led by a previous broker incarnation, which had no followers.
+  it.each([1, 2, 3, 4, 164, 263])('converge and lose no records after random faults, seed %i', async (seed) => {
     const scene = await ZookeeperScene.started(...ALL);
     const topic = { name: TOPIC, partitions: 1, replicationFactor: 3, assignments: [], configs: [] };
     const created = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };

@@ -17,7 +17,7 @@ interface CreateOptions extends CallOrigin {
   readonly replicas?: number;
 }
 
-/** A cluster of three brokers, and what its clients and operators do. */
+/** A cluster of three brokers, with client and operator actions. */
 class Cluster {
   private constructor(readonly scene: ZookeeperScene) {}
 
@@ -25,7 +25,7 @@ class Cluster {
     return new Cluster(await ZookeeperScene.started(...ALL));
   }
 
-  /** Asks a broker, the controller unless it is named, to create a topic; resolves when that one has it. */
+  /** Creates a topic through a broker, by default the controller. Resolves when that broker has the topic. */
   async create(name: string, { to = this.scene.controller()?.id ?? 0, replicas = 3, ...origin }: CreateOptions = {}) {
     const topic = { name, partitions: 3, replicationFactor: replicas, assignments: [], configs: [] };
     const request = { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 5_000 };
@@ -35,7 +35,7 @@ class Cluster {
     return answer.topics[0]?.result.ok;
   }
 
-  /** The leaders of a topic's partitions, as a broker knows them. */
+  /** Returns the leaders of a topic's partitions in a broker's metadata. */
   leaders(id: number, topic: string): readonly number[] {
     const partitions = this.scene.broker(id).server.context.image().topicByName(topic)?.partitions() ?? [];
     return [...partitions].map(({ leader }) => leader);
@@ -47,13 +47,13 @@ class Cluster {
     return topics.ok ? topics.value.names : [topics.error];
   }
 
-  /** All that a broker knows, as text. */
+  /** Returns a broker's metadata as text. */
   known(id: number): string {
     const records = [...imageRecords(this.scene.broker(id).server.context.image())];
     return JSON.stringify(records.filter(({ type }) => type !== 'ProducerIdsRecord'));
   }
 
-  /** Resolves when all brokers know the same. */
+  /** Resolves when all brokers have identical metadata. */
   async agreed(withinMs = 30_000): Promise<void> {
     const { time } = this.scene;
     const deadlineMs = time.nowMs() + withinMs;
@@ -85,13 +85,13 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.topicsInZookeeper()).toEqual([]);
   });
 
-  it('have no quorum, and say so', async () => {
+  it('reject quorum requests', async () => {
     const { scene } = await Cluster.started();
     const asked = { type: 'describeQuorum' } as const;
     expect(await scene.ask(1, describeQuorumRpc, asked)).toBe('UNSUPPORTED_VERSION');
   });
 
-  it('take in a change in the trace of the request that caused it', async () => {
+  it('apply a change within the trace of the request that caused it', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     const traceparent = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
@@ -100,7 +100,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(scene.spans).toEqual(expect.arrayContaining(ALL.map((id) => `${id} metadata apply ${traceparent}`)));
   });
 
-  it('have one successor when the controller dies, and lose nothing', async () => {
+  it('elect exactly one successor when the controller dies, and lose nothing', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     await cluster.create('events');
@@ -118,7 +118,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(scene.controller()?.id).not.toBe(former);
   });
 
-  it('read, elect and tell in one trace when the controller dies', async () => {
+  it('load metadata, elect leaders and push in one trace when the controller dies', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     await cluster.create('events');
@@ -135,12 +135,12 @@ describe('brokers in ZooKeeper mode', () => {
     expect(scene.spans).toEqual(expect.arrayContaining(expected.map((span) => `${span} controller failover`)));
   });
 
-  it('are not ruled by a deposed controller that does not know it yet', async () => {
+  it('ignore a deposed controller that still considers itself active', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     const deposed = scene.controller()!;
     const others = ALL.filter((id) => id !== deposed.id);
-    // It writes, and hears nothing.
+    // The deposed controller can send requests but receives no responses.
     deposed.zookeeper.trouble(0, 'is silent');
     await scene.time.resolve(scene.operator().ask(callTo.delete('/controller')));
     await scene.until('another controller', () => scene.controller(others.map((id) => scene.broker(id))) !== undefined);
@@ -153,7 +153,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.topicsInZookeeper()).toEqual(['fresh']);
   });
 
-  it('lead in place of one that died', async () => {
+  it('take over leadership from a dead broker', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     await cluster.create('events');
@@ -171,7 +171,7 @@ describe('brokers in ZooKeeper mode', () => {
     });
   });
 
-  it('know the same in the end, however slow or deaf one of them was', async () => {
+  it('converge on the same metadata even if one was slow or unreachable', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     const { id: controller } = scene.controller()!;
@@ -185,7 +185,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(cluster.leaders(deaf, 't119')).toHaveLength(3);
   });
 
-  it('come back when their sessions had ended, all at once', async () => {
+  it('recover after all their sessions expire at once', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     await cluster.create('events');
@@ -204,7 +204,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.produce('events', 'a')).toBe('NONE');
   });
 
-  it('keep their controller when one of them is killed and is back before its session ends', async () => {
+  it('keep their controller when a broker is killed and restarts before its session expires', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     const ruling = scene.controller()!;
@@ -214,14 +214,14 @@ describe('brokers in ZooKeeper mode', () => {
     expect(await cluster.create('meanwhile')).toBe(true);
     await cluster.agreed();
     expect(scene.controller()).toBe(ruling);
-    expect(ruling.logger.lines.map(({ message }) => message)).not.toContain('the reign as controller is over');
+    expect(ruling.logger.lines.map(({ message }) => message)).not.toContain('controller leadership ended');
   });
 
-  it('wait for the end of their former sessions, also when ZooKeeper takes its time', async () => {
+  it('wait for their previous session to expire, even if ZooKeeper extends it', async () => {
     const { scene } = await Cluster.started();
     scene.kill(1);
     const back = await scene.launch(1);
-    // As when ZooKeeper elects a leader, which gives every session a full timeout.
+    // Simulates ZooKeeper leader elections, each of which gives every session a full timeout.
     for (let passedMs = 0; passedMs < 3 * SESSION_MS; passedMs += 1_000) {
       const sessions = [...scene.shim.cluster.znodes.sessions()];
       const renewed = sessions.map(({ id, attachment }) => ({ sessionId: id, attachment }));
@@ -234,7 +234,7 @@ describe('brokers in ZooKeeper mode', () => {
     expect(scene.fatal).toEqual([]);
   });
 
-  it('refuse another one with an id that is taken, and name its holder', async () => {
+  it('reject a duplicate broker id and name its holder', async () => {
     const { scene } = await Cluster.started();
     const double = await scene.launch(1, 'elsewhere');
     await expect(scene.time.resolve(double.started, 60_000)).rejects.toThrow(
@@ -242,7 +242,7 @@ describe('brokers in ZooKeeper mode', () => {
     );
   });
 
-  it('end a start that waits for the controller when another one took the id meanwhile', async () => {
+  it('fail a startup that is waiting for the controller if another broker takes the id', async () => {
     const { scene } = await Cluster.started();
     const early = await scene.launch(4);
     for (const id of ALL) scene.network.block(`host${id}`, 'host4');
@@ -257,7 +257,7 @@ describe('brokers in ZooKeeper mode', () => {
     );
   });
 
-  it('register anew when somebody deletes their znodes', async () => {
+  it('register again when their znodes are deleted', async () => {
     const cluster = await Cluster.started();
     const { scene } = cluster;
     const epoch = (id: number) => scene.broker(id).server.context.image().broker(id)?.epoch ?? 0;

@@ -18,52 +18,55 @@ import { PushedMetadataLog } from './push/pushed-metadata-log';
 import { BrokerZnode } from './session/broker-znode';
 import { NodeSession } from './session/node-session';
 
-/** The session of a dead holder of our id ends within its timeout, which is ours as a rule, and ZooKeeper's rounding. */
+/**
+ * Multiple of this broker's session timeout after which a dead holder of its id must have expired. It assumes equal
+ * timeouts and allows for ZooKeeper's rounding.
+ */
 const HOLDER_PATIENCE = 1.5;
 
-/** Where ZooKeeper is, how long a session lives there, and whose the znodes are. */
+/** ZooKeeper connection settings of a broker: address, session timeout, credentials and ACL policy. */
 export interface ZookeeperAccess extends Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> {
-  /** Who may do what with the znodes that are made; `openZnodes` when not given. */
+  /** ACL policy for new znodes. Default: `openZnodes`. */
   readonly acl?: ZnodeAcl;
 }
 
-/** What a node of ZooKeeper mode is made from. */
+/** Options of `createZookeeperNode`. */
 export interface ZookeeperNodeOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly nodeId: number;
   readonly clusterId: Uuid;
   readonly zookeeper: ZookeeperAccess;
-  /** What the broker registers: its listeners for clients and the one for its peers. */
+  /** The listeners that the broker registers: those for clients and the inter-broker listener. */
   readonly listeners: readonly BrokerListener[];
   readonly rack?: string;
-  /** Kafka's keys, checked and with their defaults. */
+  /** The validated server configuration, with defaults applied. */
   readonly server: ServerConfig;
   readonly connector: Connector;
-  /** The peer listener: whoever is the controller answers there, and every broker is told of metadata. */
+  /** The inter-broker listener, which serves the controller's RPCs and receives metadata pushes. */
   readonly serviceHost: ServiceHost;
   readonly onFatal: (error: Error) => void;
 }
 
-/** What a broker in ZooKeeper mode has in place of a metadata quorum. */
+/** A broker's replacement for the metadata quorum in ZooKeeper mode: registration, controller election, metadata. */
 export interface ZookeeperNode {
-  /** The metadata as the active controller tells them. */
+  /** The metadata pushed by the active controller. */
   readonly metadataLog: MetadataLog;
   /**
-   * Registers the broker, which is the beginning: from then on it is in every session, and may become the controller.
-   * DUPLICATE_BROKER_REGISTRATION, naming the holder, when another live broker has its id.
+   * Registers the broker and starts the node, which then re-registers in every new session and may become the
+   * controller. Fails with DUPLICATE_BROKER_REGISTRATION, naming the holder, if another live broker has the id.
    */
   readonly registrar: {
     register(formerEpoch?: number): Promise<Result<number> | undefined>;
-    /** As `stop`. */
+    /** Equivalent to `ZookeeperNode.stop`. */
     close(): Promise<void>;
   };
   /** Whether this broker is the active controller. */
   isController(): boolean;
-  /** Ends the session; resolves when nothing is left of it. */
+  /** Closes the ZooKeeper session and stops the controller. */
   stop(): Promise<void>;
 }
 
-/** Makes a node; it does nothing before it is registered. */
+/** Creates a ZooKeeper-mode node. It is idle until `registrar.register` is called. */
 export function createZookeeperNode(options: ZookeeperNodeOptions): ZookeeperNode {
   return new RunningNode(options);
 }
@@ -91,7 +94,8 @@ class RunningNode implements ZookeeperNode {
       ...options,
       config: { clusterId, server },
       metadataLog: this.#controllerLog,
-      // ZooKeeper knows neither log directories nor eligible leader replicas: no feature may be in use that needs them.
+      // ZooKeeper stores neither log directories nor eligible leader replicas, so features that need them must stay
+      // off.
       supportedFeatures: [],
     });
     this.#znode = new BrokerZnode({
@@ -99,7 +103,7 @@ class RunningNode implements ZookeeperNode {
       nodeId,
       body: { listeners, features: [], ...(rack === undefined ? {} : { rack }) },
       acl,
-      holderPatienceMs: HOLDER_PATIENCE * zookeeper.timeoutMs,
+      holderTimeoutMs: HOLDER_PATIENCE * zookeeper.timeoutMs,
     });
     this.#election = new ControllerElection({
       platform,
@@ -143,13 +147,17 @@ class RunningNode implements ZookeeperNode {
       const registered = await this.#znode.registered(formerEpoch);
       if (registered?.ok !== true) return registered;
       const { value: epoch } = registered;
-      // A broker is registered when the controller says so: it has all metadata then, and need not be fenced meanwhile.
+      // Registration completes with the controller's first push: the broker then has all metadata and need not be
+      // fenced.
       const isTold = this.metadataLog.registered(offset(epoch)).then(() => true);
       if (await Promise.race([isTold, this.#znode.over(epoch).then(() => false)])) return registered;
     }
   }
 
-  /** One session after the other: each begins with the registration, because a controller is found by it. */
+  /**
+   * Runs one session after another. Each registers the broker first, because brokers find the controller through its
+   * registration.
+   */
   async #live(): Promise<void> {
     const { platform, zookeeper } = this.options;
     while (this.#stopped === undefined) {
@@ -160,7 +168,10 @@ class RunningNode implements ZookeeperNode {
     }
   }
 
-  /** A broker whose znode is gone is dead to everybody: it begins anew. */
+  /**
+   * Takes part in elections. If the broker's znode is deleted, the cluster treats it as dead, so the session is closed
+   * and the broker registers again.
+   */
   async #serve(session: NodeSession): Promise<void> {
     const isGone = this.#znode.gone(session).then(() => session.close());
     await this.#election.run(session);
@@ -179,21 +190,23 @@ class RunningNode implements ZookeeperNode {
       controllerId: nodeId,
       controllerEpoch: won.epoch,
       listenerName: server.string('inter.broker.listener.name'),
-      onRefused: ({ message }) => begun?.reign.end(`a broker refuses what it is told: ${message}`),
+      onRefused: ({ message }) => begun?.leadership.end(`a broker rejected a metadata push: ${message}`),
     });
     const onWritten = ({ change }: WrittenChange): void => pushes.push(change);
     const begun = await this.#controllerLog.begin({ session, won, trace, onWritten });
-    failover.end(begun === undefined ? 'the cluster cannot be led' : undefined);
+    failover.end(begun === undefined ? 'failed to activate the controller' : undefined);
     if (begun === undefined) return undefined;
-    const { reign, image } = begun;
+    const { leadership, image } = begun;
     pushes.push({ delta: createDelta(image), image, ...(trace === undefined ? {} : { trace }) });
-    void reign.over.then((why) => {
-      platform.logger.info('the reign as controller is over', { epoch: won.epoch, why });
+    void leadership.over.then((why) => {
+      platform.logger.info('controller leadership ended', { epoch: won.epoch, why });
       pushes.close();
     });
     const { logger } = platform;
     const defaults = controllerDefaults(server, []);
-    followLiveBrokers({ session, reign, controller: this.#controller, defaults, logger }).catch(this.options.onFatal);
-    return reign;
+    followLiveBrokers({ session, leadership, controller: this.#controller, defaults, logger }).catch(
+      this.options.onFatal,
+    );
+    return leadership;
   }
 }

@@ -15,57 +15,60 @@ import { isFinal } from '../session/final-errors';
 import type { NodeSession } from '../session/node-session';
 import type { Reign, WonEpoch } from './reign';
 
-/** How long at most until it is looked again who is the controller, whatever the watch says. */
+/** Maximum interval between reads of /controller, even if its watch does not fire. */
 const LOOK_AGAIN_MS = 2_000;
-/** Pause after a reign that ended: others get their chance. */
+/** Delay before a resigned controller deletes /controller, so that other brokers get a chance to be elected. */
 const AFTER_REIGN_MS = 500;
 
-/** What an election is made from. */
+/** Options of `ControllerElection`. */
 export interface ControllerElectionOptions {
   readonly platform: { readonly clock: Clock; readonly logger: Logger };
   readonly nodeId: number;
-  /** `inter.broker.listener.name` */
+  /** Value of `inter.broker.listener.name`. */
   readonly listenerName: string;
   readonly acl: ZnodeAcl;
   readonly onLeader: (leader: LeaderInfo) => void;
-  /** This broker won and begins to reign; undefined when it cannot. */
+  /** Activates the controller after this broker has won the election. Resolves to undefined if activation fails. */
   readonly begin: (session: NodeSession, won: WonEpoch) => Promise<Reign | undefined>;
 }
 
-/** What ZooKeeper says of the active controller. */
+/** The controller epoch and the holder of /controller, as read from ZooKeeper. */
 interface Seen {
   readonly former: FormerEpoch;
   readonly holder: { readonly id: number; readonly session: bigint } | undefined;
 }
 
-/** A broker's part in the race for /controller: who finds it free tries to make it, who does not waits until it is gone. */
+/**
+ * A broker's part in the controller election: it tries to create /controller if that znode is absent, and otherwise
+ * watches it.
+ */
 export class ControllerElection {
   #told: LeaderInfo | undefined;
 
   constructor(private readonly options: ControllerElectionOptions) {}
 
-  /** Takes part until the session is over. */
+  /** Takes part in elections until the session ends. */
   async run(session: NodeSession): Promise<void> {
-    let reign: Reign | undefined;
+    let leadership: Reign | undefined;
     while (!session.isOver) {
       const changed = session.changed(CONTROLLER_PATH, LOOK_AGAIN_MS);
       const seen = await this.#look(session);
       const isOwn = seen?.holder?.session === session.id;
-      if (seen !== undefined && !isOwn) reign?.end('another broker may be the controller');
+      if (seen !== undefined && !isOwn) leadership?.end('this session no longer owns /controller');
       if (seen !== undefined && seen.holder === undefined) {
-        reign = await this.#claim(session, seen.former);
-        if (reign === undefined) await changed;
-      } else if (isOwn && reign?.isOver !== false) {
-        // What is left of a reign, or of a claim whose answer was lost.
+        leadership = await this.#claim(session, seen.former);
+        if (leadership === undefined) await changed;
+      } else if (isOwn && leadership?.isOver !== false) {
+        // This session still owns /controller after its leadership ended, or after a claim whose response was lost.
         await session.changed(CONTROLLER_PATH, AFTER_REIGN_MS);
         const released = await session.ask(callTo.delete(CONTROLLER_PATH));
-        if (!released.ok) this.options.platform.logger.debug('/controller stays for now', { why: released.error });
+        if (!released.ok) this.options.platform.logger.debug('failed to delete /controller', { why: released.error });
       } else {
         if (seen?.holder !== undefined) await this.#follow(session, seen.holder.id, seen.former.epoch);
-        await (reign?.isOver === false ? Promise.race([changed, reign.over]) : changed);
+        await (leadership?.isOver === false ? Promise.race([changed, leadership.over]) : changed);
       }
     }
-    reign?.end('the session at ZooKeeper is over');
+    leadership?.end('zookeeper session ended');
   }
 
   async #claim(session: NodeSession, former: FormerEpoch): Promise<Reign | undefined> {
@@ -73,17 +76,16 @@ export class ControllerElection {
     const claimant = { brokerId: nodeId, timestampMs: platform.clock.wallMs(), acl };
     const claimed = await session.ask(callTo.transaction(controllerClaim(former, claimant)));
     if (!claimed.ok) {
-      if (isFinal(claimed.error))
-        platform.logger.warn('this broker cannot become the controller', { zookeeper: claimed.error });
+      if (isFinal(claimed.error)) platform.logger.warn('failed to become the controller', { zookeeper: claimed.error });
       return undefined;
     }
     const won = { epoch: former.epoch + 1, version: former.version + 1 };
-    platform.logger.info('this broker was elected controller, and reads the cluster', { epoch: won.epoch });
+    platform.logger.info('elected controller; loading cluster metadata', { epoch: won.epoch });
     await this.#follow(session, nodeId, won.epoch);
     return begin(session, won);
   }
 
-  /** Tells who leads, and where it is reached. */
+  /** Reports the active controller and its endpoint to `onLeader`. */
   async #follow(session: NodeSession, leaderId: number, epoch: number): Promise<void> {
     if (this.#told?.epoch === epoch && this.#told.leaderId === leaderId && this.#told.endpoint !== undefined) return;
     const found = await session.ask(callTo.getData(`${BROKERS_PATH}/${leaderId}`));
@@ -113,12 +115,12 @@ export class ControllerElection {
       return { former, holder: { id: readControllerBody(data), session: stat.ephemeralOwner } };
     });
     if (!(seen instanceof MalformedInput)) return seen;
-    this.options.platform.logger.error('nobody can tell who is the controller', { message: seen.message });
+    this.options.platform.logger.error('failed to parse /controller or /controller_epoch', { message: seen.message });
     return undefined;
   }
 }
 
-/** What `read` gives, or the MalformedInput it throws: the znodes of others. */
+/** Returns the result of `read`, or the MalformedInput that it throws. For znodes written by other processes. */
 function orDamage<T>(read: () => T): T | MalformedInput {
   try {
     return read();

@@ -15,19 +15,22 @@ import type { NodeSession } from '../session/node-session';
 import { readCluster } from '../session/read-cluster';
 import { Reign, type WonEpoch, type WrittenChange } from './reign';
 
-/** What a reign begins with. */
+/** Arguments of `ControllerLog.begin`. */
 export interface ReignStart {
   readonly session: NodeSession;
   readonly won: WonEpoch;
-  /** Of the failover that it is. */
+  /** Trace context of the controller failover. */
   readonly trace: TraceContext | undefined;
-  /** Told of every change, behind the controller. */
+  /** Called for every committed change, after the controller has been notified of it. */
   readonly onWritten: (written: WrittenChange) => void;
 }
 
-/** The metadata log of a controller in ZooKeeper mode: what is appended is written into znodes, and read from them anew. */
+/**
+ * The controller's metadata log in ZooKeeper mode. Appended records are written as znodes, which are loaded again at
+ * each controller failover.
+ */
 export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
-  #reign: Reign | undefined;
+  #leadership: Reign | undefined;
 
   constructor(
     nodeId: number,
@@ -38,7 +41,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
   }
 
   override logEndOffset(): Offset {
-    return this.#reign?.logEndOffset ?? super.logEndOffset();
+    return this.#leadership?.logEndOffset ?? super.logEndOffset();
   }
 
   append(
@@ -46,33 +49,32 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     values: readonly Uint8Array[],
     origin: CallOrigin = {},
   ): Result<{ readonly baseOffset: Offset; readonly lastOffset: Offset }> {
-    const reign = this.#reign;
-    if (reign?.epoch !== epoch || reign.isOver) return failure('NOT_CONTROLLER', 'this broker is not the controller');
-    return reign.append(values, origin);
+    const leadership = this.#leadership;
+    if (leadership?.epoch !== epoch || leadership.isOver)
+      return failure('NOT_CONTROLLER', 'this broker is not the controller');
+    return leadership.append(values, origin);
   }
 
   resign(epoch: number): void {
-    if (this.#reign?.epoch === epoch) this.#reign.end('the controller resigned');
+    if (this.#leadership?.epoch === epoch) this.#leadership.end('the controller resigned');
   }
 
-  /**
-   * Reads the cluster and begins to reign over it; undefined when that fails.
-   */
+  /** Loads the cluster from ZooKeeper and starts the controller's leadership. Resolves to undefined on failure. */
   async begin({
     session,
     won,
     trace,
     onWritten,
-  }: ReignStart): Promise<{ readonly reign: Reign; readonly image: MetadataImage } | undefined> {
+  }: ReignStart): Promise<{ readonly leadership: Reign; readonly image: MetadataImage } | undefined> {
     const { logger, random, clock, timers, tracer } = this.platform;
     const reading = tracer.startSpan('read the cluster', trace === undefined ? {} : { parent: trace });
     const found = await readCluster(session);
-    reading.end(found === undefined ? 'ZooKeeper did not answer' : undefined);
+    reading.end(found === undefined ? 'failed to read cluster metadata from zookeeper' : undefined);
     if (found === undefined) return undefined;
     const loaded = this.#loaded(() => loadCluster(found, () => randomUuid((count) => random.bytes(count))));
     if (loaded === undefined) return undefined;
     for (const { message } of loaded.leftOut)
-      logger.warn('a damaged znode is left out; its bytes are kept, those of configuration in /config/damaged', {
+      logger.warn('skipping corrupt znode; corrupt configs are copied to /config/damaged', {
         message,
       });
     const place = { offset: firstOffset(won.epoch), epoch: won.epoch };
@@ -80,7 +82,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
     for (const record of loaded.records) delta.load(record);
     const image = delta.apply();
     const context = { controllerId: this.nodeId, controllerEpoch: won.epoch, acl: this.acl };
-    const reign = new Reign({
+    const leadership = new Reign({
       platform: this.platform,
       session,
       won,
@@ -93,17 +95,17 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
         onWritten(written);
       },
     });
-    if (!(await reign.write(completingWrites(image, found, context), trace === undefined ? [] : [trace])))
+    if (!(await leadership.write(completingWrites(image, found, context), trace === undefined ? [] : [trace])))
       return undefined;
     this.end = addOffset(place.offset, 1);
     const records = loaded.records.map((record) => Buffer.from(encodeMetadataRecord(record)));
     const id = { offset: this.end, epoch: won.epoch };
     const steps = this.listener?.onSnapshot({ id, timestamp: clock.wallMs(), batches: () => [{ records }] }) ?? [];
     for (const _ of steps) await new Promise<void>((resolve) => timers.after(0, resolve));
-    this.#reign = reign;
+    this.#leadership = leadership;
     this.listener?.onLeader(won.epoch, this.end, trace);
-    void reign.over.then(() => this.listener?.onResigned(won.epoch));
-    return { reign, image };
+    void leadership.over.then(() => this.listener?.onResigned(won.epoch));
+    return { leadership, image };
   }
 
   #loaded(load: () => LoadedCluster): LoadedCluster | undefined {
@@ -111,7 +113,7 @@ export class ControllerLog extends LogWithoutQuorum implements MetadataLog {
       return load();
     } catch (thrown) {
       if (!(thrown instanceof DamagedZnode)) throw thrown;
-      this.platform.logger.error('the cluster cannot be led with a damaged znode', { message: thrown.message });
+      this.platform.logger.error('failed to load cluster metadata: corrupt znode', { message: thrown.message });
       return undefined;
     }
   }

@@ -7,35 +7,35 @@ import type { NodeSession } from '../session/node-session';
 import { readBrokers } from '../session/read-cluster';
 import type { Reign } from './reign';
 
-/** How long at most until the brokers are looked at again, whatever their watch says. */
+/** Maximum interval between reads of /brokers/ids, even if its watch does not fire. */
 const LOOK_AGAIN_MS = 2_000;
 
-/** What following the brokers takes. */
+/** Options of `followLiveBrokers`. */
 export interface LiveBrokersOptions {
   readonly session: NodeSession;
-  readonly reign: Reign;
+  readonly leadership: Reign;
   readonly controller: Pick<ControllerServer, 'latestImage' | 'submitInBackground'>;
   readonly defaults: ControllerDefaults;
   readonly logger: Logger;
 }
 
-/** Has brokers registered and forgotten as their znodes come and go, until the reign is over. */
+/** Registers and unregisters brokers as their znodes appear and disappear, until the leadership ends. */
 export async function followLiveBrokers(options: LiveBrokersOptions): Promise<void> {
-  const { session, reign, logger } = options;
-  while (!reign.isOver) {
+  const { session, leadership, logger } = options;
+  while (!leadership.isOver) {
     const changed = session.changed(BROKERS_PATH, LOOK_AGAIN_MS);
     const alive = await readBrokers(session, ({ message }) =>
-      logger.warn('a damaged broker counts as dead', { message }),
+      logger.warn('treating broker with corrupt registration as offline', { message }),
     );
-    if (alive === undefined) reign.end('the brokers could not be read');
-    else if (!reign.isOver) settle(alive, options);
+    if (alive === undefined) leadership.end('failed to read broker registrations');
+    else if (!leadership.isOver) settle(alive, options);
     await changed;
   }
 }
 
 /**
- * A broker that came again is gone first: its former life has left the in-sync sets when the new one appears. That one is
- * fenced until it says that it has the metadata.
+ * Reconciles the image with the live brokers. A restarted broker is unregistered first, so that its old incarnation has
+ * left all ISRs. The new one stays fenced until it reports that it has the metadata.
  */
 function settle(alive: readonly RegisterBrokerRecord[], { controller, defaults }: LiveBrokersOptions): void {
   const epochs = new Set(alive.map(({ brokerEpoch }) => brokerEpoch));

@@ -7,41 +7,41 @@ import { changeWrites, intoMultis, type WriteContext, type WriteGroup } from '@m
 import type { TracedChange } from '../push/broker-pusher';
 import type { NodeSession } from '../session/node-session';
 
-/** Changes that wait for ZooKeeper. */
+/** Maximum number of changes queued for writing to ZooKeeper. */
 const UNWRITTEN_MAX = 10_000;
 
-/** What a controller won with /controller. */
+/** The controller epoch that a broker won in the election. */
 export interface WonEpoch {
   readonly epoch: number;
-  /** Version of /controller_epoch while nobody else has won. */
+  /** Znode version of /controller_epoch until another broker wins. */
   readonly version: number;
 }
 
-/** A batch on its way into ZooKeeper. */
+/** A metadata batch that is written to ZooKeeper, with its image change. */
 export interface WrittenChange {
   readonly batch: CommittedBatch;
   readonly change: TracedChange;
 }
 
-/** What a reign is made from. */
+/** Options of `Reign`. */
 export interface ReignOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
   readonly session: NodeSession;
   readonly won: WonEpoch;
   readonly context: WriteContext;
-  /** What ZooKeeper says at the beginning. */
+  /** The metadata loaded from ZooKeeper at the start of the leadership. */
   readonly image: MetadataImage;
-  /** ZooKeeper took the change; told in order, never inside a call. */
+  /** Called when ZooKeeper has committed a change: in order, and always asynchronously. */
   readonly onWritten: (written: WrittenChange) => void;
 }
 
 /**
- * The time of one active controller. Its changes go into ZooKeeper in order, each multi when the one before it is answered,
- * so that nothing is written behind a gap. Whatever ZooKeeper does not take as it should ends the reign: then the cluster is
- * read again, by whoever wins next.
+ * The leadership of one active controller, for one controller epoch. It writes changes to ZooKeeper in order, one multi
+ * at a time, so that no write follows a lost one. Any failed write ends the leadership, and the next controller reloads
+ * the cluster.
  */
 export class Reign {
-  /** Resolves when it has ended, to the reason. */
+  /** Resolves with the reason when the leadership ends. */
   readonly over: Promise<string>;
   #latest: MetadataImage;
   #unwritten: (WrittenChange & { readonly groups: readonly WriteGroup[] })[] = [];
@@ -66,13 +66,13 @@ export class Reign {
     return addOffset(this.#latest.provenance.offset, 1);
   }
 
-  /** As MetadataLog says; the values are records of the metadata log. */
+  /** Queues encoded metadata records for writing. See `MetadataLog.append`. */
   append(
     values: readonly Uint8Array[],
     { trace, callId }: CallOrigin,
   ): Result<{ readonly baseOffset: Offset; readonly lastOffset: Offset }> {
     if (this.#unwritten.length >= UNWRITTEN_MAX) {
-      return failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes wait for ZooKeeper');
+      return failure('THROTTLING_QUOTA_EXCEEDED', 'too many metadata changes are waiting to be written to ZooKeeper');
     }
     const { platform, won, context } = this.options;
     const [baseOffset, records] = [this.logEndOffset, values.map((value) => Buffer.from(value))];
@@ -94,8 +94,8 @@ export class Reign {
   }
 
   /**
-   * Writes in order, each when the one before is answered; false, and the reign is over, when one was not taken. `causes` are
-   * the traces it belongs to.
+   * Writes the groups in order, one multi at a time. If one fails, ends the leadership and returns false. `causes` are
+   * the traces that the write belongs to.
    */
   async write(groups: Iterable<WriteGroup>, causes: readonly TraceContext[] = []): Promise<boolean> {
     const { platform, won } = this.options;
@@ -106,7 +106,7 @@ export class Reign {
     const attributes = { 'milena.zookeeper.multis': multis.value.length };
     const span = parent && platform.tracer.startSpan('write to zookeeper', { parent, links, attributes });
     for (const multi of multis.value) await this.#writeOne(multi);
-    span?.end(this.#isOver ? 'the reign is over' : undefined);
+    span?.end(this.#isOver ? 'controller leadership ended' : undefined);
     return !this.#isOver;
   }
 

@@ -1,8 +1,8 @@
 import { BrokerPusher, type BrokerPusherOptions, type TracedChange } from './broker-pusher';
 
-/** Tells all brokers of a cluster every change, while their controller is the active one. */
+/** Pushes every metadata change to all brokers for as long as this controller is active. */
 export class AllPushes {
-  /** By broker epoch. */
+  /** The pusher of each broker, by broker epoch. */
   readonly #pushers = new Map<number, BrokerPusher>();
 
   constructor(private readonly options: BrokerPusherOptions) {}

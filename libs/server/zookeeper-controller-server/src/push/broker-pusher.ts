@@ -4,30 +4,30 @@ import type { Failure, Result } from '@milena/model';
 import type { Channel, Connector, Platform, TraceContext } from '@milena/platform';
 import { BrokerPushes, type ImageChange, type PushRequest } from '@milena/zookeeper-controller';
 
-/** A change, and the request that brought it about. */
+/** A metadata change and the trace context of the request that caused it. */
 export interface TracedChange extends ImageChange {
   readonly trace?: TraceContext;
 }
 
-/** What pushers need. */
+/** Options of `BrokerPusher`. */
 export interface BrokerPusherOptions {
   readonly platform: Pick<Platform, 'timers' | 'logger'>;
   readonly connector: Connector;
   readonly controllerId: number;
   readonly controllerEpoch: number;
-  /** `inter.broker.listener.name` */
+  /** Value of `inter.broker.listener.name`. */
   readonly listenerName: string;
-  /** A broker refuses what it is told, though it is meant. */
+  /** Called when a broker rejects a push for any reason other than a stale broker epoch. */
   readonly onRefused: (failure: Failure) => void;
 }
 
 const RPCS = { LeaderAndIsr: leaderAndIsrRpc, UpdateMetadata: updateMetadataRpc, StopReplica: stopReplicaRpc } as const;
 const ATTEMPT_MS = 5_000;
 const RETRY_PAUSE_MS = 100;
-/** Changes that wait for a slow broker; one more, and it is told all there is instead. */
+/** Maximum number of changes queued for a slow broker. Beyond it, the queue is dropped and a full image is pushed. */
 const WAITING_MAX = 100;
 
-/** Tells one life of one broker every change, one request after the other, each again until it is answered. */
+/** Pushes every change to one broker incarnation, one request at a time, retrying each until it gets a response. */
 export class BrokerPusher {
   readonly #pushes: BrokerPushes;
   readonly #channel: Channel | undefined;
@@ -44,7 +44,10 @@ export class BrokerPusher {
     this.#pushes = new BrokerPushes(route);
     const listener = broker.listeners.find(({ name }) => name === listenerName);
     if (listener === undefined) {
-      platform.logger.warn('a broker cannot be told of metadata', { broker: broker.id, missing: listenerName });
+      platform.logger.warn('cannot push metadata: broker has no inter-broker listener', {
+        broker: broker.id,
+        missing: listenerName,
+      });
     } else {
       this.#channel = connector.connect({ host: listener.host, port: listener.port }, 'control');
     }
@@ -70,7 +73,7 @@ export class BrokerPusher {
         if (this.#isClosed || answer === undefined) return;
         if (answer.ok) continue;
         if (answer.error.code !== 'INVALID_RECORD' || request.isFull) return this.#refused(answer.error);
-        this.options.platform.logger.warn('a broker is told everything anew', {
+        this.options.platform.logger.warn('broker rejected a metadata delta; pushing the full image', {
           broker: this.broker.id,
           ...answer.error,
         });
@@ -93,15 +96,18 @@ export class BrokerPusher {
       const outcome = await channel.unary(rpc.method, bytes, call);
       if (outcome.ok) return rpc.decodeResponse(outcome.value);
       const { platform } = this.options;
-      platform.logger.debug('a broker does not hear', { broker: this.broker.id, why: outcome.error.message });
+      platform.logger.debug('failed to push metadata to broker; retrying', {
+        broker: this.broker.id,
+        why: outcome.error.message,
+      });
       await new Promise<void>((resolve) => platform.timers.after(RETRY_PAUSE_MS, resolve));
     }
     return undefined;
   }
 
-  /** A newer life of the broker has a pusher of its own, as soon as ZooKeeper tells of it. */
+  /** STALE_BROKER_EPOCH is not reported: the broker's new incarnation gets its own pusher once its znode is seen. */
   #refused(failure: Failure): void {
-    this.options.platform.logger.warn('a broker refuses metadata', { broker: this.broker.id, ...failure });
+    this.options.platform.logger.warn('broker rejected metadata push', { broker: this.broker.id, ...failure });
     if (failure.code !== 'STALE_BROKER_EPOCH') this.options.onRefused(failure);
   }
 }

@@ -6,22 +6,22 @@ import type { MetadataLog } from '@milena/raft-driver';
 import { PushInbox, type PushedChange } from '@milena/zookeeper-controller';
 import { LogWithoutQuorum } from '../log-without-quorum';
 
-/** Records of a snapshot that are taken in before others have their turn. */
+/** Number of snapshot records loaded before yielding to the event loop. */
 const SNAPSHOT_STEP = 1_000;
 
-/** What a broker in ZooKeeper mode follows in place of a metadata log: what the active controller tells it. */
+/** The broker's metadata log in ZooKeeper mode, fed by the active controller's push requests. */
 export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
   readonly #inbox: PushInbox;
-  /** Ends when everything told so far has been taken in. */
+  /** Resolves when all pushes received so far have been applied. */
   #taken: Promise<void> = Promise.resolve();
-  /** Resolves when this process has registered. What comes before is meant for a former one, or is told again then. */
+  /** Resolves when this process has registered. Earlier pushes are for a previous incarnation or will be retried. */
   readonly #isRegistered: Promise<void>;
   #onRegistered: () => void = () => undefined;
-  /** The life of this broker that was told last, and who waits for the next. */
+  /** Broker epoch of the last applied push. `#waiting` holds the callers that wait for a newer one. */
   #toldEpoch: Offset = NO_OFFSET;
   #waiting: (() => void)[] = [];
 
-  /** Serves ReplicaControlService. */
+  /** Registers the ReplicaControlService handlers on `serviceHost`. */
   constructor(
     nodeId: number,
     private readonly platform: Pick<Platform, 'clock' | 'timers'>,
@@ -46,8 +46,8 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
   }
 
   /**
-   * The broker registered: what was meant for its former life is refused. Resolves when the controller has told of the new
-   * one, which it begins with.
+   * Records a new broker epoch; pushes for older ones are rejected from now on. Resolves once the controller's first
+   * push for this epoch has been applied.
    */
   async registered(brokerEpoch: Offset): Promise<void> {
     this.#inbox.registered(brokerEpoch);
@@ -56,11 +56,11 @@ export class PushedMetadataLog extends LogWithoutQuorum implements MetadataLog {
   }
 
   append(): Result<never> {
-    return failure('NOT_CONTROLLER', 'a broker only follows the metadata');
+    return failure('NOT_CONTROLLER', 'a broker cannot append to the metadata log');
   }
 
   resign(): void {
-    // A broker only follows the metadata.
+    // A broker never leads the metadata log.
   }
 
   #told(brokerEpoch: Offset): void {

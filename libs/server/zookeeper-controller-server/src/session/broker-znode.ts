@@ -12,22 +12,24 @@ import { BROKERS_PATH, type ZnodeAcl } from '@milena/zookeeper-controller';
 import { isFinal } from './final-errors';
 import type { NodeSession } from './node-session';
 
-/** How long at most until it is looked again whether an id has become free. */
+/** Maximum interval between checks of the broker's znode, even if its watch does not fire. */
 const LOOK_AGAIN_MS = 1_000;
-/** Pause before a registration is told again to a broker that already has it: the controller has not seen it yet. */
+/** Delay before returning a broker epoch that the caller already has, to give the controller time to see it. */
 const SAME_AGAIN_MS = 50;
 
-/** What a broker's znode is made of. */
+/** Options of `BrokerZnode`. */
 export interface BrokerZnodeOptions {
   readonly platform: { readonly clock: Clock; readonly timers: Timers; readonly logger: Logger };
   readonly acl: ZnodeAcl;
   readonly nodeId: number;
   readonly body: BrokerBody;
-  /** After this long an id that is held elsewhere has a live holder: the session of a dead one would have ended. */
-  readonly holderPatienceMs: number;
+  /** How long to wait for another session's znode with this broker id to expire before treating its owner as alive. */
+  readonly holderTimeoutMs: number;
 }
 
-/** The registration of a broker, /brokers/ids/N: made anew in each session. Its epoch is the zxid that created it. */
+/**
+ * A broker's ephemeral registration znode /brokers/ids/N, re-created in each session. Its czxid is the broker epoch.
+ */
 export class BrokerZnode {
   readonly #path: string;
   #epoch: number | undefined;
@@ -39,7 +41,7 @@ export class BrokerZnode {
     this.#path = `${BROKERS_PATH}/${options.nodeId}`;
   }
 
-  /** Resolves to the epoch of the present registration, as soon as there is one; see Registrar of the broker server. */
+  /** Resolves to the broker epoch once the broker is registered. See the broker server's `Registrar`. */
   async registered(formerEpoch?: number): Promise<Result<number> | undefined> {
     if (formerEpoch !== undefined && formerEpoch === this.#epoch) {
       await this.#pause(SAME_AGAIN_MS);
@@ -48,12 +50,12 @@ export class BrokerZnode {
     return this.#isClosed ? undefined : this.#outcome;
   }
 
-  /** Resolves when the registration of this epoch is not, or no longer, the present one. */
+  /** Resolves when the given epoch is not, or is no longer, that of the current registration. */
   async over(epoch: number): Promise<void> {
     while (this.#outcome?.ok === true && this.#outcome.value === epoch && !this.#isClosed) await this.#change();
   }
 
-  /** Resolves when the znode is no longer that of this session: it ended, or somebody deleted the znode. */
+  /** Resolves when the session no longer owns the znode: the session ended, or the znode was deleted. */
   async gone(session: NodeSession): Promise<void> {
     while (!session.isOver) {
       const changed = session.changed(this.#path, LOOK_AGAIN_MS);
@@ -63,9 +65,12 @@ export class BrokerZnode {
     }
   }
 
-  /** Makes the znode, whoever has to end for it first. False when the session is over or the id has a live holder. */
+  /**
+   * Creates the znode, first waiting for a stale one to expire. Returns false if the session ends, a live broker holds
+   * the id, or ZooKeeper rejects the create permanently.
+   */
   async make(session: NodeSession): Promise<boolean> {
-    const { platform, body, acl, holderPatienceMs } = this.options;
+    const { platform, body, acl, holderTimeoutMs } = this.options;
     const { clock, logger } = platform;
     const sinceMs = clock.monotonicMs();
     this.#outcome = undefined;
@@ -77,20 +82,20 @@ export class BrokerZnode {
       if (made.ok) return this.#settle(success(made.value.stat.czxid));
       if (isFinal(made.error)) {
         this.#settle(this.#refusedBy(made.error));
-        // Whoever tries again finds the same.
+        // Back off: an immediate retry would fail the same way.
         await this.#pause(LOOK_AGAIN_MS);
         return false;
       }
-      // Before it is asked: an answer that comes late tells of the past.
-      const isOverdue = clock.monotonicMs() - sinceMs > holderPatienceMs;
+      // Check the time before the read, because a delayed response describes an earlier state.
+      const isOverdue = clock.monotonicMs() - sinceMs > holderTimeoutMs;
       const found = await session.ask(callTo.getData(this.#path, { watch: true }));
-      // The answer to the creation may have been lost.
+      // The create may have succeeded although its response was lost.
       if (found.ok && found.value.stat.ephemeralOwner === session.id)
         return this.#settle(success(found.value.stat.czxid));
       if (found.ok && isOverdue && !this.#isFormerLife(found.value.data)) {
         return this.#settle(this.#refusal(found.value.data));
       }
-      logger.info('the broker waits for its registration', { path: this.#path, why: made.error });
+      logger.info('failed to create broker znode; waiting to retry', { path: this.#path, why: made.error });
       await changed;
     }
     return false;
@@ -101,7 +106,10 @@ export class BrokerZnode {
     this.#tell();
   }
 
-  /** Who had our address is dead, however long ZooKeeper takes to say so: a new leader there gives every session more time. */
+  /**
+   * Whether the znode has this broker's addresses, so that its owner must be dead. It may outlast the session timeout,
+   * because a ZooKeeper leader election extends every session.
+   */
   #isFormerLife(data: Buffer | undefined): boolean {
     return addressIn(data) === addressesOf(this.options.body);
   }
@@ -115,7 +123,7 @@ export class BrokerZnode {
   }
 
   #refusedBy(error: ZookeeperError): Result<number> {
-    return failure('CLUSTER_AUTHORIZATION_FAILED', `zookeeper refuses to make ${this.#path}: ${error}`);
+    return failure('CLUSTER_AUTHORIZATION_FAILED', `failed to create ${this.#path} in zookeeper: ${error}`);
   }
 
   #settle(outcome: Result<number>): boolean {

@@ -7,7 +7,7 @@ const FINAL: ReadonlySet<ZookeeperError> = new Set<ZookeeperError>([
   'BadArguments',
 ]);
 
-/** Whether ZooKeeper will always say this to the same request: waiting is of no use. */
+/** Whether an error is permanent, so that retrying the request is pointless. */
 export function isFinal(error: ZookeeperError): boolean {
   return FINAL.has(error);
 }

@@ -6,9 +6,9 @@ import type { NodeSession } from './node-session';
 const RETRY_MS = 1_000;
 
 /**
- * An id for a broker that has none, as Kafka 3.x makes it: the version that /brokers/seqid gets from being written, above the
- * ids that people choose. An answer that is lost costs an id. Takes a session at the root of ZooKeeper; resolves to undefined
- * when it is over. Throws an error that names the znode when ZooKeeper refuses for good.
+ * Generates a broker id as Kafka 3.x does: writes /brokers/seqid and adds its new version to `reservedMax`. A lost
+ * response skips an id. The session must have no chroot. Resolves to undefined if the session ends. Throws an error
+ * that names the znode if ZooKeeper rejects the write permanently.
  */
 export async function newBrokerId(
   session: NodeSession,
@@ -19,7 +19,7 @@ export async function newBrokerId(
   while (!session.isOver) {
     const written = await session.ask(callTo.setData(path, Buffer.alloc(0)));
     if (written.ok) return reservedMax + written.value.version;
-    if (isFinal(written.error)) throw new Error(`zookeeper refuses ${path}: ${written.error}`);
+    if (isFinal(written.error)) throw new Error(`failed to write ${path} in zookeeper: ${written.error}`);
     await session.changed(path, RETRY_MS);
   }
   return undefined;

@@ -8,12 +8,12 @@ interface Waiting {
   readonly done: () => void;
 }
 
-/** What a node's session is made of. */
+/** Options of `NodeSession`. */
 export type NodeSessionOptions = Omit<ZookeeperSessionOptions, 'platform' | 'onWatchEvent' | 'onEnded'> & {
   readonly platform: ZookeeperSessionOptions['platform'] & { readonly meter: Meter };
 };
 
-/** One session of a broker at ZooKeeper, and who waits for its watches. */
+/** One ZooKeeper session of a broker, with metrics and a way to wait for watch events. */
 export class NodeSession {
   readonly #session: ZookeeperSession;
   readonly #timers: Timers;
@@ -45,8 +45,8 @@ export class NodeSession {
   }
 
   /**
-   * Resolves when a watch of the znode fires, when the session is over, and in any case within `withinMs`: who waits looks
-   * again, whatever it is that he missed. Call it before the read that sets the watch.
+   * Resolves when a watch on the znode fires, when the session ends, or after `withinMs`, so that a missed event only
+   * delays the caller. Call it before the read that sets the watch.
    */
   changed(path: string, withinMs: number): Promise<void> {
     if (this.#isOver) return Promise.resolve();
@@ -62,7 +62,7 @@ export class NodeSession {
     });
   }
 
-  /** Ends the session, and with it what is ephemeral. */
+  /** Closes the session, which deletes its ephemeral znodes. */
   async close(): Promise<void> {
     this.#end();
     await this.#session.close();

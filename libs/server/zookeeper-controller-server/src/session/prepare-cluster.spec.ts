@@ -21,28 +21,28 @@ function sessionOf(shim: ShimScene, name?: string): NodeSession {
 }
 
 describe('preparing a cluster', () => {
-  it('takes a chroot that is there, and ends with an error that names the one it may not make', async () => {
+  it('uses an existing chroot, and fails with an error that names a chroot that it may not create', async () => {
     const shim = await ShimScene.started();
     const owner = sessionOf(shim, 'ann');
     await shim.time.resolve(owner.ask(callTo.create('/shared', undefined, { acl: securedZnodes('/shared') })), 10_000);
     await shim.time.resolve(owner.ask(callTo.create('/shared/kafka')), 10_000);
     const prepare = (chroot: string) => shim.time.resolve(prepareCluster(sessionOf(shim), chroot, random), 10_000);
     expect(await prepare('/shared/kafka')).toBe(await prepare('/shared/kafka'));
-    await expect(prepare('/shared/other')).rejects.toThrow('zookeeper refuses /shared/other: NoAuth');
+    await expect(prepare('/shared/other')).rejects.toThrow('failed to create /shared/other in zookeeper: NoAuth');
   });
 
-  it('hides from strangers what may hold passwords, and lets them change nothing', async () => {
+  it('hides sensitive znodes from unauthenticated clients and denies them writes', async () => {
     const shim = await ShimScene.started();
     await shim.time.resolve(prepareCluster(sessionOf(shim, 'kafka'), '/kafka', random, { acl: securedZnodes }), 10_000);
-    const stranger = sessionOf(shim);
-    const read = (path: string) => shim.time.resolve(stranger.ask(callTo.getData(path)), 10_000);
+    const anonymous = sessionOf(shim);
+    const read = (path: string) => shim.time.resolve(anonymous.ask(callTo.getData(path)), 10_000);
     expect(await read('/kafka/config/brokers')).toEqual({ ok: false, error: 'NoAuth' });
     expect(await read('/kafka/config/topics')).toMatchObject({ ok: true });
-    const made = await shim.time.resolve(stranger.ask(callTo.create('/kafka/config/topics/mine')), 10_000);
+    const made = await shim.time.resolve(anonymous.ask(callTo.create('/kafka/config/topics/mine')), 10_000);
     expect(made).toEqual({ ok: false, error: 'NoAuth' });
   });
 
-  it('is followed by ids for brokers that have none, each once', async () => {
+  it('allows unique broker ids to be generated afterwards', async () => {
     const shim = await ShimScene.started();
     const session = sessionOf(shim);
     await shim.time.resolve(prepareCluster(session, '/kafka', random), 10_000);

@@ -8,21 +8,21 @@ import type { NodeSession } from './node-session';
 const CLUSTER_ID_PATH = '/cluster/id';
 const RETRY_MS = 1_000;
 
-/** A znode that is to be there: its path, its data, and who may do what with it. */
+/** A znode that must exist: its path, initial data and ACL policy. */
 type Wanted = readonly [path: string, data: Buffer | undefined, acl: ZnodeAcl];
 
-/** What preparing a cluster may be given. */
+/** Options of `prepareCluster`. */
 export interface PrepareOptions {
-  /** Who may do what with the znodes that are made; `openZnodes` when not given. */
+  /** ACL policy for new znodes. Default: `openZnodes`. */
   readonly acl?: ZnodeAcl;
-  /** Told what the cluster waits for. */
+  /** Logs the reason for each retry. */
   readonly logger?: Logger;
 }
 
 /**
- * Makes what is missing of the znodes that every broker relies on, the chroot included, and tells which cluster it is: a new
- * one gets an id. Takes a session at the root of ZooKeeper. Resolves to undefined when the session is over. Throws
- * MalformedInput when /cluster/id is damaged, and an error that names the znode when ZooKeeper refuses it for good.
+ * Creates the missing znodes that every broker needs, including the chroot, and returns the cluster id, which is
+ * generated for a new cluster. The session must have no chroot. Resolves to undefined if the session ends. Throws
+ * MalformedInput if /cluster/id is corrupt, and an error that names the znode if ZooKeeper rejects it permanently.
  */
 export async function prepareCluster(
   session: NodeSession,
@@ -45,14 +45,17 @@ export async function prepareCluster(
     if (found.ok && refusals.every((each) => each === undefined)) return readClusterIdBody(found.value.data);
     const index = refusals.findIndex((each) => each !== undefined);
     const [error, path] = [refusals[index], znodes[index]?.[0]];
-    if (error !== undefined && isFinal(error)) throw new Error(`zookeeper refuses ${path}: ${error}`);
-    logger.warn('the cluster is not prepared yet', { path, zookeeper: error });
+    if (error !== undefined && isFinal(error)) throw new Error(`failed to create ${path} in zookeeper: ${error}`);
+    logger.warn('failed to create the base znodes of the cluster; retrying', { path, zookeeper: error });
     await session.changed(CLUSTER_ID_PATH, RETRY_MS);
   }
   return undefined;
 }
 
-/** Makes a znode; gives why it is not there. Who may not make any is not told whether this one is there, and looks. */
+/**
+ * Creates a znode unless it exists, and returns the error otherwise. NoAuth hides NodeExists, so a failed create is
+ * followed by an exists check.
+ */
 async function refusalOf(session: NodeSession, [path, data, acl]: Wanted): Promise<ZookeeperError | undefined> {
   const made = await session.ask(callTo.create(path, data, { acl: acl(path) }));
   if (made.ok || made.error === 'NodeExists') return undefined;

@@ -11,15 +11,12 @@ import {
 import { answersTo } from '@milena/zookeeper-driver';
 import type { NodeSession } from './node-session';
 
-/** /brokers/topics/T/partitions/P: it has no data, and its state is all there is below. */
+/** Matches /brokers/topics/T/partitions/P, which has no data and only the child `state`. */
 const PARTITION = /^\/brokers\/topics\/[^/]+\/partitions\/[^/]+$/;
-/** Of znodes that are there and need not be read. */
+/** Placeholder data and Stat for znodes that are known to exist and need not be read. */
 const UNREAD = { data: undefined, stat: { czxid: 0, mzxid: 0, version: 0 } } as const;
 
-/**
- * Reads everything that a controller needs to know, with one request for each partition; undefined when something was not
- * answered.
- */
+/** Reads all znodes that a controller needs, with one request per partition. Resolves to undefined if a read fails. */
 export async function readCluster(session: NodeSession): Promise<ClusterZnodes | undefined> {
   const found: FoundZnode[] = [];
   for (let paths = CLUSTER_BRANCHES; paths.length > 0;) {
@@ -38,7 +35,7 @@ export async function readCluster(session: NodeSession): Promise<ClusterZnodes |
   return new ClusterZnodes(found);
 }
 
-/** The brokers that are alive, and leaves a watch for the next that comes or goes; undefined when there was no answer. */
+/** Reads the live brokers and sets a child watch on /brokers/ids. Resolves to undefined if a read fails. */
 export async function readBrokers(
   session: NodeSession,
   onDamaged: (znode: DamagedZnode) => void,
@@ -62,7 +59,7 @@ function readAll(session: NodeSession, paths: readonly string[]) {
   return answersOf(session, paths, (path) => callTo.getData(path));
 }
 
-/** What each znode answers; those that are gone meanwhile are left out. Undefined when anything else went wrong. */
+/** Runs one call per path, skipping znodes that have been deleted. Resolves to undefined on any other error. */
 async function answersOf<Answer>(
   session: NodeSession,
   paths: readonly string[],

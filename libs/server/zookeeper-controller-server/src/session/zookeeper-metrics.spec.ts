@@ -4,7 +4,7 @@ import { callTo } from '@milena/zookeeper';
 import { ZookeeperMetrics } from './zookeeper-metrics';
 
 describe('ZookeeperMetrics', () => {
-  it('counts the znodes that were written, those of multis too, and how long each request took', async () => {
+  it('counts written znodes, including those in multis, and records request latency', async () => {
     const written: Record<string, number> = {};
     const latencies: number[] = [];
     const meter = {

@@ -3,7 +3,7 @@ import type { ZookeeperCall, ZookeeperResult } from '@milena/zookeeper';
 
 type Write = 'create' | 'setData' | 'delete';
 
-/** What this broker asks of its ZooKeeper: kafka.server:type=ZooKeeperClientMetrics, and the znodes it writes. */
+/** Metrics of a broker's ZooKeeper client: kafka.server:type=ZooKeeperClientMetrics, and counts of znode writes. */
 export class ZookeeperMetrics {
   readonly #latency: Distribution;
   readonly #writes: Readonly<Record<Write, Counter>>;
@@ -13,13 +13,13 @@ export class ZookeeperMetrics {
     private readonly clock: Clock,
   ) {
     const latency = 'kafka_server_zookeeperclientmetrics_zookeeperrequestlatencyms';
-    this.#latency = meter.quantiles(latency, 'Milliseconds from a request to ZooKeeper to its answer.');
+    this.#latency = meter.quantiles(latency, 'Latency of ZooKeeper requests in milliseconds.');
     const writes = (operation: Write): Counter =>
-      meter.counter('zookeeper_client_znodes_written_total', 'Znodes written into ZooKeeper.', { operation });
+      meter.counter('zookeeper_client_znodes_written_total', 'Znodes written to ZooKeeper.', { operation });
     this.#writes = { create: writes('create'), setData: writes('setData'), delete: writes('delete') };
   }
 
-  /** Asks by `ask`, and counts what came of it. A write whose answer was lost is not counted. */
+  /** Runs a request and records its latency and writes. A write whose response was lost is not counted. */
   async observe<Answer>(
     { request }: ZookeeperCall<Answer>,
     ask: () => Promise<ZookeeperResult<Answer>>,

@@ -32,13 +32,13 @@ import { NodeSession } from '../session/node-session';
 import { prepareCluster } from '../session/prepare-cluster';
 import { createZookeeperNode, type ZookeeperNode } from '../zookeeper-node';
 
-/** Session timeout of the brokers at ZooKeeper. */
+/** ZooKeeper session timeout of the test brokers. */
 export const SESSION_MS = 6_000;
 const CHROOT = '/clusters/kafka';
 const PEER_PORT = 9094;
 const CALL_MS = 10_000;
 
-/** One life of a broker's process. */
+/** One incarnation of a test broker. */
 export interface SceneBroker {
   readonly id: number;
   readonly server: BrokerServer;
@@ -50,14 +50,17 @@ export interface SceneBroker {
   readonly started: Promise<void>;
 }
 
-/** Whole brokers in ZooKeeper mode on virtual time, memory disks and a memory network; the ZooKeeper is Milena's shim. */
+/**
+ * Test fixture: complete brokers in ZooKeeper mode on virtual time, with in-memory disks and network. Milena's shim
+ * serves as ZooKeeper.
+ */
 export class ZookeeperScene {
   readonly network: MemoryNetwork;
   readonly #brokers = new Map<number, SceneBroker>();
   readonly #disks = new Map<string, ReturnType<typeof createMemoryDisk>>();
-  /** Spans, as `broker name traceparent`; a span that nothing caused begins a trace under its own name. */
+  /** Recorded spans, as `broker name traceparent`. A root span uses its own name as the traceparent. */
   readonly spans: string[] = [];
-  /** What ended a broker, of all. */
+  /** Fatal errors of all brokers. */
   readonly fatal: Error[] = [];
   #lives = 0;
 
@@ -68,7 +71,7 @@ export class ZookeeperScene {
     this.network = createMemoryNetwork(this.time);
   }
 
-  /** Brokers of these ids, all ready. */
+  /** Starts brokers with these ids and resolves when all are ready. */
   static async started(...ids: readonly number[]): Promise<ZookeeperScene> {
     const shim = await ShimScene.started();
     const session = sessionAt(shim, '');
@@ -94,7 +97,7 @@ export class ZookeeperScene {
     return broker;
   }
 
-  /** The broker that takes itself for the controller; undefined unless there is exactly one among these. */
+  /** Returns the broker that considers itself the controller; undefined unless exactly one of `among` does. */
   controller(among = [...this.#brokers.values()]): SceneBroker | undefined {
     const active = among.filter(({ node }) => node.isController());
     return active.length === 1 ? active[0] : undefined;
@@ -105,12 +108,12 @@ export class ZookeeperScene {
     for (const id of ids) await this.time.resolve(this.broker(id).started, 60_000);
   }
 
-  /** Another session at ZooKeeper, below the chroot: an operator. */
+  /** Opens an operator's ZooKeeper session under the cluster's chroot. */
   operator(): NodeSession {
     return sessionAt(this.shim, CHROOT);
   }
 
-  /** Starts a broker without waiting for it; on another host it is another broker that has the same id. */
+  /** Starts a broker without waiting for it. With a different `host`, it is a second broker with the same id. */
   async launch(id: number, host = `host${id}`): Promise<SceneBroker> {
     this.#lives += 1;
     const disk = this.#disks.get(host) ?? createMemoryDisk();
@@ -168,7 +171,7 @@ export class ZookeeperScene {
     return launched;
   }
 
-  /** The process is gone at once. */
+  /** Kills a broker's process immediately. */
   kill(id: number): void {
     const { time, process, zookeeper } = this.broker(id);
     time.end();
@@ -178,12 +181,14 @@ export class ZookeeperScene {
     this.#brokers.delete(id);
   }
 
-  /** Lets time pass until something holds. */
+  /** Advances virtual time until the condition holds. */
   async until(what: string, condition: () => boolean, withinMs = 30_000): Promise<void> {
     if (!(await this.time.runUntil(condition, withinMs))) throw new Error(`not within ${withinMs} ms: ${what}`);
   }
 
-  /** Asks a broker's controller services, whether or not it is the controller; undefined without an answer. */
+  /**
+   * Calls a controller RPC on a broker, whether or not it is the controller. Returns an error string if the call fails.
+   */
   async ask<Request, Response>(
     id: number,
     rpc: Rpc<Request, Response>,
@@ -197,12 +202,12 @@ export class ZookeeperScene {
     return outcome.ok ? rpc.decodeResponse(outcome.value) : (outcome.error.failure?.code ?? outcome.error.reason);
   }
 
-  /** Produces with acks=all, and lets time pass until that is answered. */
+  /** Produces with acks=all and advances time until the response arrives. */
   produce(id: number, topic: string, value: string): Promise<AppendOutcome> {
     return this.time.resolve(this.append(id, topic, value), 60_000);
   }
 
-  /** Hands a record for the first partition of a topic to a broker, with acks=all; the answer takes time. */
+  /** Appends a record to partition 0 of a topic with acks=all, without advancing time. */
   append(id: number, topic: string, value: string): Promise<AppendOutcome> {
     const batches = encodeBatch({
       baseOffset: offset(0),
@@ -220,7 +225,7 @@ export class ZookeeperScene {
     });
   }
 
-  /** Values that a client can read from the first partition of a topic. */
+  /** Returns the values that a consumer can read from partition 0 of a topic. */
   async read(id: number, topic: string): Promise<readonly string[]> {
     const { replicaManager } = this.broker(id).server.context;
     const bounds = { maxBytes: 1 << 20, currentLeaderEpoch: NO_EPOCH, lastFetchedEpoch: NO_EPOCH };
@@ -234,7 +239,7 @@ export class ZookeeperScene {
     return [...batchesOf(records)].flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value)));
   }
 
-  /** Everything belongs to what it came from first. */
+  /** A tracer that records each span under the context of its root. */
   #tracerOf(id: number): Tracer {
     return {
       isOn: true,
