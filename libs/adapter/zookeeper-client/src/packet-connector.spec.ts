@@ -2,7 +2,7 @@ import { createServer, type AddressInfo, type Server, type Socket } from 'node:n
 import type { PacketConnection } from '@milena/platform';
 import { createPacketConnector } from './packet-connector';
 
-/** A packet behind its length. */
+/** Returns the text as a length-prefixed packet. */
 function framed(text: string): Buffer {
   const length = Buffer.alloc(4);
   length.writeInt32BE(text.length);
@@ -20,7 +20,7 @@ describe('a connection', () => {
   });
   afterEach(() => void server.close());
 
-  /** Everything that became of a connection, in order; `act` is called with each step. */
+  /** Opens a connection and returns its events in order. Calls `act` on each event. */
   function story(act: (connection: PacketConnection, step: string) => void): Promise<readonly string[]> {
     const steps: string[] = [];
     return new Promise((resolve) => {
@@ -39,7 +39,7 @@ describe('a connection', () => {
     });
   }
 
-  it('carries packets both ways, and nothing more once it is closed', async () => {
+  it('sends and receives packets, and delivers none after it is closed', async () => {
     const received: Buffer[] = [];
     serve = (socket) => {
       socket.on('data', (chunk: Buffer) => {
@@ -57,13 +57,13 @@ describe('a connection', () => {
     expect(Buffer.concat(received)).toEqual(Buffer.concat([framed('abc'), framed('def')]));
   });
 
-  it('breaks off at a packet longer than allowed', async () => {
+  it('closes on a packet that exceeds the size limit', async () => {
     serve = (socket) => void socket.write(Buffer.concat([framed('short'), framed('x'.repeat(21))]));
     const told = await story(() => undefined);
-    expect(told).toEqual(['open', 'short', 'closed: packet of 21 bytes, at most 20 are allowed']);
+    expect(told).toEqual(['open', 'short', 'closed: invalid packet length 21: the limit is 20 bytes']);
   });
 
-  it('says why it could not be made', async () => {
+  it('reports why it failed to connect', async () => {
     await new Promise((resolve) => server.close(resolve));
     expect(await story(() => undefined)).toEqual([`closed: connect ECONNREFUSED 127.0.0.1:${port}`]);
   });

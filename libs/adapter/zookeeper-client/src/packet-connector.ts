@@ -4,36 +4,36 @@ import type { Endpoint } from '@milena/model';
 import type { PacketConnection, PacketConnector, PacketHandlers } from '@milena/platform';
 import { BadPacketLength, PacketAssembler, SocketOutput } from '@milena/zookeeper-listener';
 
-/** The names of some million children. */
+/** Default packet size limit: enough for a getChildren response with a few million names. */
 const PACKET_BYTES_MAX = 64 * 1024 * 1024;
 
 interface OpeningSocket {
   readonly socket: Socket;
-  /** The event that says that packets can be sent. */
+  /** Socket event that signals that the connection is ready to send. */
   readonly opened: 'connect' | 'secureConnect';
 }
 
-/** How connections are secured; certificates and keys are PEM texts. */
+/** TLS settings of a ZooKeeper client. Certificates and keys are in PEM format. */
 export interface ConnectorTls {
-  /** Certificates that the server's is checked against; those of the runtime when not given. */
+  /** CA certificates that verify the server's certificate. Default: the CAs built into Node.js. */
   readonly trusted?: Buffer;
-  /** The client's private key and certificates, for a server that asks who it is. */
+  /** The client's private key and certificate chain, for mTLS. */
   readonly own?: Buffer;
   /** Password of the private key. */
   readonly password?: string;
-  /** Whether the server's certificate has to name its host. */
+  /** Whether to verify the server's hostname against its certificate. */
   readonly checksHost: boolean;
 }
 
-/** What a connector allows servers, and how it reaches them. */
+/** Options of `createPacketConnector`. */
 export interface PacketConnectorOptions {
-  /** Longest packet that is taken: a client's `jute.maxbuffer`; 64 MiB when not given. */
+  /** Largest packet accepted from a server (the client's `jute.maxbuffer`). Default: 64 MiB. */
   readonly packetBytesMax?: number;
-  /** Set for TLS: ZooKeeper's `secureClientPort`. */
+  /** Enables TLS, to connect to ZooKeeper's `secureClientPort`. */
   readonly tls?: ConnectorTls;
 }
 
-/** Connections to ZooKeeper servers over TCP or TLS. */
+/** Creates a connector that opens TCP or TLS connections to ZooKeeper servers. */
 export function createPacketConnector({
   packetBytesMax = PACKET_BYTES_MAX,
   tls,
@@ -76,7 +76,7 @@ function carryPackets(
       socket.destroy(error);
     }
   });
-  // The error for a name with several addresses has a code and no message.
+  // If the hostname resolves to several addresses, the error has a code but no message.
   socket.on('error', ({ message, code = '' }: NodeJS.ErrnoException) => (reason = message || code));
   socket.on('close', () => handlers.onClosed(reason));
   return { send: (packet) => output.send(packet), close: () => void socket.destroy() };

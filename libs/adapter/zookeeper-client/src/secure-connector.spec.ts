@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createServer, type Server } from 'node:tls';
 import { createPacketConnector, type ConnectorTls } from './packet-connector';
 
-/** Key and certificate of localhost, signed by itself. */
+/** Private key and self-signed certificate for localhost. */
 const pem = readFileSync(join(__dirname, '..', 'testdata', 'localhost.pem'));
 const PACKET = Buffer.from([0, 0, 0, 2, 104, 105]);
 
@@ -17,7 +17,7 @@ describe('a connection over TLS', () => {
   });
   afterEach(() => void server.close());
 
-  /** The first packet that came, or why none did. */
+  /** Returns the first packet received, or the reason why the connection closed without one. */
   function outcome(tls: ConnectorTls, host = 'localhost'): Promise<string> {
     const { port } = server.address() as AddressInfo;
     return new Promise((resolve) => {
@@ -35,17 +35,17 @@ describe('a connection over TLS', () => {
     });
   }
 
-  it('carries packets when both ends are who they should be', async () => {
+  it('delivers packets when both certificates are valid', async () => {
     expect(await outcome({ trusted: pem, own: pem, checksHost: true })).toBe('hi');
   });
 
-  it('is not made to a server that nobody trusts, or that is another', async () => {
+  it('fails if the server certificate is untrusted or does not match the hostname', async () => {
     expect(await outcome({ own: pem, checksHost: true })).toMatch(/self-signed certificate/);
     expect(await outcome({ trusted: pem, own: pem, checksHost: true }, '127.0.0.2')).toMatch(/does not match/);
     expect(await outcome({ trusted: pem, own: pem, checksHost: false }, '127.0.0.2')).toBe('hi');
   });
 
-  it('is refused by a server that asks who comes, and is not told', async () => {
+  it('is rejected without a client certificate if the server requires one', async () => {
     expect(await outcome({ trusted: pem, checksHost: true })).not.toBe('hi');
   });
 });
