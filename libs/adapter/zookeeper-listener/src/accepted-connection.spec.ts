@@ -8,12 +8,12 @@ import type { ClientSocket } from './zookeeper-handler';
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** What may happen next: a read, the answer to a packet that waits for one, the client taking answers. */
+/** Possible next steps: the client sends, the handler completes a pending request, the client reads responses. */
 const steps = ['send', 'send', 'answer', 'take'] as const;
 type Step = (typeof steps)[number];
 
 const scenario = fc.record({
-  /** By packet: its size, and whether it is answered at once. */
+  /** For each packet: its size, and whether the handler responds synchronously. */
   packets: fc.array(fc.tuple(fc.integer({ min: 4, max: 60 }), fc.boolean()), { minLength: 1, maxLength: 150 }),
   reads: fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 4_000 })), { minLength: 1, maxLength: 8 }),
   backlogBytesMax: fc.constantFrom(0, 200, 100_000),
@@ -22,7 +22,7 @@ const scenario = fc.record({
 });
 type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 
-/** A connection whose handler answers at once or when told to, as each packet wants it. */
+/** A connection whose handler responds either synchronously or on demand, as configured per packet. */
 class Scene {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
@@ -69,7 +69,7 @@ class Scene {
 }
 
 describe('an accepted connection', () => {
-  it('answers exactly what was asked, in order, and reads on, however reads and answers fall', async () => {
+  it('responds to every request in order and keeps reading, for any interleaving of reads and responses', async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async ({ script, ...setting }) => {
         const scene = new Scene(setting);
@@ -88,12 +88,12 @@ describe('an accepted connection', () => {
     );
   });
 
-  it('takes nothing of what was read behind a length that cannot be', async () => {
+  it('discards buffered input that follows an invalid length', async () => {
     const scene = new Scene({ packets: [[4, true]], reads: [0], backlogBytesMax: 200, highWaterMarkBytes: 100 });
     const [lie, packet] = [Buffer.alloc(4, 0xff), Buffer.from('\0\0\0\x02s1')];
     scene.step('send');
     await turn();
-    // The socket is paused while the first packet waits, and keeps these for later.
+    // The socket is paused while the first packet is pending, so it buffers these chunks.
     for (const read of [lie, packet, packet]) scene.peer.socket.push(read);
     scene.step('answer');
     await turn();

@@ -6,13 +6,13 @@ import { BadPacketLength, PacketAssembler } from './packet-assembler';
 import { SocketOutput } from './socket-output';
 import type { ClientSocket, PacketHandler, ZookeeperHandler } from './zookeeper-handler';
 
-/** Packets handled before other sockets get their turn. */
+/** Maximum number of packets handled for one socket before yielding to the event loop. */
 const PACKETS_PER_TURN = 64;
-/** Slowest pace at which an incomplete packet is still waited for, bytes per second. */
+/** Minimum transfer rate in bytes per second for a partial packet to stay exempt from the packet timeout. */
 const PACKET_PACE_MIN = 1024;
 const FIRST_BYTES = 4;
 
-/** What one connection is made of. */
+/** Options of `AcceptedConnection`. */
 export interface AcceptedConnectionOptions {
   readonly remoteAddress: string;
   readonly principal?: string | undefined;
@@ -21,15 +21,16 @@ export interface AcceptedConnectionOptions {
   readonly handler: ZookeeperHandler;
   readonly limits: ListenerLimits;
   readonly logger: Logger;
-  /** Monotonic milliseconds. */
+  /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
   onTraffic(inBytes: number, outBytes: number): void;
   onClosed(): void;
 }
 
 /**
- * One socket: told apart by its first four bytes, then either a four-letter word that is answered or a client whose
- * packets are handed on one at a time. While one is being answered, or answers are not taken, nothing more is read.
+ * Server side of one connection. The first four bytes decide whether it carries a four-letter word or a client's
+ * packets, which go to the handler one at a time. Reading pauses while a request is in progress or the client is not
+ * reading its responses.
  */
 export class AcceptedConnection implements ClientSocket {
   readonly remoteAddress: string;
@@ -38,7 +39,7 @@ export class AcceptedConnection implements ClientSocket {
   readonly #output: SocketOutput;
   #first: Buffer | undefined = Buffer.alloc(0);
   #client: PacketHandler | undefined;
-  /** Read but not yet cut into packets. */
+  /** Bytes read from the socket but not yet split into packets. */
   #leftover: Buffer | undefined;
   #isBusy = false;
   #endedAtMs: number | undefined;
@@ -57,7 +58,7 @@ export class AcceptedConnection implements ClientSocket {
     this.#assembler = new PacketAssembler(options.limits.packetBytesMax);
     this.#output = new SocketOutput(socket, (bytes) => options.onTraffic(0, bytes));
     socket.on('data', (chunk) => this.#receive(chunk));
-    socket.on('error', (error) => options.logger.debug('connection broke', this.#facts(error.message)));
+    socket.on('error', (error) => options.logger.debug('connection error', this.#facts(error.message)));
     socket.on('end', () => this.close());
     socket.on('drain', () => this.#drained());
     socket.once('close', () => {
@@ -75,10 +76,13 @@ export class AcceptedConnection implements ClientSocket {
   send(packet: Buffer): void {
     if (this.#endedAtMs !== undefined) return;
     this.#output.send(packet);
-    if (this.#output.backlogBytes > this.options.limits.unsentBytesMax) this.#cutOff('too much is not taken');
+    if (this.#output.backlogBytes > this.options.limits.unsentBytesMax) this.#cutOff('send buffer limit exceeded');
   }
 
-  /** Sends the rest, then FIN; what still comes in is thrown away, because unread bytes would turn the FIN into a reset. */
+  /**
+   * Flushes pending output, then sends FIN. Further input is read and discarded, because unread bytes would turn the
+   * FIN into a TCP reset.
+   */
   close(): void {
     if (this.#endedAtMs !== undefined) return;
     this.#output.flush();
@@ -89,21 +93,21 @@ export class AcceptedConnection implements ClientSocket {
   }
 
   destroy(): void {
-    // Until it has closed, a destroyed socket still hands on what it had read.
+    // A destroyed socket still emits buffered data until it has closed.
     this.#endedAtMs ??= this.options.now();
     this.socket.destroy();
   }
 
-  /** Cuts the connection off if one of its time limits has passed. */
+  /** Destroys the connection if one of its timeouts has expired. */
   enforceTimeouts(): void {
     const { limits, now } = this.options;
     const nowMs = now();
     if (this.#endedAtMs !== undefined) {
       if (nowMs - this.#endedAtMs > limits.lingerMs) this.destroy();
     } else if (this.#stalledSinceMs !== undefined && nowMs - this.#stalledSinceMs > limits.stallTimeoutMs) {
-      this.#cutOff('answers are not taken');
+      this.#cutOff('client is not reading responses');
     } else if (this.#first !== undefined && nowMs - this.#openedAtMs > limits.firstBytesTimeoutMs) {
-      this.#cutOff('nothing was sent');
+      this.#cutOff('timed out waiting for the first bytes');
     } else if (this.#packetBegun !== undefined) {
       this.#enforcePace(this.#packetBegun, nowMs);
     }
@@ -185,7 +189,7 @@ export class AcceptedConnection implements ClientSocket {
     this.#goOn();
   }
 
-  /** Reads on only when everything read before is answered and taken. */
+  /** Applies backpressure: reads only while all earlier input is handled and the client keeps up with the output. */
   #regulate(): void {
     if (this.#endedAtMs !== undefined) return;
     if (this.#leftover === undefined && this.#mayGoOn()) this.socket.resume();
@@ -203,12 +207,12 @@ export class AcceptedConnection implements ClientSocket {
     const elapsedMs = nowMs - begun.atMs;
     if (elapsedMs <= this.options.limits.packetTimeoutMs) return;
     const pace = ((this.#receivedBytes - begun.receivedBytes) * 1000) / elapsedMs;
-    if (pace < PACKET_PACE_MIN) this.#cutOff('packet too slow');
+    if (pace < PACKET_PACE_MIN) this.#cutOff('timed out receiving a packet');
     else this.#packetBegun = { atMs: nowMs, receivedBytes: this.#receivedBytes };
   }
 
   #cutOff(reason: string): void {
-    this.options.logger.debug('closing a connection', this.#facts(reason));
+    this.options.logger.debug('closing connection', this.#facts(reason));
     this.destroy();
   }
 

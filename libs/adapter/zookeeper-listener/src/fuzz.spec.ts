@@ -3,7 +3,7 @@ import { BadPacketLength, PacketAssembler } from './packet-assembler';
 
 const BYTES_MAX = 1_000;
 
-it('packets are cut out or refused, however they are damaged', () =>
+it('corrupt input is either split into packets or rejected', () =>
   fuzzFraming({
     isAllowed: (length) => length <= BYTES_MAX,
     open(onPacket, onRefused) {

@@ -1,22 +1,22 @@
-/** Bounds on what clients of a listener may take; ZooKeeper's keys are in brackets. */
+/** Per-connection limits and timeouts of a ZooKeeper listener. */
 export interface ListenerLimits {
-  /** Largest packet; a larger one closes its connection before any of it is kept [jute.maxbuffer]. */
+  /** Maximum packet size (`jute.maxbuffer`). A larger packet closes the connection before any of it is buffered. */
   readonly packetBytesMax: number;
-  /** A new connection has this long to send its first four bytes. */
+  /** Time within which a new connection must send its first four bytes. */
   readonly firstBytesTimeoutMs: number;
-  /** A packet that has begun must be complete after this time, or have come at 1 KiB per second. */
+  /** Time within which a partial packet must be completed, unless it arrives at 1 KiB/s or faster. */
   readonly packetTimeoutMs: number;
-  /** Bytes a client has not taken; above it nothing more is read from it. */
+  /** Number of unsent bytes above which the server stops reading from the client. */
   readonly backlogBytesMax: number;
-  /** Bytes a client has not taken at which it is cut off: watch events come without being asked for. */
+  /** Number of unsent bytes above which the client is disconnected. Watch events accumulate without any request. */
   readonly unsentBytesMax: number;
-  /** A client that has not taken all of such a backlog after this long is cut off. */
+  /** Time within which a client must drain a backlog above `backlogBytesMax`, or be disconnected. */
   readonly stallTimeoutMs: number;
-  /** How long a closed connection may take to go away. */
+  /** Time allowed for a graceful close before the socket is destroyed. */
   readonly lingerMs: number;
 }
 
-/** What holds unless a listener is told otherwise. */
+/** Default limits of a ZooKeeper listener. */
 export const DEFAULT_LISTENER_LIMITS: ListenerLimits = {
   packetBytesMax: 0xfffff,
   firstBytesTimeoutMs: 10_000,

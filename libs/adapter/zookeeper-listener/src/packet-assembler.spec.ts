@@ -7,8 +7,8 @@ const framed = (packet: Uint8Array): Buffer => {
   return Buffer.concat([prefix, packet]);
 };
 
-describe('cutting bytes into packets', () => {
-  it('gives every packet whole, however the bytes arrive', () => {
+describe('splitting bytes into packets', () => {
+  it('returns every packet intact, for any chunking of the input', () => {
     const packets = fc.array(fc.uint8Array({ maxLength: 40_000 }), { maxLength: 6 });
     fc.assert(
       fc.property(packets, fc.array(fc.integer({ min: 1, max: 30_000 }), { minLength: 1 }), (wanted, cuts) => {
@@ -28,7 +28,7 @@ describe('cutting bytes into packets', () => {
     );
   });
 
-  it.each([-1, 1_001, 0x7fffffff, -0x80000000])('refuses a length of %i before it keeps anything', (length) => {
+  it.each([-1, 1_001, 0x7fffffff, -0x80000000])('rejects a length of %i before buffering anything', (length) => {
     const prefix = Buffer.alloc(4);
     prefix.writeInt32BE(length);
     expect(() => new PacketAssembler(1_000).push(prefix, () => true)).toThrow(BadPacketLength);

@@ -1,4 +1,6 @@
-/** A length that is negative or above the limit: framing is lost and the connection must be closed. */
+/**
+ * Thrown for a packet length that is negative or above the limit. Framing is lost, so the connection must be closed.
+ */
 export class BadPacketLength extends Error {
   override readonly name = 'BadPacketLength';
 
@@ -6,15 +8,15 @@ export class BadPacketLength extends Error {
     readonly declaredBytes: number,
     readonly limitBytes: number,
   ) {
-    super(`packet of ${declaredBytes} bytes, at most ${limitBytes} are allowed`);
+    super(`invalid packet length ${declaredBytes}: the limit is ${limitBytes} bytes`);
   }
 }
 
-/** Room taken for a packet at first; more comes with what arrives, because a declared length is only a claim. */
+/** Initial buffer size for a packet. The buffer grows as data arrives, because the declared length is untrusted. */
 const FIRST_ROOM_BYTES = 16 * 1024;
 const LENGTH_BYTES = 4;
 
-/** Cuts a stream of bytes into packets: four bytes of length, then as many bytes. */
+/** Splits a byte stream into packets, each prefixed with a four-byte length. */
 export class PacketAssembler {
   readonly #prefix = Buffer.alloc(LENGTH_BYTES);
   #prefixBytes = 0;
@@ -24,14 +26,15 @@ export class PacketAssembler {
 
   constructor(private readonly packetBytesMax: number) {}
 
-  /** Whether a packet has begun and is not complete. */
+  /** Whether a packet is partly received. */
   get isMidPacket(): boolean {
     return this.#prefixBytes > 0;
   }
 
   /**
-   * Calls `onPacket` with each packet that is complete, as a view of `chunk` where it lies in it whole, and stops when it
-   * returns false. Gives the count of bytes consumed. Throws BadPacketLength before anything is kept, and at every call after.
+   * Calls `onPacket` for each complete packet until it returns false, and returns the number of bytes consumed. A
+   * packet that lies entirely within `chunk` is passed as a view of it. On an invalid length, throws `BadPacketLength`
+   * before buffering any of the packet, and again on every later call.
    */
   push(chunk: Buffer, onPacket: (packet: Buffer) => boolean): number {
     let at = 0;
@@ -58,7 +61,7 @@ export class PacketAssembler {
     return count;
   }
 
-  /** Takes bytes of the packet under way; the packet when that completes it. */
+  /** Appends bytes to the current packet. Returns the packet once it is complete. */
   #take(chunk: Buffer, at: number, count: number): Buffer | undefined {
     if (this.#partial === undefined && count === this.#length) {
       this.#begin();

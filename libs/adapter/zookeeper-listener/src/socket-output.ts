@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 
-/** Sends packets in order; what is sent within one tick leaves in one write. */
+/** Sends length-prefixed packets in order. Packets sent within one tick are batched into one socket write. */
 export class SocketOutput {
   #pieces: Buffer[] = [];
   #bytes = 0;
@@ -10,7 +10,7 @@ export class SocketOutput {
     private readonly onSent: (bytes: number) => void,
   ) {}
 
-  /** Bytes the client has not taken. */
+  /** Number of bytes queued here or in the socket and not yet sent. */
   get backlogBytes(): number {
     return this.#bytes + this.socket.writableLength;
   }
@@ -23,7 +23,7 @@ export class SocketOutput {
     this.#bytes += length.length + packet.length;
   }
 
-  /** Hands everything to the socket now. */
+  /** Writes all queued packets to the socket immediately. */
   flush(): void {
     const [pieces, bytes] = [this.#pieces, this.#bytes];
     this.#pieces = [];

@@ -1,34 +1,35 @@
-/** The way back to one client. */
+/** A client connection, as seen by the request handler. */
 export interface ClientSocket {
   /** `host:port` of the client. */
   readonly remoteAddress: string;
-  /** Who its certificate says it is, as `User:name`. */
+  /** Principal from the client's TLS certificate, as `User:name`. */
   readonly principal?: string | undefined;
   /** Reports that the client has authenticated with SASL. A listener with `requiresSasl` may evict the client until then. */
   authenticate(): void;
-  /** Sends one packet, after all that were sent before; nothing once the socket is closed. */
+  /** Sends one packet, preserving order. Does nothing once the socket is closed. */
   send(packet: Buffer): void;
-  /** Closes the socket after what was sent. */
+  /** Flushes pending output and closes the socket. */
   close(): void;
 }
 
-/** What is done with the packets of one client. */
+/** Handles the packets of one client connection. */
 export interface PacketHandler {
   /**
-   * One packet without its length; valid until this returned and the promise, if there is one, settled. The next packet
-   * waits for that promise. A rejection or an exception is a defect and ends the process.
+   * Handles one packet, without its length prefix. The buffer is valid until the call returns and the returned promise,
+   * if any, settles; the next packet waits for that promise. An exception or a rejection is a bug and terminates the
+   * process.
    */
   receive(packet: Buffer): Promise<void> | undefined;
-  /** The socket is closed. Called once. */
+  /** Called once, when the socket has closed. */
   closed(): void;
 }
 
-/** What a listener serves. */
+/** The server behind a ZooKeeper listener: handles client connections and four-letter words. */
 export interface ZookeeperHandler {
-  /** A client whose first bytes were not a four-letter word. */
+  /** Accepts a connection whose first bytes are not a four-letter word. */
   accept(socket: ClientSocket): PacketHandler;
-  /** The text that answers a four-letter word; the connection is closed behind it. */
+  /** Returns the response to a four-letter word. The listener sends it and closes the connection. */
   answerWord(word: string): string;
-  /** The four-letter word that the first four bytes of a connection are, if they are one. */
+  /** Parses the first four bytes of a connection as a four-letter word. Returns undefined if they are not one. */
   wordOf(firstBytes: Buffer): string | undefined;
 }

@@ -8,19 +8,19 @@ import { AcceptedConnection } from './accepted-connection';
 import { DEFAULT_LISTENER_LIMITS, type ListenerLimits } from './listener-limits';
 import type { ZookeeperHandler } from './zookeeper-handler';
 
-/** What a listener is made of. */
+/** Options of `createZookeeperListener`. */
 export interface ZookeeperListenerOptions {
   readonly host: string;
-  /** 0 asks the system for a free one. */
+  /** Port to bind; 0 selects a free port. */
   readonly port: number;
   readonly handler: ZookeeperHandler;
-  /** Plain text when left out. */
+  /** TLS handshake for new connections. Without it, the listener is plaintext. */
   readonly handshake?: Handshake | undefined;
-  /** What differs from DEFAULT_LISTENER_LIMITS. */
+  /** Overrides of `DEFAULT_LISTENER_LIMITS`. */
   readonly limits?: Partial<ListenerLimits>;
-  /** Given to all listeners of a server, so that the connection limits hold for them together. */
+  /** Admission control, shared by all listeners of a server so that connection limits apply across them. */
   readonly admission: ConnectionAdmission;
-  /** Set if only SASL authenticates a connection; otherwise its first packet does. */
+  /** If true, a connection counts as authenticated only after SASL; otherwise after its first packet. */
   readonly requiresSasl?: boolean;
   readonly logger: Logger;
   readonly meter: Meter;
@@ -28,13 +28,13 @@ export interface ZookeeperListenerOptions {
 
 /** A TCP listener for ZooKeeper's protocol. */
 export interface ZookeeperListener {
-  /** Starts accepting; the endpoint with the real port. Rejects with the system's error, EADDRINUSE when it is taken. */
+  /** Starts listening and returns the bound endpoint. Rejects with the system error, such as EADDRINUSE. */
   start(): Promise<Endpoint>;
-  /** Accepts nothing more, closes all connections after what was sent to them, cuts off what remains after `lingerMs`. */
+  /** Stops accepting, closes all connections gracefully, and destroys those still open after `lingerMs`. */
   stop(): Promise<void>;
 }
 
-/** Makes a listener; nothing is opened before `start`. */
+/** Creates a ZooKeeper listener. No socket is opened before `start`. */
 export function createZookeeperListener(options: ZookeeperListenerOptions): ZookeeperListener {
   return new Listener(options);
 }
@@ -65,7 +65,7 @@ class Listener implements ZookeeperListener {
   async start(): Promise<Endpoint> {
     const { host, port, logger } = this.#options;
     const endpoint = await listenOn(this.#server, { host, port });
-    this.#server.on('error', (error) => logger.warn('accepting a connection failed', { error: error.message }));
+    this.#server.on('error', (error) => logger.warn('failed to accept connection', { error: error.message }));
     this.#sweep = setInterval(() => this.#enforceTimeouts(), this.#sweepIntervalMs()).unref();
     logger.info('listening for zookeeper clients', { endpoint: endpointText(endpoint) });
     return endpoint;
@@ -106,7 +106,7 @@ class Listener implements ZookeeperListener {
     for (const connection of [...this.#connections]) connection.enforceTimeouts();
   }
 
-  /** Often enough that no time limit is overrun by more than a quarter, and not oftener than a loop can bear. */
+  /** Interval of the timeout check: a quarter of the shortest timeout, clamped to between 5 ms and 1 s. */
   #sweepIntervalMs(): number {
     const { firstBytesTimeoutMs, packetTimeoutMs, stallTimeoutMs, lingerMs } = this.#limits;
     return Math.min(1_000, Math.max(5, Math.min(firstBytesTimeoutMs, packetTimeoutMs, stallTimeoutMs, lingerMs) / 4));

@@ -12,7 +12,7 @@ import {
 
 const HOST = '127.0.0.1';
 
-/** Answers every packet with itself; `wait` waits for a release, `bye` closes, `flood` answers with a megabyte. */
+/** Echoes every packet. `wait` blocks until released, `bye` closes, `flood` responds with a megabyte. */
 class EchoHandler {
   readonly sockets: ClientSocket[] = [];
   readonly releases: (() => void)[] = [];
@@ -91,7 +91,7 @@ describe('a zookeeper listener', () => {
     };
   }
 
-  it('answers a four-letter word and closes, even when more came behind it', async () => {
+  it('responds to a four-letter word and closes, even if more bytes follow', async () => {
     const dial = await open();
     const [plain, echo, slow] = [dial(), dial(), dial()];
     plain.write('ruok');
@@ -107,7 +107,7 @@ describe('a zookeeper listener', () => {
     ]);
   });
 
-  it('answers packets in order, however they arrive, and waits where it is told to', async () => {
+  it('responds in order for any chunking, and waits for a pending request', async () => {
     const dial = await open();
     const client = dial();
     const texts = Array.from({ length: 500 }, (_, index) => `packet ${index}`);
@@ -122,7 +122,7 @@ describe('a zookeeper listener', () => {
     expect(client.received.equals(stream)).toBe(true);
   });
 
-  it('sends what was answered before it closes', async () => {
+  it('flushes responses before it closes', async () => {
     const client = (await open({ lingerMs: 100 }))();
     client.write(framed('one', 'bye', 'never'));
     await until(() => client.isEnded);
@@ -130,14 +130,14 @@ describe('a zookeeper listener', () => {
     await until(() => handler.closed === 1);
   });
 
-  it('closes a connection whose packet is too long, before it is sent', async () => {
+  it('closes a connection on an oversized length prefix, before the body is sent', async () => {
     const client = (await open({ packetBytesMax: 1_000 }))();
     client.write(Buffer.from('00000401', 'hex'));
     await until(() => client.isEnded);
     expect(client.received).toHaveLength(0);
   });
 
-  it('reads no more from a client that takes no answers, and cuts it off in the end', async () => {
+  it('stops reading from a client that reads no responses, and eventually disconnects it', async () => {
     const dial = await open({ backlogBytesMax: 1024 * 1024, stallTimeoutMs: 300 });
     const [greedy, modest] = [dial(), dial()];
     greedy.pause();
@@ -150,7 +150,7 @@ describe('a zookeeper listener', () => {
     await until(() => modest.received.length === framed('hello', 'still here').length);
   });
 
-  it('cuts off a client that takes nothing of what comes unasked', async () => {
+  it('disconnects a client that does not read unsolicited packets', async () => {
     const client = (await open({ unsentBytesMax: 8 * 1024 * 1024 }))();
     client.pause();
     client.write(framed('hello'));
@@ -159,7 +159,7 @@ describe('a zookeeper listener', () => {
     await until(() => handler.closed === 1);
   });
 
-  it('bounds connections from one address, and counts again those that went', async () => {
+  it('limits connections per IP, and releases the slot of a closed connection', async () => {
     const dial = await open({}, { perIpMax: 2 });
     const [first, second] = [dial(), dial()];
     for (const client of [first, second]) client.write(framed('a'));
@@ -188,7 +188,7 @@ describe('a zookeeper listener', () => {
     expect(first.isEnded).toBe(false);
   });
 
-  it('closes those who send nothing, and those who never finish a packet', async () => {
+  it('closes connections that send nothing or never complete a packet', async () => {
     const dial = await open({ firstBytesTimeoutMs: 100, packetTimeoutMs: 100 });
     const [mute, slow] = [dial(), dial()];
     slow.write(Buffer.concat([framed('whole'), Buffer.from('0000ffff00', 'hex')]));
@@ -196,7 +196,7 @@ describe('a zookeeper listener', () => {
     expect(slow.received).toEqual(framed('whole'));
   });
 
-  it('outlives any bytes', async () => {
+  it('survives arbitrary input', async () => {
     const dial = await open({ packetBytesMax: 1_000 });
     for (let seed = 0; seed < 200; seed += 1) {
       const client = dial();
