@@ -5,7 +5,7 @@ import type { ServerRole } from '@milena/zookeeper';
 export interface ServerRoleOptions {
   readonly nodeId: number;
   readonly isController: boolean;
-  /** A follower is synced if it was caught up at or after this time, in ms since 1970. */
+  /** A follower is synced if it was caught up at or after this time, in ms since the Unix epoch. */
   readonly syncedSinceMs: number;
 }
 

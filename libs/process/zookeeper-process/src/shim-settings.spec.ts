@@ -17,7 +17,7 @@ function load(tickTimeMs: number, ...more: readonly string[]) {
 }
 
 describe('the settings of a shim', () => {
-  it('derive session timeouts from the tick, and no tick makes them too long for the wire', () => {
+  it('derive session timeouts from the tick time, and reject a tick time that would overflow them', () => {
     const [usual, longest, tooLong] = [load(2_000), load(100_000_000), load(100_000_001)];
     if (!usual.ok || !longest.ok) throw new Error('both can be had');
     expect(shimSettings(usual.config).sessionTimeouts).toEqual({ minMs: 4_000, maxMs: 40_000 });
@@ -56,7 +56,7 @@ describe('the settings of a shim', () => {
     expect(loaded.ok && shimSettings(loaded.config).superUsers).toBe('User:admin');
   });
 
-  it.each([-1, 0])('take a connection limit of %i for no limit, as ZooKeeper does', (value) => {
+  it.each([-1, 0])('treat a connection limit of %i as unlimited, as ZooKeeper does', (value) => {
     const loaded = load(2_000, `zookeeper.max.cnxns=${value}`, `zookeeper.max.client.cnxns=${value}`);
     if (!loaded.ok) throw new Error(loaded.problems.join('; '));
     const most = clientConnectionsMax(loaded.config);

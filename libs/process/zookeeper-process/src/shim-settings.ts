@@ -5,10 +5,10 @@ import { clientConnectionsMax } from '@milena/service-process';
 import { whitelistedWords } from '@milena/zookeeper';
 import type { ZookeeperSettings } from '@milena/zookeeper-server';
 
-/** The ZooKeeper release whose behaviour clients meet, in the form that tools take apart. */
+/** The ZooKeeper version that the shim reports and emulates, in the format that tools parse. */
 const VERSION = '3.8.4-milena, built on 2026-11-22 00:00 UTC';
 
-/** What the server is told, from the configuration. */
+/** Derives the settings of the ZooKeeper server from the node configuration. */
 export function shimSettings({ server, nodeId, endpoints, metadataFolder }: NodeConfig): ZookeeperSettings {
   const tickTimeMs = server.number('zookeeper.tick.time.ms');
   const minMs = ifPositive(server.number('zookeeper.min.session.timeout.ms')) ?? 2 * tickTimeMs;
@@ -48,7 +48,7 @@ export function shimSettings({ server, nodeId, endpoints, metadataFolder }: Node
   };
 }
 
-/** The connection limits of the client ports together. */
+/** Returns the connection limits, which apply across all client ports. */
 export function clientLimits(config: NodeConfig): AdmissionLimits {
   const { server } = config;
   const perAddress = ifPositive(server.number('zookeeper.max.client.cnxns'));

@@ -25,36 +25,39 @@ import { createZookeeperServer, type ZookeeperServer } from '@milena/zookeeper-s
 import { serverRole } from './server-role';
 import { clientLimits, shimSettings } from './shim-settings';
 
-/** Name under which the health service speaks for all services. */
+/** The service name that stands for the entire server in the gRPC health protocol. */
 const WHOLE_SERVER = '';
-/** How long health checks under way may take to be answered at the end. */
+/** Time allowed at shutdown for in-flight health checks to complete. */
 const DRAIN_MS = 200;
 
-/** What a shim process is made from. */
+/** Options of `createZookeeperProcess`. */
 export interface ZookeeperProcessOptions {
   readonly config: NodeConfig;
-  /** That of the process; made from `config` when left out. */
+  /** Security setup shared by the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must end at once, because its state can no longer be trusted. */
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** Set when another role in this process has the metadata log; it is started and stopped there. */
+  /** Set if another role in this process owns the metadata log. That role starts and stops it. */
   readonly node?: ServiceNode;
 }
 
-/** A ZooKeeper shim with its sockets and its copy of the metadata log. */
+/** A ZooKeeper shim with its listeners and its replica of the metadata log. */
 export interface ZookeeperProcess {
-  /** Resolves when it listens, however long no controller answers; the health service says when clients are served. */
+  /** Resolves once the shim is listening, even if no controller is reachable. The health service reports readiness. */
   start(): Promise<void>;
-  /** Closes clients, log and sockets. */
+  /** Closes the client connections, the metadata log and the listeners. */
   stop(): Promise<void>;
-  /** Whether it follows a live quorum, so that clients are served what is true now. */
+  /** Whether the shim is following a live quorum, so that clients read current data. */
   isReady(): boolean;
-  /** What it waits for while it is not ready. */
+  /** Returns the reason why the shim is not ready, or undefined if it is ready. */
   whyNotReady(): string | undefined;
 }
 
-/** Makes a shim from its configuration; throws UnusableLogFolder when its folder is another node's. */
+/**
+ * Creates a ZooKeeper shim from its configuration. Throws `UnusableLogFolder` if its log directory belongs to another
+ * node.
+ */
 export function createZookeeperProcess(options: ZookeeperProcessOptions): ZookeeperProcess {
   return new RunningShim(options);
 }
@@ -72,7 +75,7 @@ class RunningShim implements ZookeeperProcess {
   constructor(options: ZookeeperProcessOptions) {
     const { config, outputs, onFatal, security = new NodeSecurity(config, outputs.logger) } = options;
     const endpoints = config.endpoints.zookeeper;
-    invariant(endpoints !== undefined, 'a shim has listeners', { nodeId: config.nodeId });
+    invariant(endpoints !== undefined, 'a shim must have listeners', { nodeId: config.nodeId });
     this.#options = options;
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
@@ -131,7 +134,7 @@ class RunningShim implements ZookeeperProcess {
     void this.#node.clusterId().then((clusterId) => {
       if (!this.#isStopping) this.#server.start(clusterId);
     });
-    // A new folder waits for the quorum to say which cluster it is, which may take as long as it likes.
+    // Not awaited: with a new log directory, startup waits indefinitely for the quorum to supply the cluster id.
     if (this.#options.node === undefined) void this.#node.metadataLog.start().catch(this.#options.onFatal);
   }
 

@@ -16,7 +16,7 @@ const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 export class LocalCluster {
   readonly #folder = mkdtempSync(join(tmpdir(), 'milena-zookeeper-'));
   readonly #running: { stop(): Promise<void> }[] = [];
-  /** What would have ended a process. */
+  /** Errors that would have terminated a process. */
   readonly fatal: unknown[] = [];
   #controller = '';
 
@@ -41,7 +41,7 @@ export class LocalCluster {
     await controller.start();
   }
 
-  /** Resolves when it serves clients. */
+  /** Starts a shim and resolves once it is ready. */
   async startShim(
     nodeId: number,
     more: Readonly<Record<string, string>> = {},

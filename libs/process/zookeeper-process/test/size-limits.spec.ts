@@ -23,7 +23,7 @@ describe('the size of ZooKeeper requests', () => {
     await client.packet();
   }
 
-  /** The body of the response, which must report no error. */
+  /** Sends a request, asserts that it succeeds, and returns the response body. */
   async function call(operation: Operation, body: WriteBody) {
     client.request(1, operation, body);
     const packet = await client.packet();

@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net';
 import type { Operation } from '@milena/zookeeper';
 import { connectPacket, requestPacket, type WriteBody } from '@milena/zookeeper/testing';
 
-/** A ZooKeeper client of the fewest lines: packets out, packets in. */
+/** A minimal ZooKeeper client that sends and receives raw packets. */
 export class SocketClient {
   #received: Buffer = Buffer.alloc(0);
   #isEnded = false;
@@ -37,7 +37,7 @@ export class SocketClient {
     this.#send(requestPacket(xid, operation, body));
   }
 
-  /** The next packet; undefined when the connection ended before it came. */
+  /** Returns the next packet, or undefined if the connection closes first. */
   async packet(): Promise<Buffer | undefined> {
     for (;;) {
       const length = this.#received.length < 4 ? undefined : this.#received.readInt32BE(0);
@@ -51,7 +51,7 @@ export class SocketClient {
     }
   }
 
-  /** The whole answer to a four-letter word. */
+  /** Sends a four-letter word and returns the complete response. */
   async word(word: string): Promise<string> {
     this.socket.write(word);
     while (!this.#isEnded) await new Promise<void>((resolve) => (this.#changed = resolve));

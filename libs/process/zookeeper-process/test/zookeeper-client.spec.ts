@@ -7,7 +7,7 @@ import { LocalCluster } from './local-cluster';
 
 const { random, ...platform } = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
 
-describe("Milena's ZooKeeper client at its own shims", () => {
+describe("Milena's ZooKeeper client against Milena's shims", () => {
   const cluster = new LocalCluster();
   const sessions: ZookeeperSession[] = [];
   beforeAll(() => cluster.startController());
@@ -21,7 +21,7 @@ describe("Milena's ZooKeeper client at its own shims", () => {
     const address = parseConnectString(text);
     if (!address.ok) throw new Error(address.error.message);
     const session = openZookeeperSession({
-      // The servers are tried in the order in which they are named.
+      // Try the servers in the listed order.
       platform: { ...platform, random: { ...random, below: () => 0 } },
       connector: createPacketConnector(),
       address: address.value,
@@ -34,7 +34,7 @@ describe("Milena's ZooKeeper client at its own shims", () => {
     return session;
   }
 
-  it('goes on at another shim with its session, and misses nothing', async () => {
+  it('resumes its session on another shim and misses no events', async () => {
     const [first, second] = [await cluster.startShim(301), await cluster.startShim(302)];
     const told: string[] = [];
     const root = open(second.address);
@@ -51,7 +51,7 @@ describe("Milena's ZooKeeper client at its own shims", () => {
     expect(await root.ask(callTo.exists('/kafka/controller'))).toEqual({ ok: true, value: undefined });
   });
 
-  it('protects what it makes, and changes several znodes at once or none', async () => {
+  it('sets ACLs on the znodes that it creates, and applies a multi atomically', async () => {
     const { address } = await cluster.startShim(303);
     const ann = open(address, [], [{ scheme: 'digest', credentials: Buffer.from('ann:secret') }]);
     const eve = open(address);
@@ -66,7 +66,7 @@ describe("Milena's ZooKeeper client at its own shims", () => {
     expect(await eve.ask(callTo.getData('/epoch'))).toEqual({ ok: false, error: 'NoAuth' });
   });
 
-  it('reads thousands of znodes in one go', async () => {
+  it('reads thousands of znodes in one pipeline', async () => {
     const { address } = await cluster.startShim(304);
     const session = open(address);
     const paths = Array.from({ length: 3_000 }, (_, index) => `/partition-${index}`);

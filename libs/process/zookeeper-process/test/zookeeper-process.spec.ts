@@ -27,11 +27,11 @@ async function until(condition: () => boolean | Promise<boolean>): Promise<void>
   }
 }
 
-/** A quorum of one that writes what the spec tells it. */
+/** A single-voter quorum that appends the records that the spec supplies. */
 interface Quorum {
   readonly driver: RaftDriver;
   readonly server: GrpcServer;
-  /** Resolves when they are committed: nobody is promised to see them before. */
+  /** Resolves once the records are committed; only then must they become visible. */
   append(records: readonly MetadataRecord[]): Promise<void>;
 }
 
@@ -134,10 +134,10 @@ describe('a shim process', () => {
     return client;
   }
 
-  it('stays up not serving without a quorum, and stops all the same', async () => {
+  it('stays up as NOT_SERVING without a quorum, and still stops cleanly', async () => {
     const { shim, port, grpc } = await startShim(301);
     expect([shim.isReady(), await askHealth(grpc)]).toEqual([false, 'NOT_SERVING']);
-    expect(shim.whyNotReady()).toBe('no controller has answered yet');
+    expect(shim.whyNotReady()).toBe('no controller has responded yet');
     expect(await (await dial(port)).word('ruok')).toBe('imok');
     expect(await (await dial(port)).word('srvr')).toBe('This ZooKeeper instance is not currently serving requests\n');
     const client = await dial(port);
@@ -145,7 +145,7 @@ describe('a shim process', () => {
     expect(await client.packet()).toBeUndefined();
   });
 
-  it('shows brokers come and go, also to a client that was at another shim', async () => {
+  it('reports brokers joining and leaving, also to a client that moved from another shim', async () => {
     const { append } = await startQuorum();
     const [first, second] = [await startShim(301), await startShim(302)];
     await until(() => first.shim.isReady() && second.shim.isReady());
@@ -193,7 +193,7 @@ describe('a shim process', () => {
     expect(readServerPacket((await client.packet())!)).toMatchObject({ xid: 1, error: 0 });
   });
 
-  it('names the port that is taken', async () => {
+  it('names the port that is already in use', async () => {
     const { port, shim } = await startShim(301);
     await shim.stop();
     const squatter = createServer().listen(port, HOST);
