@@ -38,10 +38,7 @@ async function refusesWithout(cluster, ids) {
     const text = await upgrade(cluster);
     return /Could not upgrade|voter|controller/.test(text) && !/TimeoutException|NOT_CONTROLLER/.test(text) ? text : '';
   });
-  expect(
-    new RegExp(`(voter|controller) ${away} has not told`).test(refused),
-    `the refusal does not name it:\n${refused}`,
-  );
+  expect(new RegExp(`(voter|controller) ${away} has not `).test(refused), `the refusal does not name it:\n${refused}`);
   expect((await level(cluster)) === '0', `kraft.version is ${await level(cluster)} after the refusal`);
   cluster.restart('broker', away);
   await cluster.seesBrokers(others.length + 1, boundMs);
@@ -72,7 +69,7 @@ export async function run(note) {
     await until('the upgrade', boundMs, async () => !/Could not|rror/.test(await upgrade(cluster)));
     expect((await level(cluster)) === '1', `after the upgrade kraft.version is ${await level(cluster)}`);
     const back = await features(cluster, 'downgrade', '--feature', `${feature}=0`, '--unsafe');
-    expect(/does not go back to static/.test(back), `a downgrade said:\n${back}`);
+    expect(/cannot be downgraded to a static/.test(back), `a downgrade said:\n${back}`);
     const { voters } = await milenaJson('quorum', 'describe', '--bootstrap-controller', servers.join());
     expect(
       voters.every(({ directoryId }) => directoryId !== undefined),

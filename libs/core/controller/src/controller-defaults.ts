@@ -1,23 +1,25 @@
 import type { ServerConfig } from '@milena/config-schema';
 import { SUPPORTED_FEATURES, type SupportedFeature } from '@milena/metadata';
 
-/** What decisions take from the node itself: Kafka's keys of its configuration, and what its program supports. */
+/** The static settings of the controller node that decisions depend on, and the features that it supports. */
 export interface ControllerDefaults {
-  /** `num.partitions`: partitions of a topic created without a count. */
+  /** `num.partitions`: the partition count of a topic created without one. */
   readonly partitions: number;
-  /** `default.replication.factor`: replicas of a topic created without a factor. */
+  /** `default.replication.factor`: the replication factor of a topic created without one. */
   readonly replicationFactor: number;
-  /** `unclean.leader.election.enable` where neither the topic nor the cluster says otherwise. */
+  /** `unclean.leader.election.enable`, unless overridden for the topic or cluster-wide. */
   readonly uncleanLeaderElection: boolean;
-  /** `min.insync.replicas` where neither the topic nor the cluster says otherwise. */
+  /** `min.insync.replicas`, unless overridden for the topic or cluster-wide. */
   readonly minInsyncReplicas: number;
   /** `delete.topic.enable`. */
   readonly deleteTopicEnable: boolean;
-  /** Levels of features that this node's program supports. */
+  /** The feature levels that this node's software version supports. */
   readonly supportedFeatures: readonly SupportedFeature[];
 }
 
-/** The settings a node's configuration gives; the features are those of this program unless an older one is played. */
+/**
+ * Reads the controller defaults from a node's configuration. Tests pass `supportedFeatures` to simulate older versions.
+ */
 export function controllerDefaults(
   server: ServerConfig,
   supportedFeatures: readonly SupportedFeature[] = SUPPORTED_FEATURES,

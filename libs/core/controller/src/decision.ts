@@ -2,32 +2,33 @@ import type { MetadataRecord } from '@milena/metadata';
 import type { Offset } from '@milena/model';
 import type { PartitionSweep } from './partitions/partition-sweep';
 
-/** Where a decision's records came to stand in the log, both ends included. */
+/** The offsets at which a decision's records were appended, both inclusive. */
 export interface AppendedRange {
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
 }
 
-/** Partitions a decision concerns that did not fit into its batch; they are settled in further batches. */
+/** The partitions affected by a decision that did not fit into its batch. They are updated in later batches. */
 export interface UnfinishedSweep {
   readonly sweep: PartitionSweep;
-  /** The broker whose standing changed; undefined when it is about partitions of any broker. */
+  /** The broker whose state changed; undefined if the sweep covers the partitions of all brokers. */
   readonly brokerId?: number;
 }
 
 /**
- * What a decide function wants: records to append as one atomic batch, and the answer to give once they are committed.
- * The answer is a function because some answers name the offset of a record (the broker epoch).
+ * The result of a controller operation, like Kafka's ControllerResult: records to append as one atomic batch, and the
+ * response to send once they are committed. The response is a function because some responses contain the offset of a
+ * record (the broker epoch).
  */
 export interface Decision<Response> {
   readonly records: readonly MetadataRecord[];
-  /** `appended` is undefined when there are no records. */
+  /** Builds the response. `appended` is undefined if there are no records. */
   respond(appended: AppendedRange | undefined): Response;
-  /** To be carried on once the records are appended. */
+  /** Partition changes to continue with after the records are appended. */
   readonly unfinished?: UnfinishedSweep;
 }
 
-/** A decision whose answer is known now. */
+/** Creates a decision whose response does not depend on the offsets of its records. */
 export function decide<Response>(records: readonly MetadataRecord[], response: Response): Decision<Response> {
   return { records, respond: () => response };
 }

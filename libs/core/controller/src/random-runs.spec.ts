@@ -12,7 +12,7 @@ const runs = fc.array(step, { minLength: 20, maxLength: 60, size: 'max' });
 
 type Step = typeof step extends fc.Arbitrary<infer T> ? T : never;
 
-/** A scenario and the model that watches it. */
+/** A scenario and the eligibility model that checks it. */
 class Run {
   readonly scenario: Scenario;
   readonly model: EligibilityModel;
@@ -72,7 +72,7 @@ class Run {
     }
   }
 
-  /** The leader of some partition proposes every active replica as the ISR, or itself alone. */
+  /** The leader of a chosen partition proposes either all active replicas or only itself as the ISR. */
   propose(pick: number, everybody: boolean): void {
     const { scenario } = this;
     const topic = [...scenario.image.topics()][pick];
@@ -104,7 +104,7 @@ function* partitionsOf(image: MetadataImage): Iterable<readonly [string, Partiti
   }
 }
 
-/** Everything wrong with the partitions of an image. */
+/** The invariants that the partitions of an image violate. */
 function wrongIn(image: MetadataImage, { defaults }: Scenario): string[] {
   const wrong: string[] = [];
   for (const [key, state, topic] of partitionsOf(image)) {
@@ -138,7 +138,7 @@ function isSame(former: PartitionState, state: PartitionState): boolean {
   return former.partitionEpoch === state.partitionEpoch && former.leaderEpoch === state.leaderEpoch;
 }
 
-/** Everything wrong with what one decision did to partitions that existed. */
+/** The invariants that one decision violated for existing partitions. */
 function wrongBetween(before: MetadataImage, after: MetadataImage, uncleanAllowed: boolean): string[] {
   const wrong: string[] = [];
   const old = new Map([...partitionsOf(before)].map(([key, state]) => [key, state]));
@@ -150,7 +150,7 @@ function wrongBetween(before: MetadataImage, after: MetadataImage, uncleanAllowe
     demand(state.leaderEpoch === former.leaderEpoch + (state.leader === former.leader ? 0 : 1), 'leader epoch');
     const eligible = former.isr.length === 0 ? former.elr : former.isr;
     if (state.leader === NO_NODE || eligible.includes(state.leader)) continue;
-    // A leader that leaves together with the election makes way for its ELR.
+    // A leader that leaves in the same change may be replaced cleanly by an ELR member.
     if (former.elr.includes(state.leader) && state.leaderRecoveryState === former.leaderRecoveryState) continue;
     demand(uncleanAllowed || state.replicas.length === 1, 'unclean election');
     demand(state.isr.length === 1 && state.leaderRecoveryState === 'RECOVERING', 'unclean leader not recovering alone');
@@ -164,8 +164,8 @@ describe.each([
   { unclean: false, elr: true, minIsr: 1 },
   { unclean: false, elr: true, minIsr: 2 },
   { unclean: true, elr: true, minIsr: 2 },
-])('any run of events, %j', (options) => {
-  it('keeps leaders active, in sync or eligible, and on their disk, and counts epochs', () => {
+])('any sequence of events, %j', (options) => {
+  it('keeps leaders active, in sync or eligible, and on an online disk, and bumps epochs correctly', () => {
     fc.assert(
       fc.property(runs, (steps) => {
         const run = new Run(options);

@@ -15,7 +15,7 @@ function alter(scenario: Scenario, entries: readonly ClientQuotaAlteration[], va
 }
 
 describe('alterClientQuotas', () => {
-  it('sets and removes limits, and writes nothing that is so already or only validated', () => {
+  it('sets and removes quotas, and writes nothing for unchanged values or validate-only requests', () => {
     const scenario = new Scenario();
     expect(alter(scenario, [limit(alice, 'producer_byte_rate', 1000)], true)).toEqual(['NONE']);
     expect(scenario.lastRecords).toEqual([]);
@@ -37,11 +37,11 @@ describe('alterClientQuotas', () => {
     ['no number', alice, 'request_percentage', Number.NaN],
     ['a fraction of a byte', alice, 'producer_byte_rate', 0.5],
     ['more connections than Kafka counts', { ip: '10.0.0.1' }, 'connection_creation_rate', 2 ** 31],
-  ] as const)('refuses %s', (_what, entity, key, value) => {
+  ] as const)('rejects %s', (_what, entity, key, value) => {
     expect(alter(new Scenario(), [limit(entity, key, value)])).toEqual(['INVALID_REQUEST']);
   });
 
-  it('decides each entity on its own, and refuses one that is named twice', () => {
+  it('handles entities independently and rejects a duplicate entity', () => {
     const scenario = new Scenario();
     const app = limit({ 'client-id': 'app' }, 'consumer_byte_rate', 5);
     const twice = limit(alice, 'consumer_byte_rate', 5);
@@ -49,12 +49,12 @@ describe('alterClientQuotas', () => {
     expect([...scenario.image.clientQuotas()]).toHaveLength(1);
   });
 
-  it('writes no record that older programs cannot read', () => {
+  it('writes no record that older versions cannot read', () => {
     const scenario = new Scenario({}, { elr: false });
     expect(alter(scenario, [limit(alice, 'consumer_byte_rate', 5)])).toEqual(['UNSUPPORTED_VERSION']);
   });
 
-  it('refuses more than one batch can carry', () => {
+  it('rejects more changes than fit into one batch', () => {
     const alterations = Array.from({ length: 10_001 }, (_, index) => ({ key: `${index}`, value: 1 }));
     expect(alter(new Scenario(), [{ entity: alice, alterations }])).toEqual(['POLICY_VIOLATION']);
   });

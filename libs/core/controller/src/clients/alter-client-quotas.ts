@@ -4,13 +4,13 @@ import { hasClientRecords } from '../cluster/feature-levels';
 import type { Decision } from '../decision';
 import { quotaKeys, type QuotaRange } from './quota-keys';
 
-/** A limit to set, or to remove when `value` is undefined. */
+/** A quota to set, or to remove when `value` is undefined. */
 export interface QuotaAlteration {
   readonly key: string;
   readonly value: number | undefined;
 }
 
-/** What is to change for one entity, all together. */
+/** The quota changes for one entity. They are applied atomically. */
 export interface ClientQuotaAlteration {
   readonly entity: QuotaEntity;
   readonly alterations: readonly QuotaAlteration[];
@@ -21,21 +21,21 @@ export interface AlterClientQuotasRequest {
   readonly principal: string;
   readonly entries: readonly ClientQuotaAlteration[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to AlterClientQuotas: one outcome per entity, in the order of the request. */
+/** AlterClientQuotas response: one outcome per entity, in request order. */
 export interface AlterClientQuotasResponse {
   readonly outcomes: readonly Result<null>[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** Most limits one request may change: one atomic batch must stay of a size that can be replicated. */
+/** Maximum number of quota changes per request. Keeps the atomic batch small enough to replicate. */
 const MAX_QUOTA_CHANGES = 10_000;
 
-/** Decides each entity on its own. An entity that is named twice is refused, because nobody could say which is meant. */
+/** Handles AlterClientQuotas. Entities succeed or fail independently; a duplicate entity is rejected. */
 export function alterClientQuotas(
   image: MetadataImage,
   { entries, validateOnly }: AlterClientQuotasRequest,
@@ -46,10 +46,11 @@ export function alterClientQuotas(
   const isExcessive = entries.reduce((sum, { alterations }) => sum + alterations.length, 0) > MAX_QUOTA_CHANGES;
   const records: ClientQuotaRecord[] = [];
   const outcomes = entries.map((entry, index): Result<null> => {
-    if (!hasClientRecords(image)) return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for quotas');
-    if (isExcessive) return failure('POLICY_VIOLATION', `more than ${MAX_QUOTA_CHANGES} quotas in one request`);
+    if (!hasClientRecords(image))
+      return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for client quotas; upgrade it first');
+    if (isExcessive) return failure('POLICY_VIOLATION', `more than ${MAX_QUOTA_CHANGES} quota changes in one request`);
     if ((counts.get(names[index] ?? '') ?? 0) > 1) {
-      return failure('INVALID_REQUEST', 'each entity may be named once');
+      return failure('INVALID_REQUEST', 'duplicate quota entity in the request');
     }
     const changes = changesOf(image, entry);
     if (!changes.ok) return changes;
@@ -67,15 +68,16 @@ function changesOf(
   { entity, alterations }: ClientQuotaAlteration,
 ): Result<readonly ClientQuotaRecord[]> {
   const keys = quotaKeys(entity);
-  if (keys === undefined) return failure('INVALID_REQUEST', 'a quota is for a user, a client id, both, or an address');
-  if (Object.values(entity).includes('')) return failure('INVALID_REQUEST', 'an empty name means nobody');
+  if (keys === undefined)
+    return failure('INVALID_REQUEST', 'a quota entity must be a user, a client id, both, or an IP address');
+  if (Object.values(entity).includes('')) return failure('INVALID_REQUEST', 'a quota entity name must not be empty');
   if (typeof entity.ip === 'string' && addressBytes(entity.ip) === undefined) {
-    return failure('INVALID_REQUEST', `'${entity.ip}' is no IP address`);
+    return failure('INVALID_REQUEST', `'${entity.ip}' is not a valid IP address`);
   }
   const seen = new Set<string>();
   const records: ClientQuotaRecord[] = [];
   for (const { key, value } of alterations) {
-    if (seen.has(key)) return failure('INVALID_REQUEST', `${key} is changed twice`);
+    if (seen.has(key)) return failure('INVALID_REQUEST', `duplicate quota key ${key}`);
     seen.add(key);
     const why = value === undefined ? undefined : refusalOf(keys.get(key), value);
     if (why !== undefined) return failure('INVALID_REQUEST', `${key}: ${why}`);
@@ -86,8 +88,10 @@ function changesOf(
 }
 
 function refusalOf(range: QuotaRange | undefined, value: number): string | undefined {
-  if (range === undefined) return 'there is no such quota for this kind of client';
-  if (!(value > 0 && value < Infinity)) return `${value} is no limit`;
+  if (range === undefined) return 'unknown quota key for this entity type';
+  if (!(value > 0 && value < Infinity)) return `${value} is not a positive finite number`;
   if (range.wholeMax === undefined) return undefined;
-  return Number.isInteger(value) && value <= range.wholeMax ? undefined : `${value} is no whole number in its range`;
+  return Number.isInteger(value) && value <= range.wholeMax
+    ? undefined
+    : `${value} is not an integer in the allowed range`;
 }

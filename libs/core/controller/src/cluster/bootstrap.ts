@@ -4,20 +4,20 @@ import { minIsrRecords } from './elr-safety';
 import { CONTROLLER_RECORDS_LEVEL } from './feature-levels';
 import { ELR_FEATURE, KRAFT_VERSION_FEATURE } from './feature-names';
 
-/** The levels of features that a cluster starts with. */
+/** The feature levels and other metadata that a new cluster is bootstrapped with. */
 export interface FirstLevels {
-  /** What `storage format` chose; otherwise the highest levels that this program supports. */
+  /** The feature levels chosen by `storage format`; undefined means the highest supported levels. */
   readonly chosen: ReadonlyMap<string, number> | undefined;
-  /** The quorum's kraft.version, which nobody chooses here. */
+  /** The kraft.version of the metadata quorum. It overrides any chosen level. */
   readonly kraftVersion: number;
-  /** What else it has put down: the credentials of the first users. */
+  /** Other bootstrap records written by `storage format`: the credentials of the initial users. */
   readonly others?: readonly MetadataRecord[];
 }
 
 /**
- * Records the first active controller of a cluster writes before anything else: the levels of its features, and what they
- * bring with them, in a metadata transaction where the level knows one (KIP-868). None when the log has them, so that it
- * may be asked at every activation.
+ * The records that the first active controller of a cluster writes first: the feature levels and the records that those
+ * require, inside a metadata transaction if metadata.version supports it (KIP-868). Empty once the cluster is
+ * bootstrapped, so this can be called on every activation.
  */
 export function bootstrapRecords(
   image: MetadataImage,
@@ -38,7 +38,7 @@ export function bootstrapRecords(
   return [{ type: 'BeginTransactionRecord', name: 'bootstrap' }, ...records, { type: 'EndTransactionRecord' }];
 }
 
-/** The record that ends a transaction which a former controller left open; none when there is none (KIP-868). */
+/** The record that aborts a metadata transaction left open by a previous controller, if there is one (KIP-868). */
 export function abortRecords(image: MetadataImage): readonly MetadataRecord[] {
   return image.openTransaction === undefined
     ? []

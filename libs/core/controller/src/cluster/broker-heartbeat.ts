@@ -15,40 +15,41 @@ export interface BrokerHeartbeatRequest {
   readonly currentMetadataOffset: number;
   /** The broker wants to be, or stay, fenced. */
   readonly wantFence: boolean;
-  /** The broker wants to stop and asks to have its leaderships moved first. */
+  /** The broker requests a controlled shutdown, which moves its leaderships first. */
   readonly wantShutDown: boolean;
   /** Log directories that failed since the broker registered. */
   readonly offlineLogDirectories: readonly Uuid[];
 }
 
-/** Answer to a heartbeat. */
+/** BrokerHeartbeat response. */
 export interface BrokerHeartbeatResponse {
-  /** The broker has applied the record of its registration. */
+  /** The broker has applied its own registration record. */
   readonly isCaughtUp: boolean;
   readonly isFenced: boolean;
-  /** The broker leads nothing any more and may stop. */
+  /** The broker no longer leads any partition and may shut down. */
   readonly shouldShutDown: boolean;
 }
 
-/** What a heartbeat depends on besides image and request. */
+/** The inputs of `brokerHeartbeat` other than the image and the request. */
 export interface BrokerHeartbeatContext {
   readonly defaults: ControllerDefaults;
   /** Metadata offset that every active broker has applied. */
   readonly lowestActiveMetadataOffset: number;
-  /** Where this broker's controlled shutdown was written; undefined while that is not complete or not known. */
+  /** Offset at which the broker's controlled shutdown was completely written; undefined if incomplete or unknown. */
   readonly controlledShutdownOffset: Offset | undefined;
-  /** A new life of the broker is taking over: this one must not be unfenced any more. */
+  /** A new incarnation of the broker is registering, so the current one must not be unfenced. */
   readonly isBeingReplaced: boolean;
 }
 
-/** Where a broker stands, as Kafka's controller names it. */
+/** The state of a broker on the controller, as in Kafka's BrokerControlState. */
 export type BrokerControlState = 'FENCED' | 'UNFENCED' | 'CONTROLLED_SHUTDOWN' | 'SHUTDOWN_NOW';
 
 /**
- * Moves a broker along FENCED -> UNFENCED -> CONTROLLED_SHUTDOWN -> SHUTDOWN_NOW. It is unfenced once it wants to and has
- * applied its own registration. Wanting to shut down takes it out of every ISR and moves its leaderships; it may stop
- * when it leads nothing and every active broker has applied that move, so that no client is sent to a closed port. There is
- * no way back for a registration: a heartbeat that was sent before and arrives after must not make it a leader again.
+ * Handles a heartbeat, moving the broker along FENCED -> UNFENCED -> CONTROLLED_SHUTDOWN -> SHUTDOWN_NOW. The broker is
+ * unfenced once it requests that and has applied its own registration. Controlled shutdown removes it from every ISR
+ * and moves its leaderships. It may stop when it leads no partition and every active broker has applied those changes,
+ * so that no client is sent to a closed port. Controlled shutdown is final for a registration: a delayed earlier
+ * heartbeat must not make the broker a leader again.
  */
 export function brokerHeartbeat(
   image: MetadataImage,
@@ -72,7 +73,7 @@ export function brokerHeartbeat(
   return { ...decide(records, { ok: true, value: response }), ...rest };
 }
 
-/** Where the broker stands now, as the image has it. */
+/** The current state of the broker according to the image. */
 function controlState(broker: BrokerRegistration): BrokerControlState {
   if (broker.fenced) return 'FENCED';
   return broker.inControlledShutdown ? 'CONTROLLED_SHUTDOWN' : 'UNFENCED';

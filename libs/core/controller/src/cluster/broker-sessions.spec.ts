@@ -12,7 +12,7 @@ function setUp(brokers = 2) {
 }
 
 describe('broker sessions', () => {
-  it('begin for every unfenced broker when a controller becomes active, whatever it knew before', () => {
+  it('restart for every unfenced broker when a controller becomes active', () => {
     const { scenario, sessions, broker, expired } = setUp();
     sessions.contact(broker(1), 0);
     sessions.restart(scenario.image, 50_000);
@@ -20,7 +20,7 @@ describe('broker sessions', () => {
     expect(expired(50_000 + SESSION_TIMEOUT_MS)).toEqual([1, 2]);
   });
 
-  it('last from the last sign of life', () => {
+  it('expire relative to the last contact', () => {
     const { scenario, sessions, broker, expired } = setUp();
     sessions.restart(scenario.image, 0);
     sessions.contact(broker(2), 5000);
@@ -28,7 +28,7 @@ describe('broker sessions', () => {
     expect(sessions.isAlive(broker(2), SESSION_TIMEOUT_MS)).toBe(true);
   });
 
-  it('belong to one registration: a sign of life of a former one changes nothing', () => {
+  it('belong to one registration: a heartbeat with an older broker epoch is ignored', () => {
     const { scenario, sessions, broker } = setUp();
     const former = broker(1);
     scenario.register(1);
@@ -38,7 +38,7 @@ describe('broker sessions', () => {
     expect(sessions.isAlive(broker(1), 100 + SESSION_TIMEOUT_MS)).toBe(false);
   });
 
-  it('remember which process had the id before, until another controller takes over', () => {
+  it('remember replaced incarnations until a controller failover', () => {
     const { scenario, sessions, broker } = setUp();
     const former = broker(1);
     sessions.contact(former, 0);
@@ -52,7 +52,7 @@ describe('broker sessions', () => {
     expect(sessions.wasReplaced(1, former.incarnationId)).toBe(false);
   });
 
-  it('know of lives that ended unheard: what they asked for may come after their successor', () => {
+  it('remember incarnations that never registered, whose requests may arrive late', () => {
     const { sessions, broker } = setUp();
     const unheard = 'EBESExQVFhcYGRobHB0eHw';
     sessions.contact(broker(1), 0);
@@ -61,13 +61,13 @@ describe('broker sessions', () => {
     expect(sessions.wasReplaced(1, broker(1).incarnationId)).toBe(false);
   });
 
-  it('do not expire for fenced brokers, which have nothing to lose', () => {
+  it('do not expire for fenced brokers', () => {
     const { scenario, expired } = setUp();
     scenario.fence(1);
     expect(expired(1e9)).toEqual([2]);
   });
 
-  it('know how far all active brokers are, and nothing while one has not said so', () => {
+  it('report the lowest metadata offset of the active brokers, and none until all have reported', () => {
     const { scenario, sessions, broker } = setUp();
     sessions.restart(scenario.image, 0);
     sessions.contact(broker(1), 1, 40);

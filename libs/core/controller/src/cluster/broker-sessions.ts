@@ -1,37 +1,37 @@
 import { isActiveBroker, type BrokerRegistration, type MetadataImage } from '@milena/metadata';
 import { NO_OFFSET, type Offset, type Uuid } from '@milena/model';
 
-/** Lives of one broker that are remembered: requests of older ones are not under way any more. */
+/** Incarnations remembered per broker. Requests from older incarnations are assumed to be no longer in flight. */
 const INCARNATIONS_MAX = 8;
 
-/** What the active controller remembers of a broker besides the log. Lost, and begun anew, when another takes over. */
+/** The active controller's in-memory state for a broker. Not replicated; re-created after a controller failover. */
 interface BrokerSession {
   readonly brokerEpoch: Offset;
-  /** Monotonic time of the last sign of life. */
+  /** Monotonic time of the last heartbeat or registration. */
   contactMs: number;
-  /** How far the broker said it had applied the metadata log; NO_OFFSET until it said so to this controller. */
+  /** The metadata offset that the broker reported as applied; NO_OFFSET until it has reported to this controller. */
   metadataOffset: number;
   /** Offset that other brokers must have applied before this one may shut down. */
   controlledShutdownOffset?: Offset;
 }
 
 /**
- * Liveness of brokers on the active controller: a broker is alive while its last sign of life is younger than the session
- * timeout. A plain value holder without a clock; every call brings the time. A session belongs to one registration: a
- * new broker epoch begins a new one.
+ * Tracks broker liveness on the active controller: a broker is alive while its last contact is more recent than the
+ * session timeout. It has no clock; callers pass the time. A session belongs to one registration, so a new broker epoch
+ * starts a new session.
  */
 export class BrokerSessions {
   readonly #sessions = new Map<number, BrokerSession>();
-  /** By broker: the incarnations that were registered, the newest last. */
+  /** The incarnation ids that were registered, by broker id, newest last. */
   readonly #incarnations = new Map<number, readonly Uuid[]>();
 
   /** @param sessionTimeoutMs `broker.session.timeout.ms` */
   constructor(readonly sessionTimeoutMs: number) {}
 
   /**
-   * Begins a session for every broker: a controller that becomes active has heard from nobody, and must neither fence them
-   * all at once nor wait for ever for one that died meanwhile (KAFKA-18138, KAFKA-19130). Fenced ones too: they may be
-   * starting, and nobody else may take their id meanwhile.
+   * Starts a new session for every registered broker. A newly active controller has received no heartbeats, and must
+   * neither fence all brokers at once nor wait forever for one that has died (KAFKA-18138, KAFKA-19130). Fenced brokers
+   * are included: they may be starting up, and no other process may take their id meanwhile.
    */
   restart(image: MetadataImage, nowMs: number): void {
     this.#sessions.clear();
@@ -39,7 +39,7 @@ export class BrokerSessions {
     for (const broker of image.brokers()) this.contact(broker, nowMs);
   }
 
-  /** Notes a sign of life of a registration. */
+  /** Records a heartbeat or other contact from a broker registration. */
   contact(
     { id, epoch, incarnationId }: Pick<BrokerRegistration, 'id' | 'epoch' | 'incarnationId'>,
     nowMs: number,
@@ -55,35 +55,38 @@ export class BrokerSessions {
     this.#sessions.set(id, session);
   }
 
-  /** Notes lives of a broker that had ended when this one began: what they asked for may still be under way. */
+  /** Records the incarnations of a broker that ended before the given one. Their requests may still be in flight. */
   noteFormer({ id, incarnationId }: Pick<BrokerRegistration, 'id' | 'incarnationId'>, former: readonly Uuid[]): void {
     const ended = former.filter((each) => each !== incarnationId);
     for (const each of [...ended, incarnationId]) this.#remember(id, each);
   }
 
-  /** Whether the id of a broker went from this incarnation to another one, as far as this controller has seen. */
+  /** Whether this controller has seen another incarnation of the broker replace the given one. */
   wasReplaced(id: number, incarnationId: Uuid): boolean {
     const incarnations = this.#incarnations.get(id) ?? [];
     return incarnations.includes(incarnationId) && incarnations.at(-1) !== incarnationId;
   }
 
-  /** Whether this registration gave a sign of life within the session timeout. */
+  /** Whether the registration has contacted the controller within the session timeout. */
   isAlive({ id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>, nowMs: number): boolean {
     const session = this.#sessions.get(id);
     return session?.brokerEpoch === epoch && nowMs - session.contactMs < this.sessionTimeoutMs;
   }
 
-  /** Forgets a broker: it was fenced, so nothing stands in the way of its next registration. */
+  /** Ends the session of a broker that was fenced, so that its next registration is accepted immediately. */
   end(brokerId: number): void {
     this.#sessions.delete(brokerId);
   }
 
-  /** Unfenced brokers whose session has lapsed. */
+  /** Unfenced brokers whose session has expired. */
   expired(image: MetadataImage, nowMs: number): readonly BrokerRegistration[] {
     return image.brokers().filter((broker) => !broker.fenced && !this.isAlive(broker, nowMs));
   }
 
-  /** Keeps the offset others must reach before the broker may stop; the first one set for a registration stays. */
+  /**
+   * Records the offset that other brokers must reach before this one may stop. Only the first call per registration
+   * counts.
+   */
   beginControlledShutdown({ id, epoch }: Pick<BrokerRegistration, 'id' | 'epoch'>, offset: Offset): void {
     const session = this.#sessions.get(id);
     if (session?.brokerEpoch === epoch) session.controlledShutdownOffset ??= offset;

@@ -1,7 +1,7 @@
 import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
 import { failure, success, type Offset, type Result } from '@milena/model';
 
-/** The registration a request speaks for; a former life of the broker is refused (KIP-380). */
+/** Returns the sender's registration, or an error if it is not registered or its broker epoch is stale (KIP-380). */
 export function checkBrokerEpoch(
   image: MetadataImage,
   { brokerId, brokerEpoch }: { readonly brokerId: number; readonly brokerEpoch: number },

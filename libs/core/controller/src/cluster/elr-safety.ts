@@ -3,11 +3,12 @@ import type { ControllerDefaults } from '../controller-defaults';
 import { MIN_ISR_KEY } from '../partitions/partition-rules';
 
 /**
- * Makes controller and brokers agree on min.insync.replicas when ELR comes into use: a replica is eligible because the
- * leader's high watermark stands still below the number the controller knows, so no broker may know a smaller one. Values
- * of single brokers go (KIP-966). A controller that demands more than one writes its demand as the cluster's. One that
- * demands a single replica need not, for no broker can demand less; it writes nothing, because brokers may demand more in
- * their files, and from then on ELR takes one for the cluster's demand whatever controllers' files say.
+ * The records that make the controller and the brokers agree on min.insync.replicas when ELR is enabled. A replica is
+ * eligible because the high watermark does not advance while the ISR is smaller than the controller's value, so no
+ * broker may use a smaller value. Per-broker values are removed (KIP-966). If the controller's static value is above 1,
+ * it is written as the cluster-wide default. A value of 1 is not written: no broker can use less, and writing it would
+ * override higher static values of brokers. Without a cluster-wide default, ELR assumes 1, regardless of the
+ * controllers' static configuration.
  */
 export function minIsrRecords(
   image: MetadataImage,

@@ -1,29 +1,31 @@
 import { METADATA_VERSION_FEATURE, type MetadataImage, type SupportedFeature } from '@milena/metadata';
 
-/** From this level of metadata.version on (4.2-IV0) controllers register, and the metadata log carries transactions. */
+/** The metadata.version level (4.2-IV0) that adds controller registrations and metadata transactions. */
 export const CONTROLLER_RECORDS_LEVEL = 28;
 
-/** Whether records that only newer programs know may be written: controllers' registrations and transaction markers. */
+/** Whether metadata.version allows controller registration records and transaction markers. */
 export function hasControllerRecords(image: MetadataImage): boolean {
   return image.featureLevel(METADATA_VERSION_FEATURE) >= CONTROLLER_RECORDS_LEVEL;
 }
 
-/** From this level of metadata.version on (4.2-IV1) the log carries quotas of clients and credentials of users. */
+/** The metadata.version level (4.2-IV1) that adds client quota and SCRAM credential records. */
 const CLIENT_RECORDS_LEVEL = 29;
 
-/** Whether quotas of clients and credentials of users may be written. */
+/** Whether metadata.version allows client quota and SCRAM credential records. */
 export function hasClientRecords(image: MetadataImage): boolean {
   return image.featureLevel(METADATA_VERSION_FEATURE) >= CLIENT_RECORDS_LEVEL;
 }
 
-/** A node whose programs must all know a level before it is raised. */
+/** The feature levels that one node supports. A level can be finalized only if every node supports it. */
 export interface FeatureSupport {
-  /** `broker 1`, `controller 101`. */
+  /** Name of the node in error messages, such as `broker 1` or `controller 101`. */
   readonly node: string;
   readonly features: readonly SupportedFeature[];
 }
 
-/** What every node of the cluster supports: brokers, fenced ones too, the controllers that registered, and this one. */
+/**
+ * The supported features of every node: this controller, registered controllers, and brokers, including fenced ones.
+ */
 export function supportInCluster(
   image: MetadataImage,
   ownFeatures: readonly SupportedFeature[],
@@ -35,7 +37,7 @@ export function supportInCluster(
   ];
 }
 
-/** Why a node cannot take part at the levels that rule; undefined when it can (KIP-778). */
+/** The reason why a node does not support the finalized feature levels; undefined if it does (KIP-778). */
 export function levelsRefusal(image: MetadataImage, support: FeatureSupport): string | undefined {
   for (const [name, level] of image.features()) {
     const why = supportRefusal(support, name, level);
@@ -44,7 +46,7 @@ export function levelsRefusal(image: MetadataImage, support: FeatureSupport): st
   return undefined;
 }
 
-/** Why a node cannot work at this level of a feature; undefined when it can. Level 0 means that the feature is off. */
+/** The reason why a node does not support a feature level; undefined if it does. Level 0 means disabled. */
 export function supportRefusal({ node, features }: FeatureSupport, name: string, level: number): string | undefined {
   const range = features.find((feature) => feature.name === name);
   if (range === undefined) return level === 0 ? undefined : `${node} does not support the feature`;

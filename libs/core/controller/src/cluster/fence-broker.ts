@@ -5,9 +5,9 @@ import { brokerChange } from '../partitions/broker-change';
 import type { SweepStepLimits } from '../partitions/partition-sweep';
 
 /**
- * Fences a broker that no longer gives signs of life and moves its leaderships; nothing when it is fenced, or has
- * registered anew meanwhile. The answer says whether it did. A broker of many partitions is fenced by the first batch;
- * the rest is left unfinished.
+ * Fences a broker whose session has expired and moves its leaderships. Does nothing if the broker is already fenced or
+ * has re-registered; the response reports which happened. If the partition changes do not fit into one batch, the first
+ * batch fences the broker and the rest is returned as `unfinished`.
  */
 export function fenceBroker(
   image: MetadataImage,

@@ -2,8 +2,8 @@ import type { MetadataImage, MetadataRecord } from '@milena/metadata';
 import { KRAFT_VERSION_FEATURE } from './feature-names';
 
 /**
- * The record that makes the metadata show the quorum's kraft.version; none when they do. The truth is the quorum's own
- * control record, which nobody else reads (KIP-853).
+ * The record that copies the quorum's kraft.version into the metadata; empty if they already agree. The source of truth
+ * is the quorum's control record, which only the Raft layer reads (KIP-853).
  */
 export function kraftVersionRecords(image: MetadataImage, featureLevel: number): readonly MetadataRecord[] {
   const name = KRAFT_VERSION_FEATURE;

@@ -17,60 +17,64 @@ export interface RegisterBrokerRequest {
   readonly principal: string;
   readonly clusterId: string;
   readonly brokerId: number;
-  /** Drawn anew by each start of the broker's process. */
+  /** Random id generated at each start of the broker process. */
   readonly incarnationId: Uuid;
   readonly listeners: readonly BrokerListener[];
   readonly features: readonly SupportedFeature[];
   readonly rack?: string;
   readonly logDirectories: readonly Uuid[];
-  /** Broker epoch of the life that ended with a clean shutdown; -1 when there was none. */
+  /** Broker epoch of the previous incarnation if it shut down cleanly; otherwise -1. */
   readonly previousBrokerEpoch: number;
-  /** Lives that were killed without a loss, because the machine stayed up. */
+  /** Earlier incarnations that were killed but lost no writes, because the machine did not reboot. */
   readonly formerIncarnationIds: readonly Uuid[];
-  /** Broker epoch this very process was registered with before; absent at its first registration. */
+  /** Broker epoch of this same process's previous registration; absent on its first registration. */
   readonly brokerEpoch?: number;
 }
 
-/** Answer to a registration. */
+/** BrokerRegistration response. */
 export interface RegisterBrokerResponse {
-  /** Broker epoch: offset of the registration's record. */
+  /** The broker epoch: the offset of the registration record. */
   readonly brokerEpoch: number;
 }
 
-/** What a registration depends on besides image and request. */
+/** The inputs of `registerBroker` other than the image and the request. */
 export interface RegisterBrokerContext {
   readonly clusterId: string;
   readonly defaults: ControllerDefaults;
-  /** Whether a registration has given a sign of life within the session timeout. */
+  /** Whether the registration has contacted the controller within the session timeout. */
   isAlive(broker: BrokerRegistration): boolean;
-  /** Whether the id went from this incarnation to another one, as far as is known: its request is late, or it has a double. */
+  /**
+   * Whether the incarnation is known to have been replaced: its request is then delayed, or from a duplicate process.
+   */
   wasReplaced(brokerId: number, incarnationId: Uuid): boolean;
-  /** What is left of the former life's partitions, as the step before this one said; absent in the first step. */
+  /**
+   * The partitions that the previous incarnation has yet to leave, from the preceding step; absent in the first step.
+   */
   readonly vacating?: PartitionSweep;
   readonly limits?: SweepStepLimits;
 }
 
-/** How far a registration has come. */
+/** The result of one step of a broker registration. */
 export type RegistrationStep =
   | ({ readonly kind: 'registered' } & RegisterBrokerResponse)
-  /** The former life is leaving more partitions than one batch holds: decide again with what is left of them. */
+  /** The previous incarnation's partition changes exceed one batch: call again with the remaining sweep. */
   | { readonly kind: 'vacating'; readonly vacating: PartitionSweep };
 
 /**
- * Registers a broker: its record's offset becomes the broker epoch, and it starts fenced. A new registration ends the
- * former life of the same id: that one's leaderships are moved and it leaves every ISR that has other members. Replicas
- * whose directory is not among the new ones have lost their records and count for nothing until they have caught up. So
- * do, with ELR, all its replicas unless the former life ended in an orderly stop (`previousBrokerEpoch`, KIP-966), or was
- * killed on a machine that stayed up (`formerIncarnationIds`).
+ * Registers a broker. The offset of its record becomes the broker epoch, and it starts fenced.
  *
- * All of that stands in the log not later than the registration: nobody who finds the broker registered could tell any
- * more that it may have lost records. When it is more than one batch holds, the former life is fenced and vacated in
- * steps first.
+ * A new registration ends the previous incarnation: its leaderships are moved and it leaves every ISR that has other
+ * members. Replicas whose log directory is no longer registered have lost their records and are ineligible until they
+ * have caught up. With ELR, this applies to all replicas of the broker, unless the previous incarnation shut down
+ * cleanly (`previousBrokerEpoch`, KIP-966) or was killed without a reboot (`formerIncarnationIds`). These changes are
+ * written no later than the registration, because afterwards the image no longer shows that the broker may have lost
+ * records. If they exceed one batch, the previous incarnation is first fenced and removed from its partitions in
+ * several steps.
  *
- * An id is taken over at once when its holder is not alive, is leaving, or has a log directory in common: the newer of two
- * processes with one directory is right, because directories are locked. A process that was taken over and comes back
- * while the newer one lives, be it leaving, hears DUPLICATE_BROKER_REGISTRATION, as does everybody else; so does a late request of one that
- * is long gone.
+ * A broker id is taken over immediately if its holder is not alive, is in controlled shutdown, or shares a log
+ * directory with the request: directories are locked, so the newer process is the owner. All other requests get
+ * DUPLICATE_BROKER_REGISTRATION. So do a replaced process that returns while its successor is alive (even in controlled
+ * shutdown), and a delayed request from an old incarnation.
  */
 export function registerBroker(
   image: MetadataImage,
@@ -105,7 +109,7 @@ export function registerBroker(
   };
 }
 
-/** Whether the log directories have everything that the former life was to keep. */
+/** Whether the broker's log directories still contain all writes of its previous incarnation. */
 function hasAllOf(
   { previousBrokerEpoch, formerIncarnationIds }: RegisterBrokerRequest,
   { epoch, incarnationId }: BrokerRegistration,
@@ -155,10 +159,11 @@ function malformedIn({
   if (brokerId < 0) return invalid('the id must not be negative');
   if (incarnationId === ZERO_UUID) return invalid('the incarnation id must be set');
   if (listeners.length === 0) return invalid('at least one listener must be given');
-  if (new Set(listeners.map(({ name }) => name)).size < listeners.length) return invalid('a listener name repeats');
+  if (new Set(listeners.map(({ name }) => name)).size < listeners.length)
+    return invalid('listener names must be unique');
   if (logDirectories.length === 0) return invalid('at least one log directory must be given');
   if (logDirectories.includes(ZERO_UUID)) return invalid('a log directory has no id');
-  if (new Set(logDirectories).size < logDirectories.length) return invalid('a log directory id repeats');
+  if (new Set(logDirectories).size < logDirectories.length) return invalid('log directory ids must be unique');
   return undefined;
 }
 
@@ -194,7 +199,7 @@ function heldBy(
   const wasTakenOver =
     (request.brokerEpoch !== undefined && request.brokerEpoch < holder.epoch) ||
     context.wasReplaced(request.brokerId, request.incarnationId);
-  // While the newer process stops it holds the directory still, and its copy is the better one.
+  // A newer process in controlled shutdown still holds the directory, and its data is more recent.
   if (!wasTakenOver && (holder.inControlledShutdown || shares(holder))) return undefined;
   return refuse(
     'DUPLICATE_BROKER_REGISTRATION',

@@ -7,15 +7,15 @@ import { hasControllerRecords } from './feature-levels';
 export interface RegisterControllerRequest {
   readonly clusterId: string;
   readonly controllerId: number;
-  /** Drawn anew by each start of the controller's process. */
+  /** Random id generated at each start of the controller process. */
   readonly incarnationId: Uuid;
   readonly listeners: readonly BrokerListener[];
   readonly features: readonly SupportedFeature[];
 }
 
 /**
- * Makes a controller known, so that levels of features are only raised when it supports them. Nothing is written when the
- * same life registered before, and nothing can be below the level whose programs know the record: UNSUPPORTED_VERSION.
+ * Registers a controller, so that feature levels are raised only if it supports them. Writes nothing if the same
+ * incarnation is already registered. Fails with UNSUPPORTED_VERSION if metadata.version is too low for the record.
  */
 export function registerController(
   image: MetadataImage,
@@ -28,10 +28,7 @@ export function registerController(
     return decide([], failure('INCONSISTENT_CLUSTER_ID', why));
   }
   if (!hasControllerRecords(image)) {
-    return decide(
-      [],
-      failure('UNSUPPORTED_VERSION', 'the level of metadata.version knows no registrations of controllers'),
-    );
+    return decide([], failure('UNSUPPORTED_VERSION', 'metadata.version is too low for controller registration'));
   }
   const known = image.controllers().find(({ id }) => id === controllerId);
   if (known?.incarnationId === incarnationId) return decide([], success(null));

@@ -3,7 +3,7 @@ import { offset } from '@milena/model';
 import { idNamed, Scenario } from '../testing/scenario';
 import { registerLiveBroker } from './register-live-broker';
 
-/** Steps that are smaller than what a broker has. */
+/** Step limits below the broker's partition count. */
 const limits = { recordsMax: 2, partitionsMax: 3 };
 
 const cameBack: RegisterBrokerRecord = {
@@ -19,13 +19,13 @@ const cameBack: RegisterBrokerRecord = {
 };
 
 describe('registerLiveBroker', () => {
-  it('registers a broker with more partitions than a step looks at, once they are settled', () => {
+  it('registers a broker with more partitions than one step examines, once they are updated', () => {
     const scenario = new Scenario();
     scenario.start(1);
     scenario.start(2);
     const assignments = Array.from({ length: 10 }, (_, partition) => ({ partition, brokerIds: [1, 2] }));
     scenario.createTopics([{ name: 't', assignments }]);
-    // It came back before anything was settled for its former life.
+    // The broker restarted before any partition of its previous incarnation was updated.
     scenario.append([{ type: 'UnregisterBrokerRecord', brokerId: 1, brokerEpoch: offset(scenario.epochOf(1)) }]);
     const steps: number[] = [];
     while (scenario.image.broker(1) === undefined && steps.length < 10) {

@@ -5,9 +5,9 @@ import { brokerChange, continueBrokerChange } from '../partitions/broker-change'
 import type { SweepStepLimits } from '../partitions/partition-sweep';
 
 /**
- * Registers a broker of which ZooKeeper says that it is alive, fenced until it has the metadata. First what its former life
- * led gets other leaders, and the in-sync sets that have other members go on without it. Where that is more than one batch
- * holds, only this is decided, and the broker is to be registered when it comes up again.
+ * Registers a broker that ZooKeeper reports as alive. It stays fenced until it has the metadata. First, the leaderships
+ * of its previous incarnation are moved, and it leaves every ISR that has other members. If that exceeds one batch,
+ * only the partition changes are returned, and the caller must try the registration again later.
  */
 export function registerLiveBroker(
   image: MetadataImage,
@@ -19,12 +19,12 @@ export function registerLiveBroker(
   const after = { id: record.brokerId, fenced: true, inControlledShutdown: false, directoryIds: [] };
   const options = limits === undefined ? { defaults } : { defaults, limits };
   let change = brokerChange(image, after, options);
-  // One that is gone leaves its partitions in order, and to look at them takes more than a step when there are many.
+  // A departed broker's partitions usually need no change, but scanning many of them takes several steps.
   while (change.unfinished !== undefined && change.records.length === 0) {
     change = continueBrokerChange(image, change.unfinished.sweep, after, options);
   }
   const { records, unfinished } = change;
   if (unfinished === undefined) return decide([...records, record], undefined);
-  // Nobody of that id is in the image yet: what is left is settled as that of a broker that is gone.
+  // The broker is not in the image yet, so the rest of the sweep treats it as unregistered.
   return { ...decide(records, undefined), unfinished: { sweep: unfinished.sweep } };
 }

@@ -22,7 +22,7 @@ function unregister(scenario: Scenario, brokerId: number, voterIds: readonly num
 }
 
 describe('unregisterBroker', () => {
-  it('does not forget a voter, in whatever role it is known (KAFKA-20865)', () => {
+  it('does not unregister a voter, in either role (KAFKA-20865)', () => {
     const scenario = scene();
     for (const id of [1, 101]) {
       expect(unregister(scenario, id, [1, 101])).toMatchObject({
@@ -32,14 +32,14 @@ describe('unregisterBroker', () => {
     expect(scenario.lastRecords).toEqual([]);
   });
 
-  it('forgets a controller that votes no more, so that nobody asks any longer what it supports', () => {
+  it('unregisters a controller that is no longer a voter, so that its features are no longer checked', () => {
     const scenario = scene();
     expect(unregister(scenario, 101, [1])).toMatchObject({ ok: true });
     expect(scenario.image.controllers().map(({ id }) => id)).toEqual([1]);
     expect(unregister(scenario, 101, [1])).toMatchObject({ error: { code: 'BROKER_ID_NOT_REGISTERED' } });
   });
 
-  it('forgets both roles of a node', () => {
+  it('unregisters both roles of a node', () => {
     const scenario = scene();
     expect(unregister(scenario, 1, [101])).toMatchObject({ ok: true });
     expect(scenario.image.broker(1)).toBeUndefined();

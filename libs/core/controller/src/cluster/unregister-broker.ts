@@ -8,18 +8,18 @@ import { brokerChange } from '../partitions/broker-change';
 export interface UnregisterBrokerRequest {
   readonly principal: string;
   readonly brokerId: number;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to UnregisterBroker. */
+/** UnregisterBroker response. */
 export interface UnregisterBrokerResponse {
   readonly result: Result<null>;
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** What it depends on besides image and request. */
+/** The inputs of `unregisterBroker` other than the image and the request. */
 export interface UnregisterBrokerContext {
   readonly defaults: ControllerDefaults;
   /** Voters of the metadata quorum. */
@@ -27,10 +27,10 @@ export interface UnregisterBrokerContext {
 }
 
 /**
- * Forgets a node that is gone for good, broker or controller: its leaderships move as if it were fenced. Its replicas stay
- * assigned, because only a reassignment can say where they are to be instead. A broker that is alive after all registers
- * again; a controller does when it is started again. A voter is never forgotten: what it supports would not be asked for
- * any more, and it still votes (KAFKA-20865).
+ * Unregisters a broker or controller that has been removed permanently. Its leaderships move as if it were fenced. Its
+ * replicas stay assigned until a reassignment moves them. A broker that is in fact alive registers again; a controller
+ * does so at its next start. A voter cannot be unregistered: it would still vote, but its supported features would no
+ * longer be checked (KAFKA-20865).
  */
 export function unregisterBroker(
   image: MetadataImage,
@@ -59,7 +59,7 @@ export function unregisterBroker(
   return {
     records: [...records, brokerRecord, ...controllerRecords],
     respond,
-    // What is left is settled without the broker's id: from then on the image itself says that it is gone.
+    // The rest of the sweep needs no broker id: the image then shows that the broker is unregistered.
     ...(unfinished === undefined ? {} : { unfinished: { sweep: unfinished.sweep } }),
   };
 }

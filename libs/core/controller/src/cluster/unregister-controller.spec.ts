@@ -9,7 +9,7 @@ function unregister(scenario: Scenario, controllerId: number, voterIds: readonly
   return result.ok ? 'NONE' : result.error.code;
 }
 
-it('forgets a controller that votes no more, and no other', () => {
+it('unregisters a controller only if it is no longer a voter', () => {
   const scenario = new Scenario();
   const registration = { clusterId: CLUSTER_ID, controllerId: 102, incarnationId: idNamed('c102'), listeners: [] };
   scenario.commit(

@@ -6,20 +6,20 @@ import { decide, type Decision } from '../decision';
 export interface UnregisterControllerRequest {
   readonly principal: string;
   readonly controllerId: number;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to UnregisterController. */
+/** UnregisterController response. */
 export interface UnregisterControllerResponse {
   readonly result: Result<null>;
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
 /**
- * Forgets the registration of a controller that is gone for good, so that no level of a feature waits for it. It registers
- * again when it is started again. A voter is never forgotten, as in `unregisterBroker`.
+ * Unregisters a controller that has been removed permanently, so that it no longer blocks feature upgrades. It
+ * registers again at its next start. A voter cannot be unregistered, as in `unregisterBroker`.
  */
 export function unregisterController(
   image: MetadataImage,

@@ -27,11 +27,11 @@ function addController(scenario: Scenario, features: readonly SupportedFeature[]
 
 const OLD = SUPPORTED_FEATURES.map((each) => (each.name === ELR_FEATURE ? { ...each, maxLevel: 0 } : each));
 
-/** A cluster that was begun at the lowest levels. */
+/** A cluster bootstrapped at the lowest feature levels. */
 const atLowestLevels = () => new Scenario({}, { elr: false });
 
 describe('updateFeatures', () => {
-  it('raises a level, and writes nothing to validate or to repeat it', () => {
+  it('raises a level, and writes nothing for a validate-only or repeated request', () => {
     const scenario = atLowestLevels();
     expect(update(scenario, 28, { validateOnly: true })).toMatchObject({ ok: true });
     expect(scenario.lastRecords).toEqual([]);
@@ -43,17 +43,19 @@ describe('updateFeatures', () => {
 
   it.each([
     [30, 'UPGRADE', 'this controller supports levels 27 to 29 only'],
-    [27, 'UPGRADE', 'below the present level 29, and a downgrade was not asked for'],
-    [27, 'SAFE_DOWNGRADE', 'metadata may have been written that older programs cannot read'],
-    [27, 'UNSAFE_DOWNGRADE', 'metadata may have been written that older programs cannot read'],
-  ] as const)('refuses metadata.version %d as %s', (level, upgradeType, why) => {
+    [27, 'UPGRADE', 'the current level is 29, and no downgrade was requested'],
+    [27, 'SAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
+    [27, 'UNSAFE_DOWNGRADE', 'metadata may have been written that older versions cannot read'],
+  ] as const)('rejects metadata.version %d as %s', (level, upgradeType, why) => {
     const outcome = update(new Scenario(), level, { upgradeType });
     expect(outcome).toMatchObject({ error: { code: 'INVALID_UPDATE_VERSION', message: expect.stringContaining(why) } });
   });
 
-  it('goes by the level from which on controllers tell what they support', () => {
+  it('requires upgrading first to the level at which controllers register their features', () => {
     const scenario = atLowestLevels();
-    expect(update(scenario, 29)).toMatchObject({ error: { message: expect.stringContaining('set that first') } });
+    expect(update(scenario, 29)).toMatchObject({
+      error: { message: expect.stringContaining('upgrade to level 28 first') },
+    });
     expect(update(scenario, 28)).toMatchObject({ ok: true });
     expect(update(scenario, 29)).toMatchObject({ ok: true });
   });
@@ -70,7 +72,7 @@ describe('updateFeatures', () => {
     expect(update(scenario, 0, { name, upgradeType: 'UNSAFE_DOWNGRADE' })).toMatchObject({ ok: false });
   });
 
-  it('refuses a level that a controller or a fenced broker does not know', () => {
+  it('rejects a level that a controller or a fenced broker does not support', () => {
     const scenario = atLowestLevels();
     update(scenario, 28);
     scenario.register(1, { features: OLD });
@@ -85,30 +87,30 @@ describe('updateFeatures', () => {
     });
   });
 
-  it('refuses a level while a voter has not told what it supports', () => {
+  it('rejects a level while a voter has not registered its supported features', () => {
     const scenario = atLowestLevels();
     const [name, voterIds] = [ELR_FEATURE, [102]];
     expect(update(scenario, 28, { voterIds })).toMatchObject({ ok: true });
     expect(update(scenario, 1, { name, voterIds })).toMatchObject({
-      error: { message: expect.stringContaining('controller 102 has not told yet what it supports') },
+      error: { message: expect.stringContaining('controller 102 has not registered its supported features') },
     });
     expect(addController(scenario, SUPPORTED_FEATURES)).toMatchObject({ ok: true });
     expect(update(scenario, 1, { name, voterIds })).toMatchObject({ ok: true });
   });
 
-  it('takes no registration of a controller below the level that knows the record', () => {
+  it('rejects a controller registration while metadata.version is too low', () => {
     expect(addController(atLowestLevels(), SUPPORTED_FEATURES)).toMatchObject({
       error: { code: 'UNSUPPORTED_VERSION' },
     });
   });
 
-  it('writes the demand of min.insync.replicas for everybody when ELR comes into use', () => {
+  it('writes a cluster-wide min.insync.replicas when ELR is enabled', () => {
     const scenario = new Scenario({ minInsyncReplicas: 2 }, { elr: false });
     update(scenario, 1, { name: ELR_FEATURE });
     expect(scenario.image.configValue({ type: 'BROKER', name: '' }, 'min.insync.replicas')).toBe('2');
   });
 
-  it('takes from brokers what they demand alone when ELR comes into use', () => {
+  it('removes per-broker min.insync.replicas when ELR is enabled', () => {
     const scenario = new Scenario({ minInsyncReplicas: 2 }, { elr: false });
     const key = 'min.insync.replicas';
     const demand = (resourceName: string, value: string) =>
@@ -120,27 +122,27 @@ describe('updateFeatures', () => {
     expect(scenario.image.configValue({ type: 'BROKER', name: '2' }, 'log.retention.ms')).toBe('5');
   });
 
-  it('takes one for the demand of a cluster that has none in its log, whatever a controller comes to demand', () => {
+  it('assumes min.insync.replicas=1 without a cluster-wide value, regardless of the static configuration', () => {
     const { image, defaults } = new Scenario();
     const demanding = { ...defaults, minInsyncReplicas: 2 };
     expect(minInsyncReplicasOf(image, 't', demanding)).toBe(1);
     expect(minInsyncReplicasOf(new Scenario({}, { elr: false }).image, 't', demanding)).toBe(2);
   });
 
-  it('turns ELR off safely only while everything has somebody in sync', () => {
+  it('allows a safe downgrade of ELR only while no ISR is empty', () => {
     const scenario = new Scenario();
     scenario.start(1);
     scenario.createTopics([{ name: 't' }]);
     scenario.fence(1);
     const off = (upgradeType: FeatureUpgradeType) => update(scenario, 0, { name: ELR_FEATURE, upgradeType });
     expect(off('SAFE_DOWNGRADE')).toMatchObject({
-      error: { message: expect.stringContaining('t-0 has nobody in sync') },
+      error: { message: expect.stringContaining('t-0 has an empty ISR') },
     });
     expect(off('UNSAFE_DOWNGRADE')).toMatchObject({ ok: true });
     expect(scenario.image.featureLevel(ELR_FEATURE)).toBe(0);
   });
 
-  it('raises kraft.version where every broker knows it, and never lowers it', () => {
+  it('raises kraft.version if every broker supports it, and never lowers it', () => {
     const scenario = new Scenario({}, { kraftVersion: 0 });
     const name = 'kraft.version';
     expect(scenario.image.featureLevel(name)).toBe(0);
@@ -152,11 +154,14 @@ describe('updateFeatures', () => {
     expect(update(scenario, 1, { name })).toMatchObject({ ok: true });
     expect(scenario.image.featureLevel(name)).toBe(1);
     expect(update(scenario, 0, { name, upgradeType: 'UNSAFE_DOWNGRADE' })).toMatchObject({
-      error: { code: 'INVALID_UPDATE_VERSION', message: expect.stringContaining('does not go back to static ones') },
+      error: {
+        code: 'INVALID_UPDATE_VERSION',
+        message: expect.stringContaining('cannot be downgraded to a static quorum'),
+      },
     });
   });
 
-  it('shows the level that the quorum has, whatever the metadata said', () => {
+  it('copies the kraft.version of the quorum into the metadata', () => {
     const { image } = new Scenario({}, { kraftVersion: 0 });
     expect(kraftVersionRecords(image, 0)).toEqual([]);
     expect(kraftVersionRecords(image, 1)).toEqual([
@@ -164,7 +169,7 @@ describe('updateFeatures', () => {
     ]);
   });
 
-  it('refuses unknown features, and a feature named twice', () => {
+  it('rejects unknown and duplicate features', () => {
     const scenario = new Scenario();
     expect(update(scenario, 1, { name: 'what.version' })).toMatchObject({
       error: { message: expect.stringContaining('there is no such feature') },

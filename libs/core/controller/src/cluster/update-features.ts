@@ -7,12 +7,12 @@ import { CONTROLLER_RECORDS_LEVEL, hasControllerRecords, supportInCluster, suppo
 import { ACL_FEATURE, ELR_FEATURE, KRAFT_VERSION_FEATURE, ZNODES_FEATURE } from './feature-names';
 
 /**
- * Which way a level may go. A SAFE_DOWNGRADE is refused when something would be lost by it, an UNSAFE_DOWNGRADE is not
- * (KIP-584, KIP-778).
+ * The allowed direction of a feature update. A SAFE_DOWNGRADE is rejected if it would lose metadata; an
+ * UNSAFE_DOWNGRADE is not (KIP-584, KIP-778).
  */
 export type FeatureUpgradeType = 'UPGRADE' | 'SAFE_DOWNGRADE' | 'UNSAFE_DOWNGRADE';
 
-/** A level that is wanted. */
+/** The requested level of one feature. */
 export interface FeatureUpdate {
   readonly name: string;
   /** 0 turns the feature off. */
@@ -20,23 +20,23 @@ export interface FeatureUpdate {
   readonly upgradeType: FeatureUpgradeType;
 }
 
-/** UpdateFeatures: all of them or none (version 2 of the API). */
+/** UpdateFeatures request. The updates are applied atomically, as in version 2 of the API. */
 export interface UpdateFeaturesRequest {
   readonly principal: string;
   readonly updates: readonly FeatureUpdate[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to UpdateFeatures. */
+/** UpdateFeatures response. */
 export interface UpdateFeaturesResponse {
   readonly result: Result<null>;
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** What a change of levels depends on besides image and request. */
+/** The inputs of `updateFeatures` other than the image and the request. */
 export interface UpdateFeaturesContext {
   readonly defaults: ControllerDefaults;
   /** Voters of the metadata quorum. */
@@ -44,11 +44,11 @@ export interface UpdateFeaturesContext {
 }
 
 /**
- * Changes the finalized levels of features. A level is refused unless every broker, every controller and this one support
- * it: nodes write no record of a newer level before, so that a rolling upgrade is undone by rolling back as long as no
- * level was raised (KIP-584, KIP-1022). A voter that has not registered yet may be an older program, so it is waited for;
- * below the level of metadata.version that knows registrations of controllers nobody can tell. Where kraft.version is among
- * them, the quorum itself is raised before its copy in the metadata is.
+ * Changes finalized feature levels. A level is rejected unless every broker and controller supports it. Nodes write no
+ * records of a level before it is finalized, so a rolling upgrade can be rolled back until then (KIP-584, KIP-1022). A
+ * voter that has not registered may run an older version, so it blocks the update; this cannot be checked while
+ * metadata.version is too low for controller registration. For kraft.version, the quorum itself is upgraded before its
+ * copy in the metadata.
  */
 export function updateFeatures(
   image: MetadataImage,
@@ -77,7 +77,7 @@ function recordsOf(
 
 function repeatedIn(updates: readonly FeatureUpdate[]): Failure | undefined {
   const names = new Set(updates.map(({ name }) => name));
-  return names.size < updates.length ? failure('INVALID_REQUEST', 'each feature may be named once').error : undefined;
+  return names.size < updates.length ? failure('INVALID_REQUEST', 'duplicate feature in the request').error : undefined;
 }
 
 function refusalOf(
@@ -90,7 +90,7 @@ function refusalOf(
   const refuse = (why: string): Failure =>
     failure('INVALID_UPDATE_VERSION', `feature ${name} cannot be set to level ${level}: ${why}`).error;
   if (!supportedFeatures.some((feature) => feature.name === name)) return refuse('there is no such feature');
-  if (level < 0) return refuse('a level is not negative');
+  if (level < 0) return refuse('the level must not be negative');
   if (level === image.featureLevel(name)) return undefined;
   const unsupported = supportInCluster(image, supportedFeatures)
     .map((support) => supportRefusal(support, name, level))
@@ -107,32 +107,36 @@ function silentVoter(
   if (!hasControllerRecords(image)) {
     const isTooFar = name === METADATA_VERSION_FEATURE && level > CONTROLLER_RECORDS_LEVEL;
     return isTooFar
-      ? `controllers tell what they support from level ${CONTROLLER_RECORDS_LEVEL} on: set that first`
+      ? `upgrade to level ${CONTROLLER_RECORDS_LEVEL} first, so that controllers register their supported features`
       : undefined;
   }
   if (level === 0) return undefined;
   const registered = new Set(image.controllers().map(({ id }) => id));
   const silent = voterIds.find((id) => !registered.has(id));
-  return silent === undefined ? undefined : `controller ${silent} has not told yet what it supports`;
+  return silent === undefined ? undefined : `controller ${silent} has not registered its supported features yet`;
 }
 
 function directionRefusal(image: MetadataImage, { name, level, upgradeType }: FeatureUpdate): string | undefined {
   const current = image.featureLevel(name);
-  if (level > current) return upgradeType === 'UPGRADE' ? undefined : `that is above the present level ${current}`;
-  if (upgradeType === 'UPGRADE') return `that is below the present level ${current}, and a downgrade was not asked for`;
-  if (name === KRAFT_VERSION_FEATURE) return 'a quorum whose voters are in its log does not go back to static ones';
+  if (level > current)
+    return upgradeType === 'UPGRADE' ? undefined : `a downgrade was requested, but the current level is ${current}`;
+  if (upgradeType === 'UPGRADE') return `the current level is ${current}, and no downgrade was requested`;
+  if (name === KRAFT_VERSION_FEATURE) return 'a dynamic quorum cannot be downgraded to a static quorum';
   if ([METADATA_VERSION_FEATURE, ZNODES_FEATURE, ACL_FEATURE].includes(name))
-    return 'metadata may have been written that older programs cannot read';
+    return 'metadata may have been written that older versions cannot read';
   if (name === ELR_FEATURE && upgradeType === 'SAFE_DOWNGRADE') return withoutIsr(image);
   return undefined;
 }
 
-/** Without ELR nobody can lead a partition whose ISR is empty. */
+/**
+ * The reason why ELR cannot be disabled safely: without ELR, a partition with an empty ISR can never elect a leader.
+ */
 function withoutIsr(image: MetadataImage): string | undefined {
   for (const topic of image.topics()) {
     let index = 0;
     for (const { isr } of topic.partitions()) {
-      if (isr.length === 0) return `partition ${topic.name}-${index} has nobody in sync and would never be led again`;
+      if (isr.length === 0)
+        return `partition ${topic.name}-${index} has an empty ISR and could never elect a leader again`;
       index++;
     }
   }

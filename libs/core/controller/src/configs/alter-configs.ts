@@ -9,10 +9,10 @@ import {
 } from './decide-configs';
 import { configRules } from './config-rules';
 
-/** All that one resource is to carry. */
+/** The complete new configuration of one resource. */
 export interface ConfigReplacement {
   readonly resource: ConfigResource;
-  /** An undefined value is Kafka's null, which is refused. */
+  /** The config entries. An undefined value is Kafka's null, which is rejected. */
   readonly entries: readonly { readonly name: string; readonly value: string | undefined }[];
 }
 
@@ -21,11 +21,11 @@ export interface AlterConfigsRequest {
   readonly principal: string;
   readonly resources: readonly ConfigReplacement[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Decides each resource on its own: it carries what the request says afterwards, and nothing else. */
+/** Handles AlterConfigs: replaces the entire dynamic configuration of each resource. Resources fail independently. */
 export function alterConfigs(
   image: MetadataImage,
   { resources, validateOnly }: AlterConfigsRequest,
@@ -49,8 +49,8 @@ function replacement(
   if (!rules.ok) return rules;
   const after = new Map<string, string>();
   for (const { name, value } of entries) {
-    if (value === undefined) return failure('INVALID_REQUEST', `null is not a value of ${name}`);
-    if (after.has(name)) return failure('INVALID_REQUEST', `${name} is named twice`);
+    if (value === undefined) return failure('INVALID_REQUEST', `the value of ${name} must not be null`);
+    if (after.has(name)) return failure('INVALID_REQUEST', `duplicate config key ${name}`);
     after.set(name, value);
   }
   const checked = rules.value.check(after);

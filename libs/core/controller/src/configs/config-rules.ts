@@ -14,18 +14,19 @@ import { failure, success, unreachable, type Result } from '@milena/model';
 import { isElrEnabled, MIN_ISR_KEY } from '../partitions/partition-rules';
 import { topicNameRefusal } from '../topics/topic-name';
 
-/** What is known of the keys of one resource. */
+/** Validation and defaults for the config keys of one resource. */
 export interface ConfigRules {
-  /** INVALID_CONFIG or INVALID_REQUEST, naming the keys, when these cannot be all the entries of the resource. */
+  /** Validates the resource's complete configuration. Fails with INVALID_CONFIG or INVALID_REQUEST, naming the keys. */
   check(entries: ReadonlyMap<string, string>): Result<void>;
   isList(key: string): boolean;
-  /** What a key that the resource has no value for reads as; undefined when it has none at all. */
+  /** The value that a key inherits if the resource does not set it; undefined if there is none. */
   inherited(key: string): string | undefined;
 }
 
 /**
- * The rules for a resource. INVALID_REQUEST when there can be none of that name; UNKNOWN_TOPIC_OR_PARTITION and
- * BROKER_ID_NOT_REGISTERED when it does not exist. Groups and subscriptions to client metrics need not exist to carry keys.
+ * The config rules for a resource. Fails with INVALID_REQUEST for an invalid name, and with UNKNOWN_TOPIC_OR_PARTITION
+ * or BROKER_ID_NOT_REGISTERED if the resource does not exist. Groups and client metrics subscriptions can be configured
+ * without existing.
  */
 export function configRules(
   image: MetadataImage,
@@ -47,12 +48,12 @@ export function configRules(
   }
 }
 
-const WORDS = { TOPIC: 'topic', GROUP: 'group', CLIENT_METRICS: 'subscription to client metrics' } as const;
+const WORDS = { TOPIC: 'topic', GROUP: 'group', CLIENT_METRICS: 'client metrics subscription' } as const;
 
-/** Kafka sets the lists of these resources as a whole. */
+/** For groups and client metrics, Kafka does not support APPEND and SUBTRACT: lists can only be replaced. */
 const WITHOUT_LISTS = { isList: () => false, inherited: () => undefined } as const;
 
-/** What a topic's entries are is looked at before whether there is a topic, as Kafka does it. */
+/** The config rules for a topic. As in Kafka, the entries are validated before the topic's existence. */
 function topicRules(image: MetadataImage, name: string, server: ServerConfig): Result<ConfigRules> {
   const misnamed = topicNameRefusal(name);
   if (misnamed !== undefined) return { ok: false, error: misnamed };
@@ -72,7 +73,7 @@ function topicRules(image: MetadataImage, name: string, server: ServerConfig): R
 
 function brokerRules(image: MetadataImage, name: string, server: ServerConfig): Result<ConfigRules> {
   if (name !== '' && !/^(0|[1-9]\d{0,9})$/.test(name)) {
-    return failure('INVALID_REQUEST', `'${name}' is not the id of a broker`);
+    return failure('INVALID_REQUEST', `'${name}' is not a valid broker id`);
   }
   if (name !== '' && image.broker(Number(name)) === undefined) {
     return failure('BROKER_ID_NOT_REGISTERED', `there is no broker ${name}`);
@@ -88,8 +89,9 @@ function brokerRules(image: MetadataImage, name: string, server: ServerConfig): 
 }
 
 /**
- * With ELR everybody must know the same value: a broker with a smaller one would commit what the controller takes for
- * uncommitted. So no broker has its own, and the cluster's is not taken away, behind which each has what its file says.
+ * Validates a change of min.insync.replicas while ELR is enabled. All nodes must use the same value: a broker with a
+ * smaller one would commit records that the controller assumes to be uncommitted. So per-broker values are rejected,
+ * and so is removing the cluster-wide default, which would expose each broker's static value.
  */
 function minIsrRefusal(
   image: MetadataImage,
@@ -100,13 +102,19 @@ function minIsrRefusal(
   if (after === before) return undefined;
   if (name === '') {
     if (after !== undefined) return undefined;
-    return failure('INVALID_CONFIG', `${MIN_ISR_KEY} of all brokers may change and not be removed while ELR is in use`);
+    return failure(
+      'INVALID_CONFIG',
+      `the cluster-wide ${MIN_ISR_KEY} can be changed but not removed while ELR is enabled`,
+    );
   }
   if (after === undefined) return undefined;
-  return failure('INVALID_CONFIG', `${MIN_ISR_KEY} is set for topics or for all brokers while ELR is in use`);
+  return failure(
+    'INVALID_CONFIG',
+    `${MIN_ISR_KEY} cannot be set per broker while ELR is enabled; set it per topic or cluster-wide`,
+  );
 }
 
-/** The controller's own configuration under what was set for all brokers. */
+/** The controller's static configuration, overridden by the dynamic cluster-wide defaults. */
 function clusterServer(image: MetadataImage, server: ServerConfig): ServerConfig {
   const cluster = image.config({ type: 'BROKER', name: '' });
   return layeredServerConfig({ server, cluster, broker: new Map() });

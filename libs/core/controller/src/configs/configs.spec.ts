@@ -18,7 +18,7 @@ function setUp() {
 }
 
 describe('altering configurations', () => {
-  it('decides each resource on its own and answers in the order of the request', () => {
+  it('handles resources independently and responds in request order', () => {
     const { scenario, alter } = setUp();
     const { resources, metadataOffset } = alter(
       { resource: topic('nosuch'), changes: [set('retention.ms', '5')] },
@@ -34,7 +34,7 @@ describe('altering configurations', () => {
     expect(scenario.image.configValue(topic('a'), 'retention.ms')).toBe('5');
   });
 
-  it('refuses a resource that is named twice, one without a name, and null as a value', () => {
+  it('rejects a duplicate resource, an empty resource name and a null value', () => {
     const { scenario, alter } = setUp();
     const { resources, metadataOffset } = alter(
       { resource: topic('a'), changes: [set('retention.ms', '5')] },
@@ -50,7 +50,7 @@ describe('altering configurations', () => {
     expect(scenario.replaceConfigs(topic('a'), twice)).toMatchObject({ error: { code: 'INVALID_REQUEST' } });
   });
 
-  it('lets groups and subscriptions to client metrics carry keys of their own kind', () => {
+  it('accepts the config keys of groups and client metrics subscriptions', () => {
     const { scenario, alter } = setUp();
     const group = { type: 'GROUP', name: 'readers' } as const;
     const metrics = { type: 'CLIENT_METRICS', name: 'slow clients' } as const;
@@ -71,7 +71,7 @@ describe('altering configurations', () => {
     expect([...scenario.image.configuredResources()]).toEqual([group]);
   });
 
-  it('looks at the keys before it looks for the topic', () => {
+  it('validates the keys before checking that the topic exists', () => {
     const { scenario } = setUp();
     const refusal = (name: string, value: string) => {
       const altered = scenario.alterConfigs(topic(name), [set('retention.ms', value)]);
@@ -82,14 +82,14 @@ describe('altering configurations', () => {
     expect(refusal('no such', '5')).toBe('INVALID_TOPIC_EXCEPTION');
   });
 
-  it('does not append nothing to a list that has no room for it', () => {
+  it('rejects appending an empty value to a list that does not allow one', () => {
     const { scenario } = setUp();
     const append = (name: string) => scenario.alterConfigs(topic('a'), [{ name, operation: 'APPEND', value: '' }]);
     expect(append('cleanup.policy')).toMatchObject({ error: { code: 'INVALID_CONFIG' } });
     expect(append('leader.replication.throttled.replicas')).toMatchObject({ ok: true });
   });
 
-  it('keeps min.insync.replicas of all brokers while ELR is in use, for brokers may fall back to less', () => {
+  it('rejects removing the cluster-wide min.insync.replicas while ELR is enabled', () => {
     const scenario = new Scenario({ minInsyncReplicas: 2 });
     const cluster = { type: 'BROKER' as const, name: '' };
     const taken = [{ name: 'min.insync.replicas', operation: 'DELETE' as const, value: undefined }];
@@ -99,7 +99,7 @@ describe('altering configurations', () => {
     expect(scenario.image.configValue(cluster, 'min.insync.replicas')).toBe('1');
   });
 
-  it('knows a broker by its number as it is written, and no other spelling of it', () => {
+  it('accepts a broker id only in its canonical spelling', () => {
     const { scenario } = setUp();
     const broker = { type: 'BROKER' as const, name: '01' };
     expect(scenario.alterConfigs(broker, [set('log.retention.ms', '5')])).toMatchObject({
@@ -108,7 +108,7 @@ describe('altering configurations', () => {
     expect(scenario.alterConfigs({ ...broker, name: '1' }, [set('log.retention.ms', '5')])).toMatchObject({ ok: true });
   });
 
-  it('writes nothing when it only validates', () => {
+  it('writes nothing for a validate-only request', () => {
     const { scenario } = setUp();
     expect(scenario.alterConfigs(topic('a'), [set('retention.ms', '5')], true)).toMatchObject({ ok: true });
     expect(scenario.alterConfigs(topic('a'), [set('retention.ms', 'x')], true)).toMatchObject({ ok: false });
@@ -122,7 +122,7 @@ describe('altering configurations', () => {
     expect(scenario.image.topicByName('a')?.partitionCount).toBe(1);
   });
 
-  it('refuses more than one batch can carry', () => {
+  it('rejects more changes than fit into one batch', () => {
     const { scenario, alter } = setUp();
     const changes = Array.from({ length: 10_001 }, (_, index) => set(`k${index}`, '1'));
     expect(alter({ resource: topic('a'), changes }).resources).toMatchObject([
@@ -135,7 +135,7 @@ describe('altering configurations', () => {
 });
 
 describe('adding partitions to several topics', () => {
-  it('decides each on its own, and refuses names given twice and more than one batch can carry', () => {
+  it('handles topics independently, and rejects duplicates and more partitions than fit into one batch', () => {
     const { scenario } = setUp();
     const wanted = (name: string, count: number) => ({ name, count, assignments: undefined });
     const add = (...topics: ReturnType<typeof wanted>[]) =>

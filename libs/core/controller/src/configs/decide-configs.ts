@@ -5,37 +5,37 @@ import type { ControllerDefaults } from '../controller-defaults';
 import type { Decision } from '../decision';
 import { configConsequences } from '../partitions/config-consequences';
 
-/** What decisions about configuration depend on besides image and request. */
+/** The inputs of a config change other than the image and the request. */
 export interface AlterConfigsContext {
   readonly defaults: ControllerDefaults;
-  /** The controller's own configuration: what is inherited where nothing was set. */
+  /** The controller's static configuration, from which unset keys inherit their values. */
   readonly server: ServerConfig;
 }
 
-/** Answer to AlterConfigs and IncrementalAlterConfigs: one outcome per resource, in the order of the request. */
+/** AlterConfigs and IncrementalAlterConfigs response: one outcome per resource, in request order. */
 export interface AlterConfigsResponse {
   readonly resources: readonly { readonly resource: ConfigResource; readonly result: Result<null> }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** Everything a resource is to carry. */
+/** The complete dynamic configuration that a resource should have after the request. */
 export type WantedConfig = ReadonlyMap<string, string>;
 
-/** A resource in a request. */
+/** One resource of a config request. */
 interface ResourceDecision {
   readonly resource: ConfigResource;
-  /** Keys the request names. */
+  /** Number of keys that the request names for the resource. */
   readonly size: number;
   entries(): Result<WantedConfig>;
 }
 
-/** Most keys one request may name: one atomic batch must stay of a size that can be replicated. */
+/** Maximum number of config keys per request. Keeps the atomic batch small enough to replicate. */
 const MAX_CONFIG_CHANGES = 10_000;
 
 /**
- * Writes what differs between what resources carry and what they are to carry, and at once what that means for partitions:
- * see `configConsequences`.
+ * Returns the records that change each resource from its current to its requested configuration, followed by the
+ * resulting partition changes (see `configConsequences`).
  */
 export function decideConfigs(
   image: MetadataImage,
@@ -51,7 +51,7 @@ export function decideConfigs(
   const resources = wanted.map(({ resource, entries }, index) => {
     const after =
       (counts.get(keys[index] ?? '') ?? 0) > 1
-        ? failure('INVALID_REQUEST', 'each resource may be named once')
+        ? failure('INVALID_REQUEST', 'duplicate resource in the request')
         : isExcessive
           ? failure('POLICY_VIOLATION', `more than ${MAX_CONFIG_CHANGES} keys in one request`)
           : entries();

@@ -9,18 +9,18 @@ import {
   type WantedConfig,
 } from './decide-configs';
 
-/** What can be done with one key; the last two to keys whose value is a list. */
+/** An IncrementalAlterConfigs operation. APPEND and SUBTRACT apply only to list-valued keys. */
 export type ConfigOperation = 'SET' | 'DELETE' | 'APPEND' | 'SUBTRACT';
 
 /** A change of one key. */
 export interface ConfigChange {
   readonly name: string;
   readonly operation: ConfigOperation;
-  /** Text to set, or items separated by commas. Undefined is Kafka's null, which only DELETE takes. */
+  /** The value to set, or comma-separated list items. Undefined is Kafka's null, which is valid only for DELETE. */
   readonly value: string | undefined;
 }
 
-/** The changes of one resource, made together. */
+/** The config changes of one resource. They are applied atomically. */
 export interface ConfigChanges {
   readonly resource: ConfigResource;
   readonly changes: readonly ConfigChange[];
@@ -31,11 +31,11 @@ export interface IncrementalAlterConfigsRequest {
   readonly principal: string;
   readonly resources: readonly ConfigChanges[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Decides each resource on its own (KIP-339). */
+/** Handles IncrementalAlterConfigs (KIP-339). Resources succeed or fail independently. */
 export function incrementalAlterConfigs(
   image: MetadataImage,
   { resources, validateOnly }: IncrementalAlterConfigsRequest,
@@ -61,7 +61,7 @@ function changed(
   const seen = new Set<string>();
   for (const change of changes) {
     const refusal = seen.has(change.name)
-      ? failure('INVALID_REQUEST', `${change.name} is changed twice`).error
+      ? failure('INVALID_REQUEST', `duplicate config key ${change.name}`).error
       : applyChange(after, change, rules.value);
     if (refusal !== undefined) return { ok: false, error: refusal };
     seen.add(change.name);
@@ -79,7 +79,7 @@ function applyChange(
     after.delete(name);
     return undefined;
   }
-  if (value === undefined) return failure('INVALID_REQUEST', `null is not a value of ${name}`).error;
+  if (value === undefined) return failure('INVALID_REQUEST', `the value of ${name} must not be null`).error;
   if (operation === 'SET') {
     after.set(name, value);
     return undefined;
@@ -87,7 +87,7 @@ function applyChange(
   if (!rules.isList(name))
     return failure('INVALID_CONFIG', `cannot ${operation} to ${name}, which is not a list`).error;
   const before = items(after.get(name) ?? rules.inherited(name) ?? '');
-  // With what is empty in it, so that whoever appends nothing hears of it.
+  // Keep empty items, so that appending an empty value fails validation.
   const named = new Set(value.split(',').map((item) => item.trim()));
   switch (operation) {
     case 'APPEND':

@@ -16,24 +16,24 @@ function reassign(state: Partial<PartitionState>, partitions: readonly Partition
 }
 
 describe('alterPartitionReassignments', () => {
-  it('takes one target for a partition', () => {
+  it('rejects a second target for the same partition', () => {
     const twice = [[1], [2]].map((target) => ({ partition: 0, target }));
     expect(reassign({}, twice)).toMatchObject({ errors: ['NONE', 'INVALID_REQUEST'], replicas: [1] });
   });
 
-  it('changes nothing when it only validates', () => {
+  it('changes nothing for a validate-only request', () => {
     expect(reassign({}, [{ partition: 0, target: [2] }], true)).toMatchObject({
       errors: ['NONE'],
       replicas: [1, 2, 3],
     });
   });
 
-  it('looks at no more partitions than one batch holds', () => {
+  it('handles no more partitions than fit into one batch', () => {
     const many = Array.from({ length: MAX_CHANGED_PARTITIONS + 1 }, (_, partition) => ({ partition, target: [1] }));
     expect(reassign({}, many).errors.slice(-2)).toEqual(['UNKNOWN_TOPIC_OR_PARTITION', 'POLICY_VIOLATION']);
   });
 
-  it('lists what it adds by id, as Kafka does', () => {
+  it('sorts adding replicas by id, as Kafka does', () => {
     expect(reassign({ replicas: [1], isr: [1] }, [{ partition: 0, target: [3, 2] }]).addingReplicas).toEqual([2, 3]);
   });
 
@@ -42,7 +42,7 @@ describe('alterPartitionReassignments', () => {
     ['alone is eligible', { elr: [3], lastKnownElr: [1] }, 'INVALID_REPLICA_ASSIGNMENT'],
     ['led last, and nobody is eligible', { lastKnownElr: [3] }, 'INVALID_REPLICA_ASSIGNMENT'],
     ['is known to have no more than the others', {}, 'NONE'],
-  ])('judges a cancellation that takes away a replica which %s', (_name, state, error) => {
+  ])('validates a cancellation that removes a replica which %s', (_name, state, error) => {
     const adding = { leader: NO_NODE, isr: [], addingReplicas: [3], ...state };
     expect(reassign(adding, [{ partition: 0, target: undefined }]).errors).toEqual([error]);
   });

@@ -7,13 +7,13 @@ import { partitionChange, type PartitionTarget } from './partition-change';
 import { partitionRules, type PartitionRules } from './partition-rules';
 import { cancelledReassignment, isReassigning, reassignmentTo, targetReplicas } from './reassignment';
 
-/** Most partitions one request may change: their records are one atomic batch. */
+/** Maximum number of partitions changed per request, because their records form one atomic batch. */
 export const MAX_CHANGED_PARTITIONS = 10_000;
 
-/** Where the replicas of one partition are to be. */
+/** The requested reassignment of one partition. */
 export interface PartitionReassignment {
   readonly partition: number;
-  /** The preferred leader first; undefined cancels what is under way. */
+  /** The target replicas, preferred leader first; undefined cancels the reassignment in progress. */
   readonly target: readonly number[] | undefined;
 }
 
@@ -21,30 +21,30 @@ export interface PartitionReassignment {
 export interface AlterPartitionReassignmentsRequest {
   readonly principal: string;
   readonly topics: readonly { readonly name: string; readonly partitions: readonly PartitionReassignment[] }[];
-  /** Whether a target may have more or fewer replicas than the partition (KIP-860). */
+  /** Whether a reassignment may change the replication factor (KIP-860). */
   readonly allowReplicationFactorChange: boolean;
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** What became of one partition. */
+/** The result of a request for one partition. */
 export interface PartitionOutcome {
   readonly partition: number;
   readonly result: Result<null>;
 }
 
-/** Outcomes in the order of the request. */
+/** The per-partition results of a request, in request order. */
 export interface PartitionOutcomes {
   readonly topics: readonly { readonly name: string; readonly partitions: readonly PartitionOutcome[] }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
 /**
- * Starts, replaces and cancels reassignments, each partition on its own. A target that is in sync already is reached at
- * once; every later change of the partition completes the reassignment when it brings the last replica of the target into
- * the ISR. Fenced brokers may be targets: the reassignment waits for them.
+ * Starts, replaces and cancels reassignments; partitions fail independently. A reassignment completes immediately if
+ * all target replicas are in sync, otherwise with the partition change that adds the last of them to the ISR. Target
+ * replicas may be on fenced brokers: the reassignment waits for them.
  */
 export function alterPartitionReassignments(
   image: MetadataImage,
@@ -59,7 +59,7 @@ export function alterPartitionReassignments(
     partitions: partitions.map((wanted): PartitionOutcome => {
       const key = `${name}-${wanted.partition}`;
       const change = decided.has(key)
-        ? failure('INVALID_REQUEST', `partition ${key} is named twice`)
+        ? failure('INVALID_REQUEST', `duplicate partition ${key} in the request`)
         : decided.size >= MAX_CHANGED_PARTITIONS
           ? failure('POLICY_VIOLATION', `more than ${MAX_CHANGED_PARTITIONS} partitions in one request`)
           : changeOf(image, name, wanted, { ...request, rules: rulesOf(name) });
@@ -102,7 +102,7 @@ function changeOf(
 function factorRefusal(before: PartitionState, target: readonly number[]): Failure | undefined {
   const { length } = targetReplicas(before);
   if (target.length === length) return undefined;
-  const why = `the partition has ${length} replica(s), the target ${target.length}`;
+  const why = `the reassignment would change the replication factor from ${length} to ${target.length}`;
   return failure('INVALID_REPLICATION_FACTOR', why).error;
 }
 
@@ -115,11 +115,15 @@ interface Change {
 
 function cancellation(change: Change): Result<PartitionChangeRecord | undefined> {
   const { before } = change;
-  if (!isReassigning(before)) return failure('NO_REASSIGNMENT_IN_PROGRESS', 'nothing is being reassigned');
+  if (!isReassigning(before))
+    return failure('NO_REASSIGNMENT_IN_PROGRESS', 'no reassignment is in progress for the partition');
   return changed(change, { ...cancelledReassignment(before), addingReplicas: [], removingReplicas: [] });
 }
 
-/** The record; refused when everybody who has every record would go and nobody who stays may lead. */
+/**
+ * The partition change record. Fails if it would remove every replica that has all committed records, unless an unclean
+ * election among the remaining replicas is possible.
+ */
 function changed(
   { topicId, partition, before, rules }: Change,
   target: PartitionTarget & { readonly isr: readonly number[]; readonly replicas: readonly number[] },
@@ -129,7 +133,7 @@ function changed(
   if (losesAll && !(rules.uncleanAllowed && target.replicas.some((id) => rules.isActive(id)))) {
     return failure(
       'INVALID_REPLICA_ASSIGNMENT',
-      `only brokers ${complete.join()} have every record; without them an unclean election would be needed`,
+      `only brokers ${complete.join()} have all committed records; removing them would require an unclean leader election`,
     );
   }
   return success(partitionChange({ topicId, partitionId: partition, before, target, rules }));

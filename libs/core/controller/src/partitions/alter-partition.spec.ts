@@ -23,7 +23,7 @@ function proposal(...isr: readonly number[]): AlterPartitionProposal {
 }
 
 describe('alterPartition', () => {
-  it('takes one proposal for a partition: a second one builds on an epoch that is over', () => {
+  it('rejects a second proposal for the same partition, whose partition epoch would be stale', () => {
     const scenario = led();
     const topicId = scenario.image.topicByName('t')!.id;
     const response = scenario.commit(
@@ -52,7 +52,7 @@ describe('alterPartition', () => {
   });
 });
 
-describe('a proposal', () => {
+describe('an ISR proposal', () => {
   function decided(
     state: Partial<PartitionState>,
     wanted: AlterPartitionProposal,
@@ -70,12 +70,12 @@ describe('a proposal', () => {
     return { ...stateNow()!, result: response.ok ? response.value.topics[0]!.partitions[0]!.result : response };
   }
 
-  it('of the same members in another order changes nothing; one of as many others does', () => {
+  it('changes nothing if it only reorders the members, but does if it replaces one', () => {
     expect(decided({ isr: [2, 1] }, proposal(1, 2))).toMatchObject({ isr: [2, 1], partitionEpoch: 0 });
     expect(decided({ isr: [2, 1] }, proposal(1, 3))).toMatchObject({ isr: [1, 3], partitionEpoch: 1 });
   });
 
-  it('of a leader that is still recovering is accepted', () => {
+  it('from a leader that is still recovering is accepted', () => {
     const recovering = { leaderRecoveryState: 'RECOVERING' } as const;
     expect(decided({ isr: [1], ...recovering }, { ...proposal(1), ...recovering }).result.ok).toBe(true);
   });
@@ -83,7 +83,7 @@ describe('a proposal', () => {
   it.each([
     [4, 'broker 4 is not registered'],
     [2, 'broker 2 is shutting down'],
-  ])('of %i is refused for good: %s', (id, message) => {
+  ])('of broker %i is rejected permanently: %s', (id, message) => {
     const after = decided({ replicas: [1, 2, 4], isr: [1] }, proposal(1, id), (scenario) => {
       const broker = { brokerId: 2, brokerEpoch: scenario.image.broker(2)!.epoch };
       scenario.append([{ type: 'BrokerRegistrationChangeRecord', ...broker, inControlledShutdown: true }]);
@@ -95,7 +95,7 @@ describe('a proposal', () => {
     });
   });
 
-  it('shows that a member whose disk was lost has the records on another; it shows nothing of anybody else', () => {
+  it('replaces the offline log directory of an ISR member, and of no other replica', () => {
     const directories = [ZERO_UUID, idNamed('lost2'), idNamed('lost3')];
     expect(decided({ isr: [1], directories }, proposal(1, 2)).directories.map(nameOf)).toEqual(['-', 'disk2', 'lost3']);
   });

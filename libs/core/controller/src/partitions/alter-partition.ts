@@ -25,11 +25,11 @@ export interface IsrMember {
 export interface AlterPartitionProposal {
   readonly partition: number;
   readonly leaderEpoch: number;
-  /** The partition epoch the proposal builds on. */
+  /** The partition epoch on which the proposal is based. */
   readonly partitionEpoch: number;
   readonly newIsr: readonly IsrMember[];
   readonly leaderRecoveryState: LeaderRecoveryState;
-  /** The `min.insync.replicas` that the leader commits by; 0 when it does not say. */
+  /** The `min.insync.replicas` that the leader currently applies; 0 if it does not report one. */
   readonly minInsyncReplicas: number;
 }
 
@@ -41,32 +41,32 @@ export interface AlterPartitionRequest {
   readonly topics: readonly { readonly topicId: Uuid; readonly partitions: readonly AlterPartitionProposal[] }[];
 }
 
-/** What became of one proposal: the partition as it then is, or why not. */
+/** The result of one ISR proposal: the new partition state, or an error. */
 export interface AlterPartitionOutcome {
   readonly partition: number;
   readonly result: Result<AlteredPartition>;
 }
 
-/** What a leader needs to know of its partition. */
+/** The partition state that AlterPartition returns to the leader. */
 export type AlteredPartition = Pick<
   PartitionState,
   'leader' | 'leaderEpoch' | 'isr' | 'leaderRecoveryState' | 'partitionEpoch'
 >;
 
-/** Answer to AlterPartition. */
+/** AlterPartition response. */
 export interface AlterPartitionResponse {
   readonly topics: readonly { readonly topicId: Uuid; readonly partitions: readonly AlterPartitionOutcome[] }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
 /**
- * Decides each proposal on its own, one for a partition, because all build on the same image. The request fails as a whole
- * only when the sender's broker epoch is not current. The order of checks is KRaft's; a leader learns from the error
- * whether it, or this controller, is behind.
+ * Handles AlterPartition. Proposals fail independently, and only one per partition is allowed, because all are checked
+ * against the same image. The entire request fails only if the sender's broker epoch is not current. The checks run in
+ * KRaft's order; the error shows the leader whether it or this controller is behind.
  *
- * A leader that hears INELIGIBLE_REPLICA stops waiting for the member it proposed. A copy of the proposal, sent before and given
- * up, may come when that broker is unfenced again and has missed records: so such a refusal ends the partition epoch.
+ * After INELIGIBLE_REPLICA, a leader stops waiting for the proposed member. A delayed copy of the proposal could arrive
+ * when that broker is unfenced again but has missed records, so this rejection bumps the partition epoch.
  */
 export function alterPartition(
   image: MetadataImage,
@@ -83,7 +83,7 @@ export function alterPartition(
       const { partition } = proposal;
       const name = `${topicId}-${partition}`;
       const refusal = decided.has(name)
-        ? refuse('INVALID_REQUEST', `partition ${name} is named twice`)
+        ? refuse('INVALID_REQUEST', `duplicate partition ${name} in the request`)
         : refusalOf(image, request.brokerId, topicId, proposal);
       decided.add(name);
       if (refusal?.code === 'INELIGIBLE_REPLICA' && mayBecomeEligible(image, proposal)) {
@@ -116,10 +116,13 @@ function refusalOf(
 function epochRefusal(state: PartitionState, sender: number, proposal: AlterPartitionProposal): Failure | undefined {
   const { leaderEpoch, partitionEpoch } = proposal;
   if (leaderEpoch > state.leaderEpoch || partitionEpoch > state.partitionEpoch) {
-    return refuse('NOT_CONTROLLER', 'the proposal builds on a state this controller has not seen');
+    return refuse('NOT_CONTROLLER', 'the request has a newer leader or partition epoch than this controller');
   }
   if (leaderEpoch < state.leaderEpoch) {
-    return refuse('FENCED_LEADER_EPOCH', `leader epoch ${leaderEpoch} is over, it is ${state.leaderEpoch}`);
+    return refuse(
+      'FENCED_LEADER_EPOCH',
+      `leader epoch ${leaderEpoch} is stale; the current epoch is ${state.leaderEpoch}`,
+    );
   }
   if (sender !== state.leader) return refuse('INVALID_REQUEST', `broker ${sender} is not the leader`);
   if (partitionEpoch < state.partitionEpoch) {
@@ -134,15 +137,18 @@ function isrRefusal(
 ): Failure | undefined {
   const ids = newIsr.map(({ brokerId }) => brokerId);
   if (new Set(ids).size < ids.length || !ids.every((id) => state.replicas.includes(id))) {
-    return refuse('INVALID_REQUEST', `ISR [${ids.join()}] is not a set of the replicas [${state.replicas.join()}]`);
+    return refuse(
+      'INVALID_REQUEST',
+      `ISR [${ids.join()}] has duplicates or is not a subset of the replicas [${state.replicas.join()}]`,
+    );
   }
   if (!ids.includes(state.leader)) {
     return refuse('INVALID_REQUEST', `ISR [${ids.join()}] does not contain the leader ${state.leader}`);
   }
   if (leaderRecoveryState === 'RECOVERING') {
-    if (ids.length > 1) return refuse('INVALID_REQUEST', 'a leader that is recovering must be alone in the ISR');
+    if (ids.length > 1) return refuse('INVALID_REQUEST', 'a recovering leader must be the only member of the ISR');
     if (state.leaderRecoveryState === 'RECOVERED') {
-      return refuse('INVALID_REQUEST', 'a leader that has recovered cannot be recovering again');
+      return refuse('INVALID_REQUEST', 'the leader recovery state cannot change from RECOVERED to RECOVERING');
     }
   }
   return undefined;
@@ -155,13 +161,13 @@ function memberRefusal(image: MetadataImage, { newIsr }: AlterPartitionProposal)
     if (broker === undefined) return ineligible('is not registered');
     if (!isActiveBroker(broker)) return ineligible(broker.fenced ? 'is fenced' : 'is shutting down');
     if (brokerEpoch !== -1 && brokerEpoch !== broker.epoch) {
-      return ineligible(`was seen with epoch ${brokerEpoch} and now has ${broker.epoch}`);
+      return ineligible(`was proposed with broker epoch ${brokerEpoch}, but its current epoch is ${broker.epoch}`);
     }
   }
   return undefined;
 }
 
-/** Whether the same proposal could be accepted later: nobody in it is named by a life that is over. */
+/** Whether the same proposal could be accepted later, because it contains no stale broker epoch. */
 function mayBecomeEligible(image: MetadataImage, { newIsr }: AlterPartitionProposal): boolean {
   return newIsr.every(
     ({ brokerId, brokerEpoch }) => brokerEpoch === -1 || brokerEpoch === image.broker(brokerId)?.epoch,
@@ -169,8 +175,9 @@ function mayBecomeEligible(image: MetadataImage, { newIsr }: AlterPartitionPropo
 }
 
 /**
- * The rules for a proposal. A leader that has not heard yet that min.insync.replicas was raised goes on committing by the
- * former value: whoever it drops from the ISR may lack what it acknowledges then, so the smaller of the two counts.
+ * The partition rules for a proposal. A leader that has not yet applied an increase of min.insync.replicas still
+ * commits with the old value, and a replica that it drops from the ISR may miss those records. So the smaller of the
+ * leader's and the controller's values is used.
  */
 function rulesFor(
   image: MetadataImage,
@@ -183,8 +190,8 @@ function rulesFor(
 }
 
 /**
- * The partition after an accepted proposal; its record, if anything changes, goes to `records`. NEW_LEADER_ELECTED when the
- * new ISR completes a reassignment that takes the sender away: it must fetch metadata first.
+ * Returns the partition state after an accepted proposal, and adds its record, if any, to `records`. Fails with
+ * NEW_LEADER_ELECTED if the new ISR completes a reassignment that removes the sender, which must then fetch metadata.
  */
 function accept(
   image: MetadataImage,
@@ -208,11 +215,14 @@ function accept(
   });
   if (record !== undefined) records.push(record);
   const { leader, leaderEpoch, isr, leaderRecoveryState, partitionEpoch } = partitionAfter(before, record);
-  if (leader !== before.leader) return failure('NEW_LEADER_ELECTED', `broker ${leader} leads once the ISR has changed`);
+  if (leader !== before.leader)
+    return failure('NEW_LEADER_ELECTED', `the ISR change made broker ${leader} the new leader`);
   return success({ leader, leaderEpoch, isr, leaderRecoveryState, partitionEpoch });
 }
 
-/** A member that is in sync has its records in a directory it has now, whatever was known before. */
+/**
+ * Replacements for offline directories of ISR members: an in-sync replica must be in one of its broker's current ones.
+ */
 function currentDirectories(
   image: MetadataImage,
   before: PartitionState,

@@ -2,7 +2,7 @@ import { clusterWith } from '../testing/partition-fixture';
 import { ASKED, idNamed, nameOf } from '../testing/scenario';
 import { assignDirectories } from './assign-directories';
 
-it('notes the first place that is named of a replica, and none for a broker that has no replica', () => {
+it('records the first directory given for a replica, and ignores partitions that the broker does not host', () => {
   const { scenario, topicId, stateNow } = clusterWith([{}, { replicas: [2], isr: [2], leader: 2 }]);
   scenario.start(1, { dir: 'disk1,a,b', clean: true });
   const place = (partition: number, name: string) => ({ topicId, partition, directoryId: idNamed(name) });

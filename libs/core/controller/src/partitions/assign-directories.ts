@@ -6,25 +6,26 @@ import { decide, type Decision } from '../decision';
 import { partitionRules, type PartitionRules } from './partition-rules';
 import { settlePartition } from './settle-partition';
 
-/** Where one replica is. */
+/** The log directory of one replica. */
 export interface DirectoryAssignment {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly directoryId: Uuid;
 }
 
-/** AssignReplicasToDirs (KIP-858): a broker says in which of its log directories replicas are. */
+/** AssignReplicasToDirs (KIP-858): a broker reports which log directory holds each of its replicas. */
 export interface AssignDirectoriesRequest {
   readonly principal: string;
   readonly brokerId: number;
   readonly brokerEpoch: number;
-  /** One for a partition; later ones of the same partition are left out. */
+  /** At most one per partition; later entries for the same partition are ignored. */
   readonly assignments: readonly DirectoryAssignment[];
 }
 
 /**
- * Notes where replicas are. One that turns out to be in a directory that the broker has lost is lost with it. What concerns
- * no replica of the broker any more is left out: partitions are deleted and moved while the request is on its way.
+ * Records the log directories of a broker's replicas. A replica in an offline directory is treated as lost. Entries
+ * that are no longer replicas of the broker are ignored: partitions may be deleted or moved while the request is in
+ * flight.
  */
 export function assignDirectories(
   image: MetadataImage,
@@ -63,8 +64,8 @@ function assigned(
 }
 
 /**
- * Whether the disk that is gone is the last one known to have what was acknowledged: the replica that was begun anew in another
- * directory must not lead in its place.
+ * Whether the broker is in the ISR, ELR or last known ELR. Its offline disk may then hold the last copy of acknowledged
+ * records, and an empty replica re-created in another directory must not become leader in its place.
  */
 function hasTheRecords({ isr, elr, lastKnownElr }: PartitionState, brokerId: number): boolean {
   return [isr, elr, lastKnownElr].some((members) => members.includes(brokerId));

@@ -4,30 +4,30 @@ import type { UnfinishedSweep } from '../decision';
 import { sweepBroker, type PartitionSweep, type SweepStepLimits } from './partition-sweep';
 import { partitionRules, type BrokerAfter } from './partition-rules';
 
-/** How the partitions of a broker follow a change of its standing. */
+/** Options for updating a broker's partitions after the broker's state has changed. */
 export interface BrokerChangeOptions {
   readonly defaults: ControllerDefaults;
-  /** Whether the broker may have lost records it had: an unclean stop. */
+  /** Whether the broker may have lost records in an unclean shutdown. */
   readonly isLossy?: boolean;
   readonly limits?: SweepStepLimits;
 }
 
-/** Records for the partitions of a broker, and the sweep that has those that did not fit. */
+/** The partition change records for a broker, and the sweep over the partitions that did not fit into the batch. */
 export interface BrokerChange {
   readonly records: readonly MetadataRecord[];
   readonly unfinished?: UnfinishedSweep;
 }
 
 /**
- * Records for the partitions of a broker whose standing changes, as `settlePartition` decides them; at most one batch of
- * them, those of partitions it leads first. The batch also carries the change of the broker itself, so that the rest can
- * be found again by whoever is the active controller then.
+ * Returns at most one batch of partition changes (see `settlePartition`) for a broker whose state changes, starting
+ * with the partitions that it leads. The caller puts the broker's own change into the same batch, so that any later
+ * active controller can derive the remaining changes.
  */
 export function brokerChange(image: MetadataImage, after: BrokerAfter, options: BrokerChangeOptions): BrokerChange {
   return continueBrokerChange(image, sweepBroker(image, after.id), after, options);
 }
 
-/** The next records of a sweep, with the broker as it is to be. */
+/** Returns the next batch of a broker's sweep, given the broker's new state. */
 export function continueBrokerChange(
   image: MetadataImage,
   sweep: PartitionSweep,

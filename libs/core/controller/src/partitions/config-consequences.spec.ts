@@ -9,7 +9,7 @@ function set(resourceName: string, name: string, value: string): ConfigRecord {
   return { type: 'ConfigRecord', resourceType: resourceName === 't' ? 'TOPIC' : 'BROKER', resourceName, name, value };
 }
 
-describe('eligible leader replicas are forgotten', () => {
+describe('eligible leader replicas are cleared', () => {
   it.each([
     [
       'of a topic whose minimum changes among other things',
@@ -28,7 +28,7 @@ describe('eligible leader replicas are forgotten', () => {
     expect(configConsequences(image, changes, defaults)).toEqual({ records });
   });
 
-  it('by no record where nodes may not know it', () => {
+  it('by no record while ELR is disabled', () => {
     const { image, defaults } = clusterWith([{}], new Scenario({}, { elr: false })).scenario;
     expect(configConsequences(image, [set('t', MIN_ISR_KEY, '2')], defaults)).toEqual({ records: [] });
   });
@@ -48,7 +48,7 @@ it.each([
 it.each([
   ['1', true],
   ['2', false],
-])('flush.messages=%s says that records are synced first: %s', (value, syncsFirst) => {
+])('flush.messages=%s means fsync before acknowledging: %s', (value, syncsFirst) => {
   const { scenario } = clusterWith([{}]);
   scenario.append([set('t', 'flush.messages', value)]);
   expect(partitionRules(scenario.image, scenario.defaults)('t').syncsFirst).toBe(syncsFirst);

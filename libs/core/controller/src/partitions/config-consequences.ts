@@ -13,9 +13,9 @@ import {
 import { PartitionSweep, type SweptPartition } from './partition-sweep';
 
 /**
- * What changes of the configuration mean for partitions at once. A topic whose min.insync.replicas changes forgets its
- * eligible leader replicas, because they are eligible under the former value only (KIP-966). Where unclean election is
- * allowed now, partitions without a leader get one.
+ * The partition changes that config changes cause immediately. Changing min.insync.replicas clears the ELR of the
+ * affected topics, because eligibility holds only for the old value (KIP-966). Enabling unclean leader election
+ * triggers elections for offline partitions.
  */
 export function configConsequences(
   image: MetadataImage,

@@ -3,26 +3,27 @@ import { NO_NODE, type Uuid } from '@milena/model';
 import type { PartitionRules } from './partition-rules';
 
 /**
- * How a leader is chosen. ONLINE: the leader stays while it can; uncleanly only where the topic allows it. PREFERRED: the
- * first replica is tried before the present leader, and nobody uncleanly. UNCLEAN: as ONLINE, allowed whatever the topic
- * says, because an operator demands it (KIP-460).
+ * How a leader is chosen.
+ * - ONLINE: keep the current leader if possible; elect uncleanly only if the topic allows it.
+ * - PREFERRED: try the first replica before the current leader; never elect uncleanly.
+ * - UNCLEAN: like ONLINE, but elect uncleanly regardless of the topic's configuration (KIP-460).
  */
 export type ElectionKind = 'ONLINE' | 'PREFERRED' | 'UNCLEAN';
 
-/** Who leads, NO_NODE for nobody. */
+/** The result of a leader election. `leader` is NO_NODE if no replica was elected. */
 export interface Elected {
   readonly leader: number;
-  /** The leader may lack records that were acknowledged. */
+  /** The leader may be missing acknowledged records. */
   readonly unclean: boolean;
 }
 
-/** What an election sees. */
+/** The inputs of a partition leader election. */
 export interface ElectionInput {
   readonly kind: ElectionKind;
   readonly before: PartitionState;
-  /** The replicas once the change has taken effect, like the others below. */
+  /** The replicas after the change. `directories`, `isr` and `elr` also describe the state after the change. */
   readonly replicas: readonly number[];
-  /** Parallel to `replicas`. */
+  /** The log directory of each replica, in the order of `replicas`. */
   readonly directories: readonly Uuid[];
   readonly isr: readonly number[];
   readonly elr: readonly number[];
@@ -34,15 +35,15 @@ export interface ElectionInput {
 const NO_LEADER: Elected = { leader: NO_NODE, unclean: false };
 
 /**
- * Elects a leader by KRaft's rules. A replica can be elected when it is in the ISR, or in the ELR while the ISR is empty,
- * its broker is active, and the broker has the directory the replica was put in: the same broker with another disk has
- * none of the records. The present leader stays while that holds for it, else the first replica in order of assignment
- * follows.
+ * Elects a partition leader by KRaft's rules. A replica is electable if it is in the ISR (or in the ELR while the ISR
+ * is empty), its broker is active, and its log directory is online: the same broker with a new disk has none of the
+ * records. The current leader is kept while it is electable; otherwise the first electable replica in assignment order
+ * is chosen.
  *
- * Every other election is unclean. The only replica of a partition is elected even after an unclean shutdown, because no
- * other broker can have more records. Unlike in Kafka, the last known leader of a replicated partition is not: it may have
- * lost records that another replica still has. Where there is a choice and the ELR is in use, an ONLINE election leaves the
- * partition offline until the logs are compared (`recoverLeader`).
+ * Any other election is unclean. The only replica of a partition is elected even after an unclean shutdown, because no
+ * other broker can have more records. Unlike in Kafka, the last known leader of a replicated partition is not: it may
+ * have lost records that another replica still has. If ELR is enabled and several replicas are active, an ONLINE
+ * election leaves the partition offline until their logs are compared (`recoverLeader`).
  */
 export function electLeader(input: ElectionInput): Elected {
   const { kind, before, replicas, directories, isr, elr, rules, uncleanLeader } = input;

@@ -10,7 +10,7 @@ const everywhere = (brokerIds: readonly number[], count: number) =>
 
 const STALE = Array.from({ length: 10 }, (_, at) => `stale${at}`);
 
-/** Broker 1 is dead; it alone had what `lost` holds. Broker 2 has a stale copy of the other topics. */
+/** Broker 1 is down and had the only replicas of `lost`. Broker 2 has stale replicas of the other topics. */
 function setUp(): Scenario {
   const scenario = new Scenario({}, { elr: false });
   scenario.start(1);
@@ -26,8 +26,8 @@ function setUp(): Scenario {
 
 const leaderOf = ({ image }: Scenario, topic: string) => image.topicByName(topic)?.partition(0)?.leader;
 
-describe('an election that was asked for', () => {
-  it('of all partitions reaches those behind any number of others that nobody can lead', () => {
+describe('a requested election', () => {
+  it('for all partitions is not limited by partitions that have no electable replica', () => {
     const scenario = setUp();
     expect(STALE.map((topic) => leaderOf(scenario, topic))).toEqual(STALE.map(() => NO_NODE));
     const request = { principal: 'User:alice', electionType: 'UNCLEAN', topics: undefined } as const;
@@ -36,7 +36,7 @@ describe('an election that was asked for', () => {
     expect(leaderOf(scenario, 'lost')).toBe(NO_NODE);
   });
 
-  it('that is unclean takes the longest log of the active replicas', () => {
+  it('of type UNCLEAN chooses the longest log among the active replicas', () => {
     const scenario = new Scenario();
     for (const id of [1, 2, 3, 4]) scenario.start(id);
     scenario.createTopics([{ name: 't', assignments: everywhere([1, 2, 3, 4], 1) }]);
@@ -48,7 +48,7 @@ describe('an election that was asked for', () => {
     expect(leaderOf(scenario, 't')).toBe(2);
   });
 
-  it('follows at once when a topic allows unclean ones, however that is spelt', () => {
+  it('is not needed once a topic enables unclean election, however the value is spelled', () => {
     const scenario = setUp();
     const allow = { name: 'unclean.leader.election.enable', operation: 'SET', value: ' TRUE' } as const;
     expect(scenario.alterConfigs({ type: 'TOPIC', name: 'stale0' }, [allow])).toMatchObject({ ok: true });
@@ -56,7 +56,7 @@ describe('an election that was asked for', () => {
   });
 });
 
-describe('elections for partitions that their second replica leads', () => {
+describe('elections for partitions led by their second replica', () => {
   function elected(length: number, asked: Partial<ElectLeadersRequest>) {
     const { scenario } = clusterWith(Array.from({ length }, () => ({ leader: 2 })));
     const request = { ...ASKED, electionType: 'PREFERRED', topics: undefined, ...asked } as const;
@@ -67,27 +67,27 @@ describe('elections for partitions that their second replica leads', () => {
     return { held: records.length, errors };
   }
 
-  it('are held once for one that is named twice', () => {
+  it('run once for a duplicate partition', () => {
     const topics = [{ name: 't', partitions: [0, 0] }];
     expect(elected(1, { topics })).toEqual({ held: 1, errors: [['NONE', 'INVALID_REQUEST']] });
   });
 
-  it('are not held when they are only validated', () => {
+  it('do not run for a validate-only request', () => {
     expect(elected(1, { validateOnly: true })).toEqual({ held: 0, errors: [['NONE']] });
   });
 
-  it('fail where no replica can lead, the present leader included', () => {
+  it('fail if no replica can lead, including the current leader', () => {
     const { scenario } = clusterWith([{ replicas: [4, 5], isr: [5], leader: 5 }]);
     const request = { ...ASKED, electionType: 'PREFERRED', topics: undefined } as const;
     const { topics } = scenario.commit(electLeaders(scenario.image, request, scenario));
     expect(topics[0]?.partitions).toMatchObject([{ result: { error: { code: 'PREFERRED_LEADER_NOT_AVAILABLE' } } }]);
   });
 
-  it('need not be unclean, and a topic that needs none is not answered for', () => {
+  it('of type UNCLEAN are not needed, and the response omits the topic', () => {
     expect(elected(1, { electionType: 'UNCLEAN' })).toEqual({ held: 0, errors: [] });
   });
 
-  it('are no more than one batch holds', () => {
+  it('are limited to one batch', () => {
     const { held, errors } = elected(MAX_CHANGED_PARTITIONS + 1, {});
     expect([held, errors[0]?.at(-1)]).toEqual([MAX_CHANGED_PARTITIONS, 'POLICY_VIOLATION']);
   });

@@ -15,14 +15,14 @@ export type ElectionType = Exclude<ElectionKind, 'ONLINE'>;
 export interface ElectLeadersRequest {
   readonly principal: string;
   readonly electionType: ElectionType;
-  /** Undefined for all partitions that need such an election. */
+  /** The partitions to elect leaders for; undefined means all partitions that need an election of this type. */
   readonly topics: readonly { readonly name: string; readonly partitions: readonly number[] }[] | undefined;
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** What `electLeaders` needs besides the metadata. */
+/** The inputs of `electLeaders` other than the image and the request. */
 export interface ElectLeadersContext {
   readonly defaults: ControllerDefaults;
   /** The logs that the replicas of an offline partition reported. Without any, the first active replica is elected. */
@@ -30,8 +30,8 @@ export interface ElectLeadersContext {
 }
 
 /**
- * Holds elections because somebody asks for them, each partition on its own. Of all partitions only those are answered
- * for that needed an election, as Kafka does.
+ * Handles ElectLeaders; partitions fail independently. As in Kafka, the response to a request for all partitions lists
+ * only those that needed an election.
  */
 export function electLeaders(
   image: MetadataImage,
@@ -48,12 +48,13 @@ export function electLeaders(
     if (topic === undefined || before === undefined) {
       return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no partition ${key}`);
     }
-    if (seen.has(key)) return failure('INVALID_REQUEST', `partition ${key} is named twice`);
-    if (!isNeeded(before, electionType)) return failure('ELECTION_NOT_NEEDED', `partition ${key} has that leader`);
+    if (seen.has(key)) return failure('INVALID_REQUEST', `duplicate partition ${key} in the request`);
+    if (!isNeeded(before, electionType))
+      return failure('ELECTION_NOT_NEEDED', `leader election is not needed for partition ${key}`);
     if (held >= MAX_CHANGED_PARTITIONS) {
       return failure('POLICY_VIOLATION', `more than ${MAX_CHANGED_PARTITIONS} elections in one request`);
     }
-    // Of all partitions each comes once, and there may be millions.
+    // A request for all partitions has no duplicates, and there may be millions, so do not track them.
     if (asked !== undefined) seen.add(key);
     const rules = rulesOf(name);
     const logs = (logsOf?.({ topic: name, partition }) ?? []).filter(({ brokerId }) => rules.isActive(brokerId));
@@ -66,7 +67,7 @@ export function electLeaders(
       uncleanLeader: mostCompleteLog(logs, before.lastKnownElr)?.brokerId,
     });
     if (record?.leader === undefined || record.leader === NO_NODE) return unavailable(electionType, before);
-    // Those that nobody can lead leave room for others.
+    // Only successful elections count towards the limit.
     held += 1;
     if (!validateOnly) records.push(record);
     return success(null);

@@ -36,7 +36,7 @@ it.each([
     ],
     1,
   ],
-])('certainly prefers %s', (_name, logs, brokerId) => {
+])('is certain about %s', (_name, logs, brokerId) => {
   expect(chosen(...logs)).toEqual({ brokerId, isCertain: true });
 });
 
@@ -55,7 +55,7 @@ it.each([
   ['the last known ELR over an equal log before it', [[0], [0]], [2], 2],
   ['the longer of two logs of the last known ELR', [[0], [0, 0]], [1, 2], 2],
   ['the longest log without a last known ELR', [[0], [0, 0, 0], [0, 0]], [], 2],
-])('certainly prefers %s', (_name, logs, lastKnownElr, brokerId) => {
+])('is certain about %s', (_name, logs, lastKnownElr, brokerId) => {
   const reports = logs.map((epochs, index) => reportOf(index + 1, epochs));
   expect(mostCompleteLog(reports, lastKnownElr)).toEqual({ brokerId, isCertain: true });
 });

@@ -28,11 +28,11 @@ function settled(changes: Partial<PartitionState>, rules: Partial<PartitionRules
 }
 
 describe('the last known leader', () => {
-  it('does not lead while somebody who has every record may come back', () => {
+  it('is not elected while a replica with all committed records may return', () => {
     expect(changed({ ...LEADERLESS, elr: [2], lastKnownElr: [1] }, { isActive: only(1) }).leader).toBe(NO_NODE);
   });
 
-  it('counts for nothing once ELR is switched off', () => {
+  it('is ignored once ELR is disabled', () => {
     const after = changed({ ...LEADERLESS, lastKnownElr: [1] }, { elrEnabled: false });
     expect(after).toMatchObject({ leader: NO_NODE, lastKnownElr: [] });
   });
@@ -46,7 +46,7 @@ describe('the last known leader', () => {
     expect(settled(state, { isActive: only() }).lastKnownElr).toEqual(known);
   });
 
-  it('is not noted while somebody is in sync', () => {
+  it('is not recorded while the ISR is not empty', () => {
     expect(changed({}, { isActive: only() })).toMatchObject({ leader: NO_NODE, lastKnownElr: [] });
   });
 });
@@ -56,7 +56,7 @@ describe('an election', () => {
     expect(changed(LEADERLESS, { uncleanAllowed: true }, { election: 'PREFERRED' }).leader).toBe(NO_NODE);
   });
 
-  it('of one who commits alone ends the eligibility of the others', () => {
+  it('clears the ELR if the new leader alone meets min.insync.replicas', () => {
     expect(changed({ ...LEADERLESS, elr: [2, 3] }, { minInsyncReplicas: 1 })).toMatchObject({ isr: [2], elr: [] });
   });
 
@@ -68,35 +68,35 @@ describe('an election', () => {
     expect(changed(LEADERLESS, rules, more).leader).toBe(leader);
   });
 
-  it('of the only replica after an unclean shutdown needs the ELR', () => {
+  it('of the only replica after an unclean shutdown requires ELR to be enabled', () => {
     const single = { ...LEADERLESS, replicas: [1], directories: ['d1'] };
     expect([true, false].map((elrEnabled) => changed(single, { elrEnabled }).leader)).toEqual([1, NO_NODE]);
   });
 
-  it('that is unclean leaves the leader in its directory', () => {
+  it('that is unclean keeps the log directory of the leader', () => {
     const after = changed(LEADERLESS, { uncleanAllowed: true, isActive: only(1) });
     expect(after).toMatchObject({ leader: 1, directories: ['d1', 'd2', 'd3'] });
   });
 });
 
 describe('directories', () => {
-  it('stay with their replicas when those are moved; a new one gets the default', () => {
+  it('follow their replicas in a reassignment; a new replica gets the default', () => {
     const target = { replicas: [4, 2, 1], isr: [1, 2] };
     expect(changed({}, {}, { target }).directories).toEqual(['default', 'd2', 'd1']);
   });
 
-  it('of a broker that was unregistered are not known to be lost: it stays eligible', () => {
+  it('of an unregistered broker do not count as lost, so it stays eligible', () => {
     const rules = { isRegistered: only(1), isActive: only(1), hasDirectory: only(1) };
     expect(settled({ isr: [1, 2] }, rules)).toMatchObject({ isr: [1], elr: [2] });
   });
 
-  it('that are lost take their replica out of an in-sync set of which nobody is active, without ELR too', () => {
+  it('that are lost remove their replica from an ISR without active members, even without ELR', () => {
     const rules = { elrEnabled: false, isActive: only(), hasDirectory: only(2) };
     expect(settled({ isr: [1, 2] }, rules)).toMatchObject({ leader: NO_NODE, isr: [2] });
   });
 });
 
-it('one of several eligible replicas that may have lost records is eligible no more, while the leader leads on', () => {
+it('an ELR member that may have lost records leaves the ELR while the leader stays', () => {
   const state = stateWith({ isr: [1], elr: [2, 3] });
   expect(settlePartition({ ...PLACE, state }, rulesWith({ minInsyncReplicas: 3 }), 2)?.elr).toEqual([3]);
 });
@@ -104,7 +104,7 @@ it('one of several eligible replicas that may have lost records is eligible no m
 describe('a replica that crashed while it was eligible', () => {
   const underMinIsr = { minInsyncReplicas: 3 };
 
-  it('is remembered, behind the last leader', () => {
+  it('is listed in the last known ELR, after the last leader', () => {
     const [state, lossyReplicas] = [{ isr: [1], elr: [2] }, [2, 3]];
     expect(changed(state, underMinIsr, { lossyReplicas })).toMatchObject({ elr: [], lastKnownElr: [2] });
     expect(
@@ -112,11 +112,11 @@ describe('a replica that crashed while it was eligible', () => {
     ).toEqual([3, 2]);
   });
 
-  it('is when its disk is gone too, which may come back', () => {
+  it('is listed also if its disk is offline, because the disk may come back', () => {
     expect(settled({ isr: [1, 2] }, { ...underMinIsr, hasDirectory: only(1, 3) }).lastKnownElr).toEqual([2]);
   });
 
-  it('is not elected without a comparison of logs, and is forgotten after an unclean election', () => {
+  it('is not elected without comparing logs, and leaves the last known ELR after an unclean election', () => {
     const state = { ...LEADERLESS, lastKnownElr: [3, 2] };
     expect(changed(state, underMinIsr)).toMatchObject({ leader: -1, lastKnownElr: [3, 2] });
     expect(changed(state, { ...underMinIsr, uncleanAllowed: true, isActive: only(1) })).toMatchObject({
@@ -129,7 +129,7 @@ describe('a replica that crashed while it was eligible', () => {
     ['records are acknowledged without it', { minInsyncReplicas: 2 }, { isr: [1, 3] }],
     ['it is in sync', {}, { isr: [1, 2] }],
     ['it is no replica', {}, { replicas: [1, 3] }],
-  ])('is forgotten when %s', (_name, rules, target) => {
+  ])('leaves the last known ELR when %s', (_name, rules, target) => {
     expect(changed({ isr: [1], lastKnownElr: [2] }, { ...underMinIsr, ...rules }, { target }).lastKnownElr).toEqual([]);
   });
 });

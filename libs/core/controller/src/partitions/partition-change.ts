@@ -4,38 +4,38 @@ import { electLeader, type ElectionKind } from './elect-leader';
 import type { PartitionRules } from './partition-rules';
 import { completedReassignment } from './reassignment';
 
-/** What a partition is to be; whatever is absent stays. */
+/** The requested state of a partition. Absent fields stay unchanged. */
 export interface PartitionTarget {
-  /** In-sync replicas wanted. Without ELR an empty list means that the last one is going: see `partitionChange`. */
+  /** The requested ISR. Without ELR, an empty list means that the last member is leaving: see `partitionChange`. */
   readonly isr?: readonly number[];
-  /** All replicas, those that are being added and removed included. */
+  /** All replicas, including adding and removing replicas. */
   readonly replicas?: readonly number[];
   readonly addingReplicas?: readonly number[];
   readonly removingReplicas?: readonly number[];
-  /** Directories by broker; replicas not named keep theirs, new ones get the broker's default directory. */
+  /** Log directories by broker id. Unlisted replicas keep theirs; new replicas get the broker's default directory. */
   readonly directories?: ReadonlyMap<number, Uuid>;
   readonly leaderRecoveryState?: LeaderRecoveryState;
 }
 
-/** A partition and what is to become of it. */
+/** The input of `partitionChange`: a partition's current state and the requested change. */
 export interface PartitionChangeInput {
   readonly topicId: Uuid;
   readonly partitionId: number;
   readonly before: PartitionState;
   readonly target?: PartitionTarget;
   readonly rules: PartitionRules;
-  /** ONLINE when absent. */
+  /** Defaults to ONLINE. */
   readonly election?: ElectionKind;
   /** The replica that an unclean election chooses if it is active. Without it, the first active replica is chosen. */
   readonly uncleanLeader?: number | undefined;
-  /** Replicas that may have lost records (an unclean stop, another disk): they are not eligible to lead any more. */
+  /** Replicas that may have lost records (unclean shutdown or replaced disk) and are no longer eligible to lead. */
   readonly lossyReplicas?: readonly number[];
 }
 
-/** The assignment and the in-sync replicas a change aims at. */
+/** The replica assignment and ISR that a partition change aims for. */
 type Assignment = Pick<PartitionState, 'replicas' | 'isr' | 'addingReplicas' | 'removingReplicas'>;
 
-/** What is decided about the leadership. */
+/** The leadership fields of a partition after a change. */
 interface Leadership extends Pick<
   PartitionState,
   'leader' | 'isr' | 'elr' | 'lastKnownElr' | 'leaderRecoveryState' | 'directories'
@@ -44,18 +44,18 @@ interface Leadership extends Pick<
 }
 
 /**
- * The one place where changes of partitions are decided: gives the record, undefined when nothing changes. In this order:
+ * Builds the record for any partition change, like Kafka's PartitionChangeBuilder; undefined if nothing changes. The
+ * steps, in order:
+ * 1. A reassignment completes if all target replicas are in the target ISR; removing replicas are dropped (KIP-455).
+ * 2. ELR (KIP-966): while the ISR is below min.insync.replicas, the high watermark does not advance, so replicas that
+ * leave the ISR stay eligible unless they may have lost records. A large enough ISR clears the ELR.
+ * 3. Election, see `electLeader`. A leader elected from the ELR becomes the only ISR member. So does an unclean leader;
+ * that also clears the ELR, and its record always sets RECOVERING, by which unclean elections are counted.
+ * 4. When the ISR becomes empty, the last leader is listed first in the last known ELR. Replicas that shut down
+ * uncleanly while eligible follow it, until the ISR is large enough to commit records without them.
+ * 5. The leader epoch is bumped when the leader changes or a replica is removed.
  *
- * 1. A reassignment whose target replicas are all in the target ISR is complete: the removed ones go (KIP-455).
- * 2. ELR (KIP-966): while the ISR is smaller than min.insync.replicas, members that leave it stay eligible, because the
- *    high watermark stands still without them; lossy ones are not. An ISR large enough clears the ELR.
- * 3. Election, see `electLeader`. A leader from the ELR is the new ISR; so is one elected uncleanly, which ends everybody
- *    else's eligibility and whose record always says RECOVERING: that is how unclean elections are counted.
- * 4. A partition whose ISR becomes empty lists its last leader first in the last known ELR. Replicas that shut down
- *    uncleanly while they were eligible follow it, until the ISR is large enough to commit records without them.
- * 5. The leader epoch grows with a new leader, and when a replica is taken away.
- *
- * Without ELR an ISR never becomes empty: its last member stays in it, so that only that one can lead.
+ * Without ELR the ISR never becomes empty: its last member stays in it, so that only that replica can be elected.
  */
 export function partitionChange(input: PartitionChangeInput): PartitionChangeRecord | undefined {
   const { before } = input;
@@ -123,7 +123,7 @@ function targetLeadership(input: PartitionChangeInput, assignment: Assignment): 
   };
 }
 
-/** Who has every record: those of them that are not in sync after the election are the ELR, if there is one. */
+/** The replicas that have all committed records. Those outside the ISR after the election form the ELR. */
 function eligibleReplicas({ before, rules, lossyReplicas = [] }: PartitionChangeInput, { replicas }: Assignment) {
   if (!rules.elrEnabled) return [];
   const isEligible = (id: number): boolean =>
@@ -132,8 +132,9 @@ function eligibleReplicas({ before, rules, lossyReplicas = [] }: PartitionChange
 }
 
 /**
- * The replicas that shut down uncleanly or lost their log directory while they were eligible. The list is empty once `isr`
- * commits records without them. A directory may come back, so no other is recorded in its place meanwhile (`assignDirectories`).
+ * The replicas that shut down uncleanly or lost their log directory while they were eligible. Empty once `isr` is large
+ * enough to commit records without them. A lost directory may come back, so it is not replaced meanwhile
+ * (`assignDirectories`).
  */
 function crashedHolders(
   { before, rules, lossyReplicas = [] }: PartitionChangeInput,
@@ -146,7 +147,7 @@ function crashedHolders(
   return [...earlier, ...now].filter((id) => replicas.includes(id) && !isr.includes(id));
 }
 
-/** More in-sync replicas than a partition has replicas cannot be demanded. */
+/** min.insync.replicas, capped at the replication factor. */
 function effectiveMinIsr({ minInsyncReplicas }: PartitionRules, replicas: readonly number[]): number {
   return Math.min(minInsyncReplicas, replicas.length);
 }

@@ -5,35 +5,35 @@ import { defaultDirectory } from '../cluster/default-directory';
 import type { ControllerDefaults } from '../controller-defaults';
 import { ELR_FEATURE } from '../cluster/feature-names';
 
-/** A broker as it will be once the decision at hand has taken effect. */
+/** The state of a broker after the current decision has been applied. */
 export type BrokerAfter = Pick<BrokerRegistration, 'id' | 'fenced' | 'inControlledShutdown' | 'directoryIds'>;
 
-/** The key that allows a replica outside the ISR to lead. */
+/** The config key that allows a replica outside the ISR to become leader. */
 export const UNCLEAN_ELECTION_KEY = 'unclean.leader.election.enable';
 
-/** The key that says how many in-sync replicas a record must reach before it counts as written. */
+/** The config key for the minimum ISR size required to commit records. */
 export const MIN_ISR_KEY = 'min.insync.replicas';
 
-/** What holds for every change of a topic's partitions, as cluster and topic are once the decision has taken effect. */
+/** The settings and broker states that govern a topic's partition changes, as of after the current decision. */
 export interface PartitionRules {
-  /** Whether eligible leader replicas are in use (KIP-966). */
+  /** Whether eligible leader replicas (ELR) are enabled (KIP-966). */
   readonly elrEnabled: boolean;
   /** `min.insync.replicas` of the topic. */
   readonly minInsyncReplicas: number;
-  /** `unclean.leader.election.enable` of the topic: whether an election may lose records rather than find no leader. */
+  /** `unclean.leader.election.enable` of the topic: whether to risk losing records rather than stay offline. */
   readonly uncleanAllowed: boolean;
-  /** `flush.messages=1`: a record is on the disks of all in-sync replicas before it is acknowledged. */
+  /** Whether `flush.messages=1`, so that all in-sync replicas fsync a record before it is acknowledged. */
   readonly syncsFirst: boolean;
   isRegistered(brokerId: number): boolean;
-  /** Whether a broker may lead at all: registered, unfenced and not leaving. */
+  /** Whether a broker is registered, unfenced and not in controlled shutdown, as a leader must be. */
   isActive(brokerId: number): boolean;
-  /** Whether the directory that holds a broker's replica is one the broker has registered. */
+  /** Whether the log directory is among the broker's registered, online directories. */
   hasDirectory(brokerId: number, directory: Uuid): boolean;
-  /** Where a replica that starts anew on a broker goes. */
+  /** The log directory for a new replica on the broker. */
   defaultDirectory(brokerId: number): Uuid;
 }
 
-/** The rules of each topic by name. Asking for the topic asked for last costs nothing. */
+/** Returns a function that gives the partition rules of a topic by name. It caches the most recent topic. */
 export function partitionRules(
   image: MetadataImage,
   defaults: ControllerDefaults,
@@ -58,7 +58,7 @@ export function partitionRules(
   };
 }
 
-/** Asks for each broker once: a sweep asks for the same few as often as there are replicas. */
+/** Memoizes broker lookups: a sweep looks up the same few brokers once per replica. */
 function remembering(brokerOf: (id: number) => BrokerAfter | undefined): (id: number) => BrokerAfter | undefined {
   const brokers = new Map<number, BrokerAfter | undefined>();
   return (id) => {
@@ -70,20 +70,24 @@ function remembering(brokerOf: (id: number) => BrokerAfter | undefined): (id: nu
   };
 }
 
-/** Whether eligible leader replicas are in use. */
+/** Whether eligible leader replicas (ELR) are enabled. */
 export function isElrEnabled(image: MetadataImage): boolean {
   return image.featureLevel(ELR_FEATURE) > 0;
 }
 
-/** `unclean.leader.election.enable` of a topic: its own value, else the cluster's, else the controller's. */
+/**
+ * The effective `unclean.leader.election.enable`: the topic's, else the cluster-wide, else the controller's static
+ * value.
+ */
 export function uncleanElectionAllowed(image: MetadataImage, topic: string, defaults: ControllerDefaults): boolean {
   const value = configured(image, topic, UNCLEAN_ELECTION_KEY);
   return value === undefined ? defaults.uncleanLeaderElection : booleanOf(value);
 }
 
 /**
- * `min.insync.replicas` of a topic: its own value, else the cluster's, else one where ELR is in use: what the controllers'
- * files said then is in the log unless it was one, and what they say now no broker needs to know.
+ * The effective `min.insync.replicas`: the topic's value, else the cluster-wide default, else the controller's static
+ * value. With ELR the last fallback is 1 instead: a static value above 1 was written to the metadata log when ELR was
+ * enabled, and brokers do not learn of later changes to the controllers' static configuration.
  */
 export function minInsyncReplicasOf(
   image: MetadataImage,
@@ -95,7 +99,9 @@ export function minInsyncReplicasOf(
   return isElrEnabled(image) ? 1 : defaults.minInsyncReplicas;
 }
 
-/** What a broker's own file says of it nobody else can know, so it does not count. */
+/**
+ * Whether every record is fsynced before it is acknowledged. Static broker settings are unknown here and do not count.
+ */
 function syncsBeforeAcknowledging(image: MetadataImage, topic: string): boolean {
   const value =
     image.configValue({ type: 'TOPIC', name: topic }, 'flush.messages') ??
@@ -103,7 +109,7 @@ function syncsBeforeAcknowledging(image: MetadataImage, topic: string): boolean 
   return Number(value) === 1;
 }
 
-/** A boolean as it was set, in the spellings that were accepted then. */
+/** Parses a stored boolean config value, accepting the same spellings as validation does. */
 function booleanOf(text: string): boolean {
   const definition = topicKey(UNCLEAN_ELECTION_KEY);
   const parsed = definition && parseValue(definition, text);

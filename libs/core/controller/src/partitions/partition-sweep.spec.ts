@@ -45,7 +45,7 @@ describe('a sweep', () => {
     expect(inSync(scenario)).toBe(0);
   });
 
-  it('is found again from the start by the next controller, and finds nothing the second time', () => {
+  it('can be restarted by the next controller, and changes nothing the second time', () => {
     const { scenario } = halfFenced();
     const sweepOnce = () => {
       const rulesOf = partitionRules(scenario.image, scenario.defaults);
@@ -57,7 +57,7 @@ describe('a sweep', () => {
     expect([led(scenario), inSync(scenario)]).toEqual([0, 0]);
   });
 
-  it('passes over topics that are gone and decides on what is true at each step', () => {
+  it('skips deleted topics and uses the current image in each step', () => {
     const { scenario, unfinished } = halfFenced();
     scenario.heartbeat(1);
     const rulesOf = partitionRules(scenario.image, scenario.defaults);

@@ -3,34 +3,34 @@ import type { Uuid } from '@milena/model';
 import type { PartitionRules } from './partition-rules';
 import { settlePartition } from './settle-partition';
 
-/** Records and partitions of one step: some milliseconds of work each, so that neither elections nor heartbeats wait for it. */
+/** Default limits of one sweep step: a few milliseconds of work, so that elections and heartbeats are not delayed. */
 export const SWEEP_STEP = { recordsMax: 2_000, partitionsMax: 4_000 } as const;
 
-/** How much one step may do. */
+/** The maximum number of records written and partitions examined in one sweep step. */
 export interface SweepStepLimits {
   readonly recordsMax: number;
   readonly partitionsMax: number;
 }
 
-/** A partition that a sweep looks at when its turn comes. */
+/** A partition that a sweep has yet to examine. */
 export interface SweptPartition {
   readonly topic: Pick<TopicImage, 'id' | 'name'>;
   readonly partition: number;
 }
 
-/** What a step decides on. */
+/** The inputs of one sweep step. */
 export interface SweepContext {
   readonly rulesOf: (topic: string) => PartitionRules;
-  /** See `settlePartition`. */
+  /** A broker that shut down uncleanly and may have lost records; see `settlePartition`. */
   readonly lossyBroker?: number;
   readonly limits?: SweepStepLimits;
 }
 
 /**
- * Walks over partitions and settles each, in steps of bounded size: a broker with more partitions than one atomic batch
- * can hold is fenced in the first batch and the rest follows. Which partitions there are is fixed at the beginning; what
- * becomes of each is decided on the image of its step. A sweep may be done again from the start at any time: partitions
- * that are in order are passed over.
+ * Applies `settlePartition` to a set of partitions in steps of bounded size. This lets a broker with more partitions
+ * than fit into one atomic batch be fenced by the first batch, with the rest following. The set of partitions is fixed
+ * at the start; each change is computed from the image at its step. A sweep is idempotent and can be restarted at any
+ * time.
  */
 export class PartitionSweep {
   readonly #partitions: Iterator<SweptPartition>;
@@ -40,12 +40,12 @@ export class PartitionSweep {
     this.#partitions = partitions[Symbol.iterator]();
   }
 
-  /** Whether every partition has been looked at. */
+  /** Whether every partition has been examined. */
   get isDone(): boolean {
     return this.#isDone;
   }
 
-  /** Records of the next partitions. */
+  /** Examines the next partitions and returns their change records. */
   step(image: MetadataImage, { rulesOf, lossyBroker, limits = SWEEP_STEP }: SweepContext): PartitionChangeRecord[] {
     const records: PartitionChangeRecord[] = [];
     const topicNow = topicsOf(image);
@@ -66,23 +66,25 @@ export class PartitionSweep {
   }
 }
 
-/** A sweep over the partitions of a broker, those it leads first: their clients wait. */
+/**
+ * A sweep over the partitions of a broker. The partitions that it leads come first, because their clients are blocked.
+ */
 export function sweepBroker(image: MetadataImage, brokerId: number): PartitionSweep {
   return new PartitionSweep(partitionsOf(image, brokerId));
 }
 
 function* partitionsOf(image: MetadataImage, brokerId: number): Iterable<SweptPartition> {
   yield* image.hostedPartitions(brokerId, 'leader');
-  // Never one twice: a step would decide on it again before its first record is applied.
+  // Never yield a partition twice: a step could examine it again before its first record is applied.
   for (const hosted of image.hostedPartitions(brokerId, 'replica')) if (hosted.state.leader !== brokerId) yield hosted;
 }
 
-/** A sweep over all partitions: what a former controller began and could not end. */
+/** A sweep over all partitions, which completes any sweep that a previous controller left unfinished. */
 export function sweepAll(image: MetadataImage): PartitionSweep {
   return new PartitionSweep(allPartitions(image));
 }
 
-/** Topics of an image by id. Asking for the topic asked for last costs nothing. */
+/** Returns a function that looks up the topics of an image by id. It caches the most recent topic. */
 export function topicsOf(image: MetadataImage): (id: Uuid) => TopicImage | undefined {
   let last: { readonly id: Uuid; readonly topic: TopicImage | undefined } | undefined;
   return (id) => {

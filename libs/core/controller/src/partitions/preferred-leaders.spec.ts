@@ -4,7 +4,7 @@ import { Scenario } from '../testing/scenario';
 import { partitionRules } from './partition-rules';
 import { PreferredLeaders } from './preferred-leaders';
 
-/** Ten partitions that prefer broker 1, of which so many are led by broker 2 although 1 is back in sync. */
+/** Ten partitions that prefer broker 1, of which `misplaced` are led by broker 2 although broker 1 is in sync again. */
 function unbalanced(misplaced: number): Scenario {
   const scenario = new Scenario();
   scenario.start(1);
@@ -38,27 +38,27 @@ function leadersOf(scenario: Scenario): ReadonlySet<number> {
 }
 
 describe('preferred leaders', () => {
-  it('get back what they should lead, a few partitions at a time', () => {
+  it('regain their leaderships, a few partitions per step', () => {
     const scenario = unbalanced(5);
     expect(leadersOf(scenario)).toEqual(new Set([1, 2]));
     expect(run(scenario, 10)).toEqual([2, 2, 1]);
     expect(leadersOf(scenario)).toEqual(new Set([1]));
   });
 
-  it('are left alone within the percentage', () => {
+  it('are not elected while the imbalance is within the percentage', () => {
     expect(run(unbalanced(2), 20)).toEqual([]);
     expect(run(unbalanced(3), 20)).not.toEqual([]);
   });
 
-  it('get nothing back while they are fenced', () => {
+  it('are not elected while they are fenced', () => {
     const scenario = unbalanced(5);
     scenario.fence(1);
     expect(run(scenario, 10)).toEqual([]);
   });
 });
 
-describe('with half of the leaderships of a broker allowed elsewhere', () => {
-  /** The partitions that each step elects for, of two that it looks at. */
+describe('with an allowed leader imbalance of 50 percent', () => {
+  /** The partitions for which each step elects a leader. A step examines two partitions. */
   function steps(partitions: readonly Partial<PartitionState>[], rules = rulesWith()) {
     const { image } = clusterWith(partitions).scenario;
     const leaders = new PreferredLeaders(image, 50);
@@ -68,21 +68,21 @@ describe('with half of the leaderships of a broker allowed elsewhere', () => {
     return elected;
   }
 
-  it('only the broker that lacks more gets them back, in steps of bounded size', () => {
+  it('only a broker above the limit regains leaderships, in steps of bounded size', () => {
     const ofThird = { replicas: [3, 2, 1] };
     expect(steps([{ ...ofThird, leader: 3 }, ofThird, { leader: 2 }])).toEqual([[], [], [], [2]]);
   });
 
-  it('what a broker could not lead does not count, and a balanced cluster is looked at once', () => {
+  it('partitions that a broker cannot lead do not count, and a balanced cluster is scanned once', () => {
     expect(steps([{ leader: 2 }, { leader: 2, isr: [2] }])).toEqual([[], []]);
     expect(steps([{ leader: 2 }], rulesWith({ isActive: (id) => id !== 1 }))).toEqual([[]]);
   });
 
-  it('a preferred leader without its disk is passed over', () => {
+  it('a preferred leader whose log directory is offline is skipped', () => {
     expect(steps([{ leader: 2 }], rulesWith({ hasDirectory: (id) => id !== 1 }))).toEqual([[], []]);
   });
 
-  it('a topic that is deleted meanwhile is passed over', () => {
+  it('a topic that is deleted during the pass is skipped', () => {
     const leaders = new PreferredLeaders(clusterWith([{ leader: 2 }]).scenario.image, 50);
     expect([leaders.step(emptyImage, { rulesOf: () => rulesWith() }), leaders.isDone]).toEqual([[], true]);
   });

@@ -3,10 +3,10 @@ import { partitionChange } from './partition-change';
 import { allPartitions, topicsOf, type SweepStepLimits, type SweptPartition } from './partition-sweep';
 import type { PartitionRules } from './partition-rules';
 
-/** Elections and partitions of one step: as many elections as Kafka holds in one go, and some milliseconds of looking. */
+/** Limits of one step: as many elections as Kafka runs per operation, and a few milliseconds of scanning. */
 const STEP: SweepStepLimits = { recordsMax: 1_000, partitionsMax: 4_000 };
 
-/** What a step decides on. */
+/** The inputs of one step of preferred leader election. */
 export interface PreferredLeadersContext {
   readonly rulesOf: (topic: string) => PartitionRules;
   readonly limits?: SweepStepLimits;
@@ -14,14 +14,14 @@ export interface PreferredLeadersContext {
 
 interface Balance {
   preferred: number;
-  /** Of those, led by another broker although the preferred one could lead. */
+  /** Partitions that prefer this broker but are led by another, although this broker could lead them. */
   misplaced: number;
 }
 
 /**
- * Gives leaderships back to preferred leaders, the first replicas, where more than `percentage` of the partitions a broker
- * should lead are led by others although it could. Works in steps: first all partitions are counted, then those of
- * unbalanced brokers get their preferred leader back.
+ * One pass of automatic leader rebalancing. A broker is imbalanced if more than `percentage` percent of the partitions
+ * that prefer it (list it as first replica) are led by other brokers although it could lead them. The pass runs in
+ * steps: it first counts all partitions, then runs preferred leader elections for the imbalanced brokers.
  */
 export class PreferredLeaders {
   readonly #balances = new Map<number, Balance>();
@@ -42,7 +42,7 @@ export class PreferredLeaders {
     return this.#phase === 'done';
   }
 
-  /** Records of the next elections; none while it is counting. */
+  /** Runs one step and returns its election records; none during the counting phase. */
   step(image: MetadataImage, { rulesOf, limits = STEP }: PreferredLeadersContext): PartitionChangeRecord[] {
     const records: PartitionChangeRecord[] = [];
     const topicNow = topicsOf(image);

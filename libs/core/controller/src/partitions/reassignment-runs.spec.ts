@@ -48,10 +48,10 @@ function propose(scenario: Scenario, pick: number): void {
   scenario.commit(alterPartition(scenario.image, request, scenario));
 }
 
-/** What is wrong with a partition whose replicas move; nothing, whatever happens. */
+/** The invariants that a partition violates during reassignments. Must always be empty. */
 function wrongIn(state: PartitionState): string[] {
   const { replicas, isr, elr, leader, addingReplicas, removingReplicas, directories } = state;
-  // Who was elected uncleanly is the whole ISR; the next change of the partition completes what that has made complete.
+  // An unclean leader is the only ISR member. If that completes a reassignment, the next partition change applies it.
   const isRecovering = state.leaderRecoveryState === 'RECOVERING';
   const rules: readonly (readonly [boolean, string])[] = [
     [replicas.length > 0 && new Set(replicas).size === replicas.length, 'replicas are no set'],
@@ -62,13 +62,13 @@ function wrongIn(state: PartitionState): string[] {
     [leader === NO_NODE || isr.includes(leader), 'leader not in ISR'],
     [
       isRecovering || !isReassigning(state) || !targetReplicas(state).every((id) => isr.includes(id)),
-      'complete, and still under way',
+      'complete, and still in progress',
     ],
   ];
   return rules.flatMap(([holds, what]) => (holds ? [] : [`${what}: ${JSON.stringify(state)}`]));
 }
 
-test('whatever is moved, taken back, elected, killed and unregistered, a partition stays in order', () => {
+test('partition invariants hold under any reassignments, cancellations, elections, kills and unregistrations', () => {
   fc.assert(
     fc.property(fc.array(step, { minLength: 10, maxLength: 60, size: 'max' }), (steps) => {
       const wrong: string[] = [];

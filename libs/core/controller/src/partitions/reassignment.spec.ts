@@ -5,7 +5,7 @@ const brokerIds = fc.uniqueArray(fc.integer({ min: 1, max: 7 }), { minLength: 1,
 const settled = (replicas: readonly number[]) => ({ replicas, addingReplicas: [], removingReplicas: [] });
 
 describe('reassignment', () => {
-  it('leads to the target, in its order, and leaves the way back open', () => {
+  it('leads to the target replicas in their order, and can be cancelled', () => {
     fc.assert(
       fc.property(brokerIds, brokerIds, brokerIds, (original, first, second) => {
         const once = reassignmentTo(settled(original), first);
@@ -24,7 +24,7 @@ describe('reassignment', () => {
     );
   });
 
-  it('is complete when every replica of the target is in sync, whoever else is', () => {
+  it('completes when every target replica is in sync, regardless of other replicas', () => {
     const assignment = reassignmentTo(settled([1, 2, 3]), [4, 1]);
     expect(completedReassignment(assignment, [1, 2, 3])).toBeUndefined();
     expect(completedReassignment(assignment, [2, 4])).toBeUndefined();
@@ -32,7 +32,7 @@ describe('reassignment', () => {
     expect(completedReassignment(settled([1, 2]), [1, 2])).toBeUndefined();
   });
 
-  it('that only takes away waits for those who stay', () => {
+  it('that only removes replicas waits until the remaining ones are in sync', () => {
     const assignment = reassignmentTo(settled([1, 2, 3]), [1, 2]);
     expect(completedReassignment(assignment, [1, 3])).toBeUndefined();
     expect(completedReassignment(assignment, [3, 2, 1])).toEqual({ replicas: [1, 2], isr: [2, 1] });

@@ -1,28 +1,31 @@
 import type { PartitionState } from '@milena/metadata';
 
-/** Where the replicas of a partition are and where they are going (KIP-455). Nothing is moving when both lists are empty. */
+/**
+ * A partition's replicas and its reassignment (KIP-455). None is in progress if the adding and removing lists are
+ * empty.
+ */
 export type PartitionAssignment = Pick<PartitionState, 'replicas' | 'addingReplicas' | 'removingReplicas'>;
 
-/** What a partition is left with when a reassignment ends: nothing is being added or removed any more. */
+/** The replicas and ISR of a partition after its reassignment has completed or been cancelled. */
 export interface EndedReassignment {
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
 }
 
-/** Whether replicas are on the move. */
+/** Whether a reassignment of the partition is in progress. */
 export function isReassigning({ addingReplicas, removingReplicas }: PartitionAssignment): boolean {
   return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
-/** The replicas the partition will have when what is under way completes; those it has when nothing is. */
+/** The replicas after the reassignment in progress completes; the current replicas if there is none. */
 export function targetReplicas({ replicas, removingReplicas }: PartitionAssignment): readonly number[] {
   return without(replicas, removingReplicas);
 }
 
 /**
- * The way from a partition's replicas to `target`. A reassignment under way is replaced: what it was adding counts as
- * never assigned, so that a later cancel still restores where the partition was at first. The target stands first, so
- * that its first replica is the preferred leader from now on; what goes follows in order of id.
+ * The assignment that starts a reassignment to `target`. It replaces a reassignment in progress, whose adding replicas
+ * are treated as never assigned, so that a later cancellation restores the original replicas. The target replicas come
+ * first, which makes the first of them the preferred leader immediately; removing replicas follow, sorted by id.
  */
 export function reassignmentTo(before: PartitionAssignment, target: readonly number[]): PartitionAssignment {
   const original = without(before.replicas, before.addingReplicas);
@@ -32,8 +35,8 @@ export function reassignmentTo(before: PartitionAssignment, target: readonly num
 }
 
 /**
- * What the partition is left with once every replica of the target is in `isr`; undefined while some are not, or when
- * nothing is under way.
+ * The replicas and ISR after completing the reassignment; undefined if none is in progress or a target replica is not
+ * yet in `isr`.
  */
 export function completedReassignment(
   assignment: PartitionAssignment,
@@ -46,14 +49,14 @@ export function completedReassignment(
 }
 
 /**
- * What the partition is left with when the reassignment under way is taken back: what was being added goes, what was
- * being removed stays. The ISR is empty when all of its members were being added: nobody who stays has every record.
+ * The replicas and ISR after cancelling the reassignment: adding replicas are dropped, removing replicas stay. The ISR
+ * is empty if all its members were adding replicas; no remaining replica then has all committed records.
  */
 export function cancelledReassignment({ addingReplicas, ...state }: PartitionState): EndedReassignment {
   return { replicas: without(state.replicas, addingReplicas), isr: without(state.isr, addingReplicas) };
 }
 
-/** `ids` that are not in `taken`, in their order. */
+/** The `ids` that are not in `taken`, in their original order. */
 export function without(ids: readonly number[], taken: readonly number[]): readonly number[] {
   return ids.filter((id) => !taken.includes(id));
 }

@@ -5,7 +5,7 @@ import type { ReplicaLogEnd } from './most-complete-log';
 import { partitionAfter } from './partition-after';
 import { recoverLeader, replicasToCompare } from './recover-leader';
 
-/** What is there after a failure: replicas 1 to 3, of which 3 was the last to be in sync and is away. */
+/** The state after a failure: replicas 1 to 3, of which 3 was the last ISR member and is down. */
 interface Failure {
   readonly ends: readonly ReplicaLogEnd[];
   readonly state?: Partial<PartitionState>;
@@ -38,14 +38,14 @@ describe('a partition whose records are synced before they are acknowledged', ()
     expect(recovered({ ends: [end(1, 0, 66), end(2, 1, endOffset)] })).toMatchObject({ leader: 1 });
   });
 
-  it('is led by the longest log that goes on from one that had every record', () => {
+  it('is led by the longest log that extends a log known to have had every record', () => {
     const state = { lastKnownElr: [3, 1, 2] };
     expect(recovered({ ends: [end(1, 5, 100), end(2, 6, 80)], state })).toMatchObject({ leader: 2 });
     expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)] })).toMatchObject({ leader: 2 });
     expect(recovered({ ends: [end(1, 6, 81), end(2, 6, 81)] })).toMatchObject({ leader: 1 });
   });
 
-  it('stays clean, and whoever was eligible remains so', () => {
+  it('gets a clean election, and eligible replicas stay eligible', () => {
     expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)] })).toEqual({
       leader: 2,
       isr: [2],
@@ -54,7 +54,7 @@ describe('a partition whose records are synced before they are acknowledged', ()
     });
   });
 
-  it('waits until enough replicas are there to hold every acknowledged record', () => {
+  it('waits until enough replicas are back to cover every acknowledged record', () => {
     expect(recovered({ ends: [end(2, 6, 81)] })).toBeUndefined();
     expect(recovered({ ends: [end(1, 6, 80), end(2, 6, 81)], minInsyncReplicas: 1 })).toBeUndefined();
     expect(recovered({ ends: [end(1, 6, 81)], minInsyncReplicas: 3 })).toMatchObject({ leader: 1 });
@@ -65,12 +65,12 @@ describe('a partition whose records are synced before they are acknowledged', ()
     expect(recovered(failure)).toBeUndefined();
   });
 
-  it('does not count an empty log beside others, but a partition may be empty', () => {
+  it('ignores an empty log next to non-empty ones, but allows an empty partition', () => {
     expect(recovered({ ends: [end(1, 6, 80), end(2, -1, 0)] })).toBeUndefined();
     expect(recovered({ ends: [end(1, -1, 0), end(2, -1, 0)] })).toMatchObject({ leader: 1 });
   });
 
-  it('is left alone while somebody leads or could be elected', () => {
+  it('is unchanged while it has a leader or an electable replica', () => {
     const ends = [end(1, 6, 80), end(2, 6, 81)];
     expect(recovered({ ends, state: { leader: 1, isr: [1], elr: [] } })).toBeUndefined();
     expect(recovered({ ends, state: { elr: [1] } })).toBeUndefined();
@@ -102,7 +102,7 @@ describe('after an unclean shutdown of every replica, without flush.messages=1',
     expect(recovered({ ...failure, ends: ends.filter(({ brokerId }) => brokerId !== down) })).toBeUndefined();
   });
 
-  it('a partition that has got a leader meanwhile is left alone', () => {
+  it('a partition that has gained a leader meanwhile is unchanged', () => {
     const state = { leader: 3, isr: [3], elr: [] };
     expect(recovered({ ...failure, uncleanAllowed: true, state, ends: ends.slice(0, 1) })).toBeUndefined();
   });
@@ -139,7 +139,7 @@ describe('logs are compared', () => {
     expect(replicasToCompare(stateWith({ ...LEADERLESS, ...state }), given)).toEqual(compared);
   });
 
-  it('only once enough of them have answered', () => {
+  it('only once enough replicas have responded', () => {
     const partition = { topicId: 'topic', partitionId: 0, state: stateWith({ ...LEADERLESS, elr: [] }) };
     expect(recoverLeader(partition, [end(1, 7, 10)], rules)).toBeUndefined();
   });

@@ -47,15 +47,16 @@ export function recoverLeader(
 }
 
 /**
- * The proof needs `flush.messages=1`, `replicas - min.insync.replicas + 1` logs, and among them that of a replica which was
- * eligible until it crashed. Counting alone is not enough after a reassignment or a raised `min.insync.replicas`.
+ * The replica that provably has every acknowledged record, if any. The proof needs `flush.messages=1` and `replicas -
+ * min.insync.replicas + 1` logs, including that of a replica which was eligible until it crashed. Counting alone is not
+ * enough after a reassignment or an increase of `min.insync.replicas`.
  */
 function provenLeader(
   state: PartitionState,
   logs: readonly ReplicaLogEnd[],
   rules: PartitionRules,
 ): number | undefined {
-  // An empty log beside others may be that of a disk that was replaced: it proves nothing.
+  // An empty log next to non-empty ones may be on a replaced disk, so it proves nothing.
   const written = logs.filter(({ endOffset }) => endOffset > 0);
   const counted = written.length === 0 ? logs : written;
   if (!rules.syncsFirst || counted.length < logsNeeded(state, rules)) return undefined;
@@ -73,7 +74,7 @@ function onlineReplicas({ replicas, directories }: PartitionState, rules: Partit
   });
 }
 
-/** Among this many replicas, one was in the ISR when any given record was acknowledged. */
+/** The number of replicas that must include one that was in the ISR when any given record was acknowledged. */
 function logsNeeded({ replicas }: PartitionState, { minInsyncReplicas }: PartitionRules): number {
   return replicas.length - Math.min(minInsyncReplicas, replicas.length) + 1;
 }

@@ -3,7 +3,7 @@ import { NO_NODE, type Uuid } from '@milena/model';
 import { partitionChange } from './partition-change';
 import type { PartitionRules } from './partition-rules';
 
-/** A partition to be looked at. */
+/** A partition whose leader and ISR may be out of date with the state of its brokers. */
 export interface UnsettledPartition {
   readonly topicId: Uuid;
   readonly partitionId: number;
@@ -11,13 +11,14 @@ export interface UnsettledPartition {
 }
 
 /**
- * Brings a partition in line with who is alive, and is idempotent: the record, undefined when all is well. Members that
- * are not active leave an ISR that has others; a leadership moves; a partition without a leader gets one if somebody
- * qualifies. A replica whose directory is gone counts as lost: it leaves the ISR and is not eligible any more. The directory
- * stays noted, so that nobody but the disk that has the records is elected (unless unclean election is allowed), until the
- * broker says where the replica is now, or is in sync again.
+ * Reconciles a partition's leader and ISR with the state of its brokers. Idempotent; returns undefined if nothing needs
+ * to change. Inactive replicas leave the ISR if it has other members, leadership moves off an inactive broker, and an
+ * offline partition gets a leader if a replica qualifies.
  *
- * @param lossyBroker a broker that stopped uncleanly: with ELR it is not eligible to lead what it had (KIP-966)
+ * A replica whose log directory is offline leaves the ISR and loses its eligibility. Its directory id is retained until
+ * the broker reports a new directory or the replica is in sync again, so that a clean election can choose only the disk
+ * that has the records.
+ * @param lossyBroker a broker that shut down uncleanly; with ELR, its replica loses its eligibility (KIP-966)
  */
 export function settlePartition(
   { topicId, partitionId, state }: UnsettledPartition,

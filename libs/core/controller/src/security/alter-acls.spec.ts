@@ -14,7 +14,7 @@ function alter(scenario: Scenario, change: Partial<AlterAclsRequest>) {
 }
 
 describe('alterAcls', () => {
-  it('has an ACL once however often it is made, so that to remove it is enough', () => {
+  it('stores a repeatedly created ACL once, so that one deletion removes it', () => {
     const scenario = new Scenario();
     alter(scenario, { creations: ['a', 'a', 'b'].map(reads) });
     alter(scenario, { creations: [reads('a')] });
@@ -22,7 +22,7 @@ describe('alterAcls', () => {
     expect([...scenario.image.acls.values()]).toEqual([reads('b')]);
   });
 
-  it('refuses as a whole what is too much', () => {
+  it('rejects the entire request if it exceeds a limit', () => {
     const scenario = new Scenario();
     expect(alter(scenario, { creations: Array.from({ length: 10_001 }, (_, at) => reads(`${at}`)) })).toBe(
       'POLICY_VIOLATION',
@@ -30,7 +30,7 @@ describe('alterAcls', () => {
     expect(scenario.image.acls.size).toBe(0);
   });
 
-  it('writes no record that older programs cannot read', () => {
+  it('writes no record that older versions cannot read', () => {
     expect(alter(new Scenario({}, { elr: false }), { creations: [reads('a')] })).toBe('UNSUPPORTED_VERSION');
   });
 

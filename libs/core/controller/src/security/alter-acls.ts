@@ -10,41 +10,44 @@ import { failure, NO_OFFSET, success, type ErrorName, type Offset, type Result }
 import { ACL_FEATURE } from '../cluster/feature-names';
 import { decide, type Decision } from '../decision';
 
-/** CreateAcls and DeleteAcls (KIP-801): removes, then adds; all of it or nothing. */
+/** CreateAcls and DeleteAcls request (KIP-801). Deletions are applied before creations, all atomically. */
 export interface AlterAclsRequest {
   readonly principal: string;
   readonly deletions: readonly AclFilter[];
   readonly creations: readonly Acl[];
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** The ACLs that were removed, or why nothing was changed. */
+/** CreateAcls and DeleteAcls response: the deleted ACLs, or the error if nothing was changed. */
 export interface AlterAclsResponse {
   readonly deleted: Result<readonly Acl[]>;
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** Of one request: one atomic batch must stay of a size that can be replicated. */
+/** Maximum number of ACL changes per request. Keeps the atomic batch small enough to replicate. */
 const CHANGES_MAX = 10_000;
-/** Of a cluster. */
+/** Maximum number of ACLs in a cluster. */
 const ACLS_MAX = 100_000;
-/** Filters times ACLs, which the controller goes through without a break. */
+/** Maximum of filters times existing ACLs per request, because the controller compares them without yielding. */
 const COMPARISONS_MAX = 5_000_000;
 
 function refused(code: Exclude<ErrorName, 'NONE'>, message: string): Decision<AlterAclsResponse> {
   return decide([], { deleted: failure(code, message), metadataOffset: NO_OFFSET });
 }
 
-/** Failures: UNSUPPORTED_VERSION before `acl.version` 1, or 2 for a CIDR host; POLICY_VIOLATION beyond a bound. */
+/**
+ * Deletes and creates ACLs. Fails with UNSUPPORTED_VERSION if `acl.version` is below 1 (below 2 for a CIDR host), and
+ * with POLICY_VIOLATION if a size limit is exceeded.
+ */
 export function alterAcls(
   image: MetadataImage,
   { deletions, creations }: AlterAclsRequest,
 ): Decision<AlterAclsResponse> {
   const { acls } = image;
   if (image.featureLevel(ACL_FEATURE) < 1)
-    return refused('UNSUPPORTED_VERSION', `the feature ${ACL_FEATURE} is not at 1 yet`);
+    return refused('UNSUPPORTED_VERSION', `ACLs require the feature ${ACL_FEATURE} at level 1 or higher`);
   if (image.featureLevel(ACL_FEATURE) < 2 && creations.some(({ host }) => host.includes('/')))
     return refused('UNSUPPORTED_VERSION', `an ACL with a CIDR host requires the feature ${ACL_FEATURE} at level 2`);
   if (deletions.length * acls.size > COMPARISONS_MAX)
@@ -57,7 +60,7 @@ export function alterAcls(
   if (deleted.length + added.length > CHANGES_MAX)
     return refused('POLICY_VIOLATION', `more than ${CHANGES_MAX} ACLs in one request`);
   if (acls.size - deleted.length + added.length > ACLS_MAX)
-    return refused('POLICY_VIOLATION', `a cluster has at most ${ACLS_MAX} ACLs`);
+    return refused('POLICY_VIOLATION', `a cluster can have at most ${ACLS_MAX} ACLs`);
   const records: readonly MetadataRecord[] = [
     ...deleted.map((acl) => ({ type: 'RemoveAccessControlEntryRecord' as const, ...acl })),
     ...added.map(([, acl]) => ({ type: 'AccessControlEntryRecord' as const, ...acl })),

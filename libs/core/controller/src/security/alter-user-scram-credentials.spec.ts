@@ -19,7 +19,7 @@ function alter(
 }
 
 describe('alterUserScramCredentials', () => {
-  it('sets, replaces and removes what users authenticate by', () => {
+  it('sets, replaces and removes SCRAM credentials', () => {
     const scenario = new Scenario();
     expect(alter(scenario, { upsertions: [credential('alice'), credential('bob')] })).toEqual({
       alice: 'NONE',
@@ -39,11 +39,11 @@ describe('alterUserScramCredentials', () => {
       { upsertions: [credential('a'), credential('b')], deletions: [removal('a')] },
       { a: 'DUPLICATE_RESOURCE', b: 'NONE' },
     ],
-  ])('refuses %s', (_what, change, outcomes) => {
+  ])('rejects %s', (_what, change, outcomes) => {
     expect(alter(new Scenario(), change)).toEqual(outcomes);
   });
 
-  it('writes no record that older programs cannot read', () => {
+  it('writes no record that older versions cannot read', () => {
     const scenario = new Scenario({}, { elr: false });
     expect(alter(scenario, { upsertions: [credential('a')] })).toEqual({ a: 'UNSUPPORTED_VERSION' });
   });

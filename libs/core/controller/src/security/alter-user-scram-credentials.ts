@@ -3,30 +3,30 @@ import { failure, NO_OFFSET, success, type Offset, type Result } from '@milena/m
 import { hasClientRecords } from '../cluster/feature-levels';
 import type { Decision } from '../decision';
 
-/** AlterUserScramCredentials (KIP-554). What stands for a password never comes this far, only what proves to know it. */
+/** AlterUserScramCredentials request (KIP-554). It carries only the derived keys, never the salted password. */
 export interface AlterUserScramCredentialsRequest {
   readonly principal: string;
   readonly deletions: readonly Pick<ScramCredential, 'user' | 'mechanism'>[];
   readonly upsertions: readonly ScramCredential[];
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to AlterUserScramCredentials: one outcome per user. */
+/** AlterUserScramCredentials response: one outcome per user. */
 export interface AlterUserScramCredentialsResponse {
   readonly users: readonly { readonly user: string; readonly result: Result<null> }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** Most credentials one request may change: one atomic batch must stay of a size that can be replicated. */
+/** Maximum number of credential changes per request. Keeps the atomic batch small enough to replicate. */
 const MAX_CREDENTIAL_CHANGES = 10_000;
-/** The fewest iterations that RFC 7677 allows. */
+/** The minimum iteration count that RFC 7677 allows. */
 const ITERATIONS_MIN = 4096;
-/** The most that Kafka takes: each login costs a broker as many. */
+/** The maximum iteration count that Kafka accepts. It bounds the hashing cost of an authentication. */
 const ITERATIONS_MAX = 16_384;
 
-/** Decides each user on their own: one credential of each may be set or removed in one request. */
+/** Handles AlterUserScramCredentials. Users fail independently; a request may change one credential per user. */
 export function alterUserScramCredentials(
   image: MetadataImage,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
@@ -64,18 +64,22 @@ function refusalOf(
   image: MetadataImage,
   { user, isExcessive, isRepeated }: { user: string; isExcessive: boolean; isRepeated: boolean },
 ): Result<null> {
-  if (!hasClientRecords(image)) return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for credentials');
+  if (!hasClientRecords(image))
+    return failure('UNSUPPORTED_VERSION', 'metadata.version is too low for SCRAM credentials; upgrade it first');
   if (isExcessive) return failure('POLICY_VIOLATION', `more than ${MAX_CREDENTIAL_CHANGES} credentials in one request`);
-  if (isRepeated) return failure('DUPLICATE_RESOURCE', 'a user may be named once');
-  return user === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'a user has a name') : success(null);
+  if (isRepeated) return failure('DUPLICATE_RESOURCE', 'a user can appear only once in a request');
+  return user === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : success(null);
 }
 
 function existing(image: MetadataImage, wanted: Pick<ScramCredential, 'user' | 'mechanism'>): Result<null> {
   if (image.scramCredential(wanted) !== undefined) return success(null);
-  return failure('RESOURCE_NOT_FOUND', `user '${wanted.user}' has no credential of ${wanted.mechanism}`);
+  return failure('RESOURCE_NOT_FOUND', `user '${wanted.user}' has no ${wanted.mechanism} credential`);
 }
 
 function acceptable({ iterations }: ScramCredential): Result<null> {
   if (ITERATIONS_MIN <= iterations && iterations <= ITERATIONS_MAX) return success(null);
-  return failure('UNACCEPTABLE_CREDENTIAL', `iterations are ${ITERATIONS_MIN} to ${ITERATIONS_MAX}, not ${iterations}`);
+  return failure(
+    'UNACCEPTABLE_CREDENTIAL',
+    `iterations must be between ${ITERATIONS_MIN} and ${ITERATIONS_MAX}, not ${iterations}`,
+  );
 }

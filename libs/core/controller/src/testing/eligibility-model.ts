@@ -2,21 +2,21 @@ import type { MetadataImage, MetadataRecord, PartitionState } from '@milena/meta
 import { NO_NODE } from '@milena/model';
 
 /**
- * Who has every committed record, as brokers would behave: a leader whose ISR is large enough commits at every moment, so
- * whoever is outside the ISR then lacks something; who stopped uncleanly, or lost its disk, lacks something until it joins
- * an ISR again. Finds elections that lose committed records without being unclean ones.
+ * A model of which replicas have all committed records, used to detect clean elections that lose data. It assumes that
+ * a leader with a large enough ISR commits continuously, so every replica outside that ISR is incomplete. A replica
+ * that shut down uncleanly or lost its disk is incomplete until it rejoins the ISR.
  */
 export class EligibilityModel {
   readonly #complete = new Map<string, Set<number>>();
 
   constructor(private readonly minIsrOf: (image: MetadataImage, topic: string) => number) {}
 
-  /** A broker's process ended without an orderly stop, or with another disk. */
+  /** Records that a broker shut down uncleanly or had its disk replaced. */
   lost(brokerId: number): void {
     for (const complete of this.#complete.values()) complete.delete(brokerId);
   }
 
-  /** Follows a decision; gives what is wrong with it. */
+  /** Updates the model with a decision and returns the violations found. */
   follow(after: MetadataImage, records: readonly MetadataRecord[]): string[] {
     const wrong: string[] = [];
     const unclean = new Set(
@@ -38,7 +38,7 @@ export class EligibilityModel {
     return wrong;
   }
 
-  /** The replica that joins an ISR has caught up. */
+  /** Records that replicas joined the ISR and have therefore caught up. */
   joined(key: string, brokerIds: readonly number[]): void {
     for (const id of brokerIds) this.#complete.get(key)?.add(id);
   }

@@ -20,7 +20,7 @@ export function stateWith(changes: Partial<PartitionState> = {}): PartitionState
   };
 }
 
-/** Rules with ELR and two replicas at least in sync, of brokers that are all there with their disks. */
+/** Rules with ELR enabled, min.insync.replicas=2, and all brokers active with their log directories online. */
 export function rulesWith(changes: Partial<PartitionRules> = {}): PartitionRules {
   return {
     elrEnabled: true,
@@ -35,7 +35,9 @@ export function rulesWith(changes: Partial<PartitionRules> = {}): PartitionRules
   };
 }
 
-/** Brokers 1 to 3, and a topic `t` whose partitions differ so from one that is on all of them and sound. */
+/**
+ * A cluster of brokers 1 to 3 with a topic `t`. Each entry overrides fields of a healthy, fully replicated partition.
+ */
 export function clusterWith(partitions: readonly Partial<PartitionState>[], scenario = new Scenario()) {
   for (const brokerId of [1, 2, 3]) scenario.start(brokerId);
   const topicId = idNamed('t');

@@ -8,7 +8,7 @@ import type { Scenario } from './scenario';
 
 const ASKED = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
 
-/** `TOPIC-P 1,2 [same-factor]` reassigns, `TOPIC-P` alone cancels; the outcome. */
+/** Transcript command: `TOPIC-P 1,2 [same-factor]` starts a reassignment, `TOPIC-P` alone cancels it. */
 export function reassign(scenario: Scenario, name: string, [replicas, ...flags]: readonly string[]): Result<null> {
   const { topic, partition } = partitionNamed(name);
   const target = replicas === undefined ? undefined : numbers(replicas);
@@ -21,7 +21,9 @@ export function reassign(scenario: Scenario, name: string, [replicas, ...flags]:
   return outcome?.result ?? failure('UNKNOWN_SERVER_ERROR', 'no outcome');
 }
 
-/** `preferred|unclean` elections of the partitions named, or of all; the outcomes by name. */
+/**
+ * Transcript command: `preferred|unclean` elections for the named partitions, or for all. Returns the outcomes by name.
+ */
 export function elect(scenario: Scenario, type: string, names: readonly string[]): readonly NamedOutcome[] {
   const topics = names.map(partitionNamed).map(({ topic, partition }) => ({ name: topic, partitions: [partition] }));
   const electionType = type === 'unclean' ? ('UNCLEAN' as const) : ('PREFERRED' as const);
@@ -29,14 +31,14 @@ export function elect(scenario: Scenario, type: string, names: readonly string[]
   return named(scenario.commit(electLeaders(scenario.image, request, scenario)));
 }
 
-/** The outcome of unregistering a broker. */
+/** Transcript command: unregisters a broker. */
 export function unregister(scenario: Scenario, broker: string): Result<null> {
   const { image, defaults } = scenario;
   return scenario.commit(unregisterBroker(image, { ...ASKED, brokerId: Number(broker) }, { defaults, voterIds: [] }))
     .result;
 }
 
-/** `BROKER TOPIC-P=DIRECTORY ...`: a broker says where its replicas are. */
+/** Transcript command `BROKER TOPIC-P=DIRECTORY ...`: a broker reports the log directories of its replicas. */
 function assign(scenario: Scenario, broker: string, words: readonly string[]): Result<null> {
   const assignments = words.map((word) => {
     const [name = '', directory = ''] = word.split('=');
@@ -49,18 +51,18 @@ function assign(scenario: Scenario, broker: string, words: readonly string[]): R
   return scenario.commit(assignDirectories(scenario.image, { ...sender, assignments }, scenario));
 }
 
-/** Commands with one outcome, by their first word. */
+/** The replica placement commands of transcripts that have a single outcome, by command name. */
 export const PLACEMENTS: Readonly<
   Record<string, (scenario: Scenario, target: string, words: readonly string[]) => Result<null>>
 > = { assign, reassign, cancel: reassign, unregister };
 
-/** What is on the move in a partition, in words; empty when nothing is. */
+/** Formats a partition's adding and removing replicas; empty if there are none. */
 export function movingText({ addingReplicas, removingReplicas }: PartitionState): string {
   const adding = addingReplicas.length === 0 ? '' : ` adding ${addingReplicas.join()}`;
   return removingReplicas.length === 0 ? adding : `${adding} removing ${removingReplicas.join()}`;
 }
 
-/** What became of one partition. */
+/** The result for one partition, with its `topic-partition` name. */
 export interface NamedOutcome {
   readonly name: string;
   readonly result: Result<null>;

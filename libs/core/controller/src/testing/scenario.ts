@@ -25,7 +25,7 @@ import { incrementalAlterConfigs, type ConfigChange } from '../configs/increment
 import { createPartitions, type PartitionsToCreate } from '../topics/create-partitions';
 import { createTopics, type CreatableTopic, type CreateTopicsContext } from '../topics/create-topics';
 
-/** Who asks, and how, unless a spec says otherwise. */
+/** Default request fields for specs. */
 export const ASKED = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
 /** Cluster id of every scenario. */
@@ -33,30 +33,30 @@ export const CLUSTER_ID: Uuid = idNamed('cluster');
 /** Session timeout of every scenario. */
 export const SESSION_TIMEOUT_MS = 9000;
 
-/** A uuid that is the same for the same name. */
+/** A deterministic UUID derived from a name. */
 export function idNamed(name: string): Uuid {
   const bytes = Buffer.alloc(16, '.');
   bytes.write(name.slice(0, 16), 0, 'latin1');
   return uuidFromBytes(bytes);
 }
 
-/** The name a uuid was made from. */
+/** The name from which `idNamed` derived a UUID. */
 export function nameOf(id: Uuid): string {
   return id === ZERO_UUID ? '-' : Buffer.from(id, 'base64url').toString('latin1').replace(/\.+$/, '');
 }
 
-/** A controller that commits every decision at once, with a clock that is moved by hand. */
+/** A test controller that commits every decision immediately and has a manual clock. */
 export class Scenario {
   image: MetadataImage = emptyImage;
   nowMs = 0;
   readonly sessions = new BrokerSessions(SESSION_TIMEOUT_MS);
   readonly defaults: ControllerDefaults;
   readonly server = defaultServerConfig();
-  /** How much one batch may hold. */
+  /** The size limits of one batch. */
   limits: SweepStepLimits = SWEEP_STEP;
   /** Records of the last decision. */
   lastRecords: readonly MetadataRecord[] = [];
-  /** Sees the image before and after each decision. */
+  /** Called for each decision with the images before and after it. */
   onAppend: (before: MetadataImage, after: MetadataImage, records: readonly MetadataRecord[]) => void = () => {};
   #topicSerial = 0;
   #incarnation = 0;
@@ -74,7 +74,7 @@ export class Scenario {
       supportedFeatures: SUPPORTED_FEATURES,
       ...defaults,
     };
-    // Without ELR: a cluster at the lowest levels, as one that was begun by an older program is.
+    // Without ELR, use the lowest feature levels, like a cluster bootstrapped by an older version.
     const levels = SUPPORTED_FEATURES.map(({ name, minLevel, maxLevel }) => [name, elr ? maxLevel : minLevel] as const);
     this.append(bootstrapRecords(this.image, this.defaults, { chosen: new Map(levels), kraftVersion }));
   }
@@ -96,7 +96,7 @@ export class Scenario {
     return respond(records.length === 0 ? undefined : { baseOffset, lastOffset });
   }
 
-  /** Id of a directory by its name. */
+  /** The id of the log directory with this name. */
   directoryOf(name: string): Uuid {
     return idNamed(name);
   }
@@ -186,7 +186,7 @@ export class Scenario {
     return outcome;
   }
 
-  /** The leader of a partition proposes these brokers as its ISR, under their present epochs. */
+  /** Sends AlterPartition from the partition's leader with these brokers as the ISR, at their current broker epochs. */
   proposeIsr(topicName: string, partition: number, members: readonly number[]): void {
     const topic = this.image.topicByName(topicName);
     const state = topic?.partition(partition);
@@ -208,7 +208,7 @@ export class Scenario {
     return this.commit(fenceBroker(this.image, broker, this.defaults)).fenced;
   }
 
-  /** Registers a broker and has it unfenced. */
+  /** Registers and unfences a broker. */
   start(brokerId: number, options: RegisterOptions = {}): void {
     this.register(brokerId, options);
     this.heartbeat(brokerId);
@@ -268,7 +268,7 @@ function only(outcomes: readonly { readonly result: Result<null> }[]): Result<nu
   return outcome.result;
 }
 
-/** A controller's configuration with nothing but defaults. */
+/** A controller configuration with default values only. */
 function defaultServerConfig(): ServerConfig {
   const keys = { 'process.roles': 'controller', 'node.id': '1', 'controller.listener.names': 'CONTROLLER' };
   const origin = { source: 'file', place: 'scenario' } as const;
@@ -277,20 +277,20 @@ function defaultServerConfig(): ServerConfig {
   return resolved.config;
 }
 
-/** How a broker registers. Directories are names separated by commas. */
+/** Options for registering a test broker. `dir` is a comma-separated list of directory names. */
 export interface RegisterOptions {
   readonly dir?: string;
   readonly rack?: string;
   readonly cluster?: string;
   readonly incarnation?: string;
-  /** The former life ended with an orderly stop. */
+  /** The previous incarnation shut down cleanly. */
   readonly clean?: boolean;
   readonly features?: readonly SupportedFeature[];
-  /** Epoch this very process was registered with before. */
+  /** Broker epoch of this same process's previous registration. */
   readonly formerEpoch?: number;
 }
 
-/** What a heartbeat says. */
+/** The fields of a test heartbeat. */
 export interface HeartbeatOptions {
   readonly epoch?: number;
   readonly at?: number;

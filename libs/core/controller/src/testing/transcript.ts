@@ -7,18 +7,20 @@ import { elect, movingText, PLACEMENTS } from './placement-words';
 import { nameOf, Scenario } from './scenario';
 
 /**
- * Plays a transcript: lines that begin with `> ` are commands to a controller, the lines below each are what it did, up to
- * an empty line. Everything else is prose. Returns the same text with the outputs as they are now.
- *
- * Commands: `cluster [unclean] [no-elr] [min-isr=]` begins anew; `broker ID [dir=] [rack=] [clean]` registers and unfences;
- * `register ID [dir=] [incarnation=] [cluster=] [former=EPOCH] [clean]`, clean after an orderly stop;
- * `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=]`; `kill ID` fences at once; `wait MS` lets time pass and
- * expires sessions; `failover` restarts the sessions as a new active controller does;
- * `topic NAME REPLICAS...` with replicas as `1,2,3` per partition; `partitions NAME COUNT [REPLICAS...]`;
- * `configs RESOURCE CHANGE...` with resources as `topic:t` or `broker:1` and changes as `key=value`, `key` to delete,
- * `key+=item`, `key-=item`; `replace-configs RESOURCE key=value...`;
- * `reassign TOPIC-P 1,2 [same-factor]`; `cancel TOPIC-P`; `elect preferred|unclean [TOPIC-P...]`; `unregister ID`;
- * `alter TOPIC-P by=ID isr=1,2 [leader-epoch=] [partition-epoch=] [epoch=] [member-epochs=ID:E,...] [min-isr=] [recovering]`.
+ * Runs a transcript and returns it with the actual outputs. Lines that begin with `> ` are controller commands; the
+ * lines below each, up to an empty line, are its output. Everything else is commentary. Commands:
+ * - `cluster [unclean] [no-elr] [min-isr=]` starts a new cluster
+ * - `broker ID [dir=] [rack=] [clean]` registers and unfences a broker; `clean` means after a clean shutdown
+ * - `register ID [dir=] [incarnation=] [cluster=] [former=EPOCH] [clean]`; `unregister ID`
+ * - `heartbeat ID [fence] [shutdown] [at=] [epoch=] [offline=]`
+ * - `kill ID` fences a broker immediately; `wait MS` advances the clock and expires sessions
+ * - `failover` restarts the sessions as a new active controller does
+ * - `topic NAME REPLICAS...` with `1,2,3` per partition; `partitions NAME COUNT [REPLICAS...]`
+ * - `configs topic:t|broker:1 CHANGE...` with `key=value`, `key` to delete, `key+=item` or `key-=item`
+ * - `replace-configs RESOURCE key=value...`
+ * - `reassign TOPIC-P 1,2 [same-factor]`; `cancel TOPIC-P`; `elect preferred|unclean [TOPIC-P...]`
+ * - `alter TOPIC-P by=ID isr=1,2 [leader-epoch=] [partition-epoch=] [epoch=] [member-epochs=ID:E,...] [min-isr=]
+ * [recovering]`
  */
 export function playTranscript(text: string): string {
   const output: string[] = [];
@@ -176,7 +178,7 @@ function outcome(result: Result<unknown>): string[] {
   return [result.ok ? `ok ${fields(result.value as object)}` : `${result.error.code}: ${result.error.message}`];
 }
 
-/** The records of the last decision, and what became of the partitions they name. */
+/** Formats the records of the last decision, with the resulting state of their partitions. */
 function shown(scenario: Scenario): string[] {
   return scenario.lastRecords.map((record) => `+ ${recordText(scenario, record)}`);
 }

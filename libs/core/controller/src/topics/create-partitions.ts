@@ -8,12 +8,12 @@ import { newPartitionRecords } from './new-topic-records';
 import { placementBrokers } from './placement-brokers';
 import { placeReplicas } from './replica-placement';
 
-/** A topic that is to get partitions. */
+/** One topic of a CreatePartitions request. */
 export interface PartitionsToCreate {
   readonly name: string;
-  /** How many it has afterwards. */
+  /** The new total partition count. */
   readonly count: number;
-  /** Replicas of each partition that is added, the preferred leader first; undefined lets the controller place. */
+  /** The replicas of each new partition, preferred leader first; undefined for automatic placement. */
   readonly assignments: readonly (readonly number[])[] | undefined;
 }
 
@@ -22,24 +22,24 @@ export interface CreatePartitionsRequest {
   readonly principal: string;
   readonly topics: readonly PartitionsToCreate[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** Answer to CreatePartitions: one outcome per name, in the order of the request. */
+/** CreatePartitions response: one outcome per topic name, in request order. */
 export interface CreatePartitionsResponse {
   readonly topics: readonly { readonly name: string; readonly result: Result<null> }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** What the decision depends on besides image and request. */
+/** The inputs of `createPartitions` other than the image and the request. */
 export interface CreatePartitionsContext {
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniformly random integer in [0, bound). */
   draw(bound: number): number;
 }
 
-/** Decides each topic on its own; those that pass get their partitions together or, when validating, not at all (KIP-195). */
+/** Handles CreatePartitions (KIP-195). Topics fail independently; the valid ones are written in one batch. */
 export function createPartitions(
   image: MetadataImage,
   { topics, validateOnly }: CreatePartitionsRequest,
@@ -51,7 +51,7 @@ export function createPartitions(
   let left = MAX_NEW_PARTITIONS;
   const outcomes = [...named.values()].map((wanted) => {
     const added = repeated.has(wanted.name)
-      ? failure('INVALID_REQUEST', `topic '${wanted.name}' is named twice`)
+      ? failure('INVALID_REQUEST', `duplicate topic '${wanted.name}' in the request`)
       : addedReplicas(image, wanted, left, context);
     if (!added.ok) return { name: wanted.name, result: added };
     left -= added.value.assignment.length;
@@ -76,7 +76,7 @@ function addedReplicas(
   const topic = image.topicByName(name);
   if (topic === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
   if (isInternalTopic(name)) {
-    return failure('INVALID_TOPIC_EXCEPTION', `what topic '${name}' holds is placed by its number of partitions`);
+    return failure('INVALID_TOPIC_EXCEPTION', `cannot add partitions to internal topic '${name}'`);
   }
   const states = [...topic.partitions()];
   const moving = states.findIndex(isReassigning);
@@ -97,7 +97,7 @@ function addedReplicas(
   const replicationFactor = topic.partition(0)?.replicas.length ?? 0;
   if (assignments !== undefined) {
     if (assignments.length !== added) {
-      return invalid(`${added} partition(s) are added and ${assignments.length} assignment(s) given`);
+      return invalid(`${added} partition(s) would be added, but ${assignments.length} assignment(s) were given`);
     }
     const refusal = assignments
       .map((brokerIds, index) => assignmentRefusal(image, { partition: current + index, brokerIds }, replicationFactor))

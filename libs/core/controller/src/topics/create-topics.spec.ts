@@ -17,7 +17,7 @@ function create(scenario: Scenario, ...topics: Partial<CreatableTopic>[]): strin
 }
 
 describe('creating topics', () => {
-  it('writes the topic, its configuration and its partitions, and answers with the last offset', () => {
+  it('writes the topic, its configuration and its partitions, and returns the last offset', () => {
     const scenario = cluster();
     const configs = [{ name: 'retention.ms', value: '5' }];
     const { topics, metadataOffset } = scenario.createTopics([
@@ -45,7 +45,7 @@ describe('creating topics', () => {
     expect(scenario.image.configValue({ type: 'TOPIC', name: 'orders' }, 'retention.ms')).toBe('5');
   });
 
-  it('takes counts left open from the defaults', () => {
+  it('uses the default partition count and replication factor for -1', () => {
     expect(create(cluster(3, { partitions: 4, replicationFactor: 2 }), {})).toEqual(['t: 4 x 2']);
   });
 
@@ -98,13 +98,13 @@ describe('creating topics', () => {
     ['a broker twice', [{ partition: 0, brokerIds: [1, 1] }]],
     ['an unknown broker', [{ partition: 0, brokerIds: [1, 9] }]],
     ['only fenced brokers', [{ partition: 0, brokerIds: [3] }]],
-  ])('refuses an assignment with %s', (_what, assignments) => {
+  ])('rejects an assignment with %s', (_what, assignments) => {
     const scenario = cluster(3);
     scenario.fence(3);
     expect(create(scenario, { assignments })).toEqual(['t: INVALID_REPLICA_ASSIGNMENT']);
   });
 
-  it('keeps an assignment, whatever order it comes in, and leaves fenced brokers out of the ISR', () => {
+  it('accepts a manual assignment in any order, and leaves fenced brokers out of the ISR', () => {
     const scenario = cluster(3);
     scenario.fence(3);
     const assignments = [
@@ -118,7 +118,7 @@ describe('creating topics', () => {
     ]);
   });
 
-  it('says how many brokers there are when a replication factor cannot be reached', () => {
+  it('reports the number of brokers when the replication factor cannot be reached', () => {
     const [topic] = cluster(2).createTopics([{ replicationFactor: 3 }]).topics;
     expect(topic?.result).toMatchObject({
       error: { message: 'the replication factor of 3 cannot be reached: 2 broker(s) are registered' },
@@ -131,7 +131,7 @@ describe('creating topics', () => {
     expect(create(scenario, {})).toEqual(['t: INVALID_REPLICATION_FACTOR']);
   });
 
-  it('refuses names that exist, collide, or stand twice in the request, and creates the rest', () => {
+  it('rejects existing, colliding and duplicate names, and creates the other topics', () => {
     const scenario = cluster(1);
     create(scenario, { name: 'a.b' });
     const names = ['a.b', 'a_b', 'c.d', 'c_d', 'e', 'e', 'f'].map((name) => ({ name }));
@@ -146,7 +146,7 @@ describe('creating topics', () => {
     expect([...scenario.image.topics()].map(({ name }) => name).sort()).toEqual(['a.b', 'c.d', 'f']);
   });
 
-  it('finds the other spelling of a name of any length, and no third name', () => {
+  it('detects dot and underscore collisions in names of any length, without false positives', () => {
     const scenario = cluster(1);
     create(scenario, { name: 'a.b_c' }, { name: '1.2_3.4_5.6_7.8' }, { name: 'plain' });
     const names = ['a_b_c', 'a.b.c', 'a.bc', 'a.b_', '1_2_3_4_5_6_7_8', 'plain_', '.plain'].map((name) => ({ name }));
@@ -161,7 +161,7 @@ describe('creating topics', () => {
     ]);
   });
 
-  it('counts the partitions of the whole request against the bound', () => {
+  it('counts the partitions of the entire request against the limit', () => {
     const half = { partitions: MAX_NEW_PARTITIONS / 2 };
     const scenario = cluster(1);
     expect(create(scenario, { name: 'a', ...half }, { name: 'b', ...half }, { name: 'c' })).toEqual([
@@ -172,14 +172,14 @@ describe('creating topics', () => {
     expect(create(scenario, { name: 'a', ...half }, { name: 'b', ...half })).toEqual(['a: 5000 x 1', 'b: 5000 x 1']);
   });
 
-  it('asks the rules about configuration', () => {
+  it('validates the topic configuration', () => {
     const refusal = failure('INVALID_CONFIG', 'unknown topic key nosuch').error;
     const topicConfigs = { refusal: () => refusal, effective: () => [] };
     const [topic] = cluster(1).createTopics([{ configs: [{ name: 'nosuch', value: '1' }] }], { topicConfigs }).topics;
     expect(topic?.result).toEqual({ ok: false, error: refusal });
   });
 
-  it('only validates when asked to: the same answer without an id, and nothing written', () => {
+  it('writes nothing and returns no topic id for a validate-only request', () => {
     const scenario = cluster(1);
     const { topics, metadataOffset } = scenario.createTopics([{ name: 'a', partitions: 3 }, { name: '.' }], {}, true);
     expect(topics).toMatchObject([

@@ -12,13 +12,13 @@ import { topicNameRefusal } from './topic-name';
 /** A topic to create. */
 export interface CreatableTopic {
   readonly name: string;
-  /** -1: the cluster's default, or as the assignments say. */
+  /** The partition count; -1 for the cluster default, or if `assignments` is given. */
   readonly partitions: number;
-  /** -1: the cluster's default, or as the assignments say. */
+  /** The replication factor; -1 for the cluster default, or if `assignments` is given. */
   readonly replicationFactor: number;
-  /** Chosen by the caller; empty lets the controller place. */
+  /** Manual replica assignments; empty for automatic placement. */
   readonly assignments: readonly ReplicaAssignment[];
-  /** Topic configuration; an undefined value is Kafka's null, which creation does not accept. */
+  /** Topic config overrides. An undefined value is Kafka's null, which is rejected. */
   readonly configs: readonly { readonly name: string; readonly value: string | undefined }[];
 }
 
@@ -27,64 +27,64 @@ export interface CreateTopicsRequest {
   readonly principal: string;
   readonly topics: readonly CreatableTopic[];
   readonly validateOnly: boolean;
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** One line of a topic's effective configuration. */
+/** One entry of a topic's effective configuration. */
 export interface TopicConfigLine {
   readonly name: string;
   readonly value: string | undefined;
   readonly readOnly: boolean;
-  /** Kafka's number of where the value comes from: 1 topic, 3 all brokers, 4 static broker configuration, 5 default. */
+  /** Kafka's ConfigSource: 1 topic, 3 cluster-wide broker default, 4 static broker configuration, 5 default. */
   readonly source: number;
   readonly sensitive: boolean;
 }
 
-/** A topic as it was created, or would be. */
+/** A topic that was created, or that would be if the request were not validate-only. */
 export interface CreatedTopic {
-  /** Undefined when the request only validated. */
+  /** Undefined for a validate-only request. */
   readonly topicId: Uuid | undefined;
   readonly partitions: number;
   readonly replicationFactor: number;
   readonly configs: readonly TopicConfigLine[];
 }
 
-/** Answer to CreateTopics: one outcome per name, in the order of the request. */
+/** CreateTopics response: one outcome per topic name, in request order. */
 export interface CreateTopicsResponse {
   readonly topics: readonly { readonly name: string; readonly result: Result<CreatedTopic> }[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** What is known of topic configuration. */
+/** Validates and resolves the configuration of new topics. */
 export interface TopicConfigRules {
-  /** Why these entries cannot be a topic's configuration, or undefined when they can. */
+  /** The validation error for these topic config entries; undefined if they are valid. */
   refusal(entries: ReadonlyMap<string, string>): Failure | undefined;
   /** The effective configuration of a topic with these entries. */
   effective(entries: ReadonlyMap<string, string>): readonly TopicConfigLine[];
 }
 
-/** What creation depends on besides image and request. */
+/** The inputs of `createTopics` other than the image and the request. */
 export interface CreateTopicsContext {
   readonly defaults: ControllerDefaults;
   readonly topicConfigs: TopicConfigRules;
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniformly random integer in [0, bound). */
   draw(bound: number): number;
-  /** A new id; the one that the topic got when the request was carried out before, and only its answer is wanted. */
+  /** Returns a new topic id, or the id assigned earlier if the request is a retry of one that already succeeded. */
   newTopicId(name: string): Uuid;
 }
 
-/** Most partitions one request may create (Kafka's MAX_PARTITIONS_PER_BATCH). */
+/** Maximum number of partitions created per request (Kafka's MAX_PARTITIONS_PER_BATCH). */
 export const MAX_NEW_PARTITIONS = 10_000;
 
-/** What one topic will be, once it has passed all checks. */
+/** The replica assignment and configuration of a topic that has passed validation. */
 interface TopicPlan {
   readonly assignment: readonly (readonly number[])[];
   readonly configs: ReadonlyMap<string, string>;
 }
 
-/** Decides each topic on its own; those that pass are created together or, when validating, not at all. */
+/** Handles CreateTopics. Topics fail independently; the valid ones are created in one batch. */
 export function createTopics(
   image: MetadataImage,
   request: CreateTopicsRequest,
@@ -98,7 +98,7 @@ export function createTopics(
   const records: MetadataRecord[] = [];
   const topics = [...new Map(request.topics.map((topic) => [topic.name, topic])).values()].map((topic) => {
     const plan = repeated.has(topic.name)
-      ? failure('INVALID_REQUEST', `topic ${topic.name} is named twice`)
+      ? failure('INVALID_REQUEST', `duplicate topic ${topic.name} in the request`)
       : planTopic(image, topic, excess, taken, context);
     if (!plan.ok) return { name: topic.name, result: plan };
     taken.take(topic.name);
@@ -122,7 +122,7 @@ function created(
   };
 }
 
-/** Kafka refuses the whole request: one atomic batch must stay of a size that can be replicated. */
+/** The error for too many new partitions. As in Kafka, it fails the entire request: one batch must hold them all. */
 function excessRefusal({ topics }: CreateTopicsRequest, defaults: ControllerDefaults): Failure | undefined {
   const count = (topic: CreatableTopic) =>
     topic.assignments.length > 0
@@ -132,7 +132,7 @@ function excessRefusal({ topics }: CreateTopicsRequest, defaults: ControllerDefa
         : Math.max(0, topic.partitions);
   const total = topics.reduce((sum, topic) => sum + count(topic), 0);
   if (total <= MAX_NEW_PARTITIONS) return undefined;
-  return refuse('POLICY_VIOLATION', `${total} new partitions in one request are more than ${MAX_NEW_PARTITIONS}`);
+  return refuse('POLICY_VIOLATION', `${total} new partitions in one request exceed the limit of ${MAX_NEW_PARTITIONS}`);
 }
 
 function planTopic(
@@ -148,7 +148,7 @@ function planTopic(
   if (!assignment.ok) return assignment;
   const withoutValue = topic.configs.filter(({ value }) => value === undefined).map(({ name }) => name);
   if (withoutValue.length > 0) {
-    return failure('INVALID_CONFIG', `null is not a value for topic configs: ${withoutValue.join(', ')}`);
+    return failure('INVALID_CONFIG', `topic config values must not be null: ${withoutValue.join(', ')}`);
   }
   const configs = new Map(topic.configs.map(({ name, value }) => [name, value ?? '']));
   const badConfig = context.topicConfigs.refusal(configs);
@@ -166,7 +166,10 @@ function takenRefusal(name: string, taken: TakenNames): Failure | undefined {
 
 function assigned(image: MetadataImage, topic: CreatableTopic): Result<readonly (readonly number[])[]> {
   if (topic.partitions !== -1 || topic.replicationFactor !== -1) {
-    return failure('INVALID_REQUEST', 'with assignments, partitions and replication factor must be -1');
+    return failure(
+      'INVALID_REQUEST',
+      'the partition count and replication factor must be -1 when replica assignments are given',
+    );
   }
   return checkManualAssignment(image, topic.assignments);
 }
@@ -178,9 +181,10 @@ function placed(
 ): Result<readonly (readonly number[])[]> {
   const partitions = topic.partitions === -1 ? defaults.partitions : topic.partitions;
   const replicationFactor = topic.replicationFactor === -1 ? defaults.replicationFactor : topic.replicationFactor;
-  if (partitions < 1) return failure('INVALID_PARTITIONS', `${partitions} is not a number of partitions`);
+  if (partitions < 1)
+    return failure('INVALID_PARTITIONS', `the number of partitions must be at least 1, not ${partitions}`);
   if (replicationFactor < 1) {
-    return failure('INVALID_REPLICATION_FACTOR', `${replicationFactor} is not a replication factor`);
+    return failure('INVALID_REPLICATION_FACTOR', `the replication factor must be at least 1, not ${replicationFactor}`);
   }
   const brokers = placementBrokers(image, replicationFactor);
   if (!brokers.ok) return brokers;

@@ -13,7 +13,7 @@ function setUp(defaults = {}) {
 }
 
 describe('deleting topics', () => {
-  it('deletes by name and by id, and answers with both', () => {
+  it('deletes by name and by id, and returns both', () => {
     const { scenario, remove, idOf } = setUp();
     const ids = [idOf('a'), idOf('b')];
     const { topics, metadataOffset } = remove({ name: 'a' }, { topicId: ids[1]! });
@@ -34,7 +34,7 @@ describe('deleting topics', () => {
     expect(idOf('a')).not.toBe(before);
   });
 
-  it('refuses what it does not know, or what is said badly, and deletes the rest', () => {
+  it('rejects unknown topics and invalid references, and deletes the other topics', () => {
     const { scenario, remove, idOf } = setUp();
     const { topics } = remove(
       { name: 'nosuch' },
@@ -53,7 +53,7 @@ describe('deleting topics', () => {
     expect([...scenario.image.topics()].map(({ name }) => name)).toEqual(['b']);
   });
 
-  it('keeps a topic that is named more than once, by name or by id, and says so once', () => {
+  it('does not delete a topic that appears more than once, by name or id, and returns one error', () => {
     const { scenario, remove, idOf } = setUp();
     const byBoth = remove({ name: 'a' }, { topicId: idOf('a') }, { name: 'b' }, { name: 'b' }).topics;
     expect(byBoth).toMatchObject([

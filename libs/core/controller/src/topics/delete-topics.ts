@@ -13,23 +13,26 @@ export interface TopicReference {
 export interface DeleteTopicsRequest {
   readonly principal: string;
   readonly topics: readonly TopicReference[];
-  /** How long the caller waits. */
+  /** Request timeout. */
   readonly timeoutMs: number;
 }
 
-/** What became of one reference. Name and id are both filled in when the topic is known. */
+/** The result of deleting one topic. Both name and id are set if the topic was found. */
 export interface DeletedTopic extends TopicReference {
   readonly result: Result<null>;
 }
 
-/** Answer to DeleteTopics, in the order of the request. */
+/** DeleteTopics response, in request order. */
 export interface DeleteTopicsResponse {
   readonly topics: readonly DeletedTopic[];
-  /** Offset of the last record written for it, NO_OFFSET when there was none. */
+  /** Offset of the last metadata record written for the request; NO_OFFSET if none was written. */
   readonly metadataOffset: Offset;
 }
 
-/** Decides each topic on its own. One that is named more than once stays, and is answered once: another may be meant. */
+/**
+ * Handles DeleteTopics. Topics fail independently. A duplicate may be a mistake, so it gets one error and is not
+ * deleted.
+ */
 export function deleteTopics(
   image: MetadataImage,
   { topics }: DeleteTopicsRequest,
@@ -38,7 +41,7 @@ export function deleteTopics(
   const records: MetadataRecord[] = [];
   const outcomes = distinctTopics(image, topics).map(({ reference, mentions }): DeletedTopic => {
     const found =
-      mentions > 1 ? failure('INVALID_REQUEST', 'named more than once') : resolve(image, reference, defaults);
+      mentions > 1 ? failure('INVALID_REQUEST', 'duplicate topic in the request') : resolve(image, reference, defaults);
     if (!found.ok) return { ...reference, result: found };
     const { id, name } = found.value;
     records.push({ type: 'RemoveTopicRecord', topicId: id });
@@ -47,13 +50,13 @@ export function deleteTopics(
   return { records, respond: (appended) => ({ topics: outcomes, metadataOffset: appended?.lastOffset ?? NO_OFFSET }) };
 }
 
-/** A topic with all that a request says of it. */
+/** A topic and the number of times a request refers to it. */
 interface MentionedTopic {
   readonly reference: TopicReference;
   readonly mentions: number;
 }
 
-/** The topics that are meant, in the order of the request; a reference that means nothing stands alone. */
+/** Groups the references by topic, in request order. Each invalid reference forms its own group. */
 function distinctTopics(image: MetadataImage, topics: readonly TopicReference[]): readonly MentionedTopic[] {
   const meant = new Map<unknown, MentionedTopic>();
   for (const reference of topics) {
@@ -73,7 +76,7 @@ function resolve(
 ): Result<TopicImage> {
   if (!deleteTopicEnable) return failure('TOPIC_DELETION_DISABLED', 'topic deletion is disabled');
   if ((name === undefined) === (topicId === undefined)) {
-    return failure('INVALID_REQUEST', 'a topic is named by its name or by its id, not both');
+    return failure('INVALID_REQUEST', 'specify exactly one of topic name and topic id');
   }
   if (topicId !== undefined) {
     const topic = image.topicById(topicId);

@@ -1,13 +1,13 @@
 import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import { failure, success, type Failure, type Result } from '@milena/model';
 
-/** Replicas of one partition as a caller chose them. */
+/** The manually assigned replicas of one partition. */
 export interface ReplicaAssignment {
   readonly partition: number;
   readonly brokerIds: readonly number[];
 }
 
-/** Replicas by partition index, or INVALID_REPLICA_ASSIGNMENT with what is wrong with them. */
+/** Validates a manual assignment. Returns the replicas by partition index, or INVALID_REPLICA_ASSIGNMENT. */
 export function checkManualAssignment(
   image: MetadataImage,
   assignments: readonly ReplicaAssignment[],
@@ -23,7 +23,7 @@ export function checkManualAssignment(
   return success(byPartition.map(({ brokerIds }) => brokerIds));
 }
 
-/** What is wrong with the replicas of one partition of a topic with that replication factor; undefined when nothing is. */
+/** The error in the manual assignment of one new partition, given the replication factor; undefined if it is valid. */
 export function assignmentRefusal(
   image: MetadataImage,
   { partition, brokerIds }: ReplicaAssignment,
@@ -40,16 +40,17 @@ export function assignmentRefusal(
   return undefined;
 }
 
-/** What is wrong with the brokers named for one partition, whatever they are doing now; undefined when nothing is. */
+/** The error if a replica list is empty, has duplicates or has an unregistered broker. Fenced brokers are allowed. */
 export function namedBrokersRefusal(
   image: MetadataImage,
   { partition, brokerIds }: ReplicaAssignment,
 ): Failure | undefined {
   if (brokerIds.length === 0) return invalid(`partition ${partition} has no replicas`).error;
-  if (new Set(brokerIds).size < brokerIds.length) return invalid(`partition ${partition} names a broker twice`).error;
+  if (new Set(brokerIds).size < brokerIds.length)
+    return invalid(`the assignment of partition ${partition} has a duplicate broker`).error;
   const unknown = brokerIds.find((id) => image.broker(id) === undefined);
   if (unknown !== undefined) {
-    return invalid(`partition ${partition} names broker ${unknown}, which is not registered`).error;
+    return invalid(`partition ${partition} is assigned to broker ${unknown}, which is not registered`).error;
   }
   return undefined;
 }

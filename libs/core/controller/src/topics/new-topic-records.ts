@@ -26,7 +26,7 @@ export function newTopicRecords(
   return [{ type: 'TopicRecord', name, topicId }, ...settings, ...newPartitionRecords(image, topicId, assignment, 0)];
 }
 
-/** Records of new partitions, numbered from `first` on. */
+/** The records of new partitions, numbered from `first`. */
 export function newPartitionRecords(
   image: MetadataImage,
   topicId: Uuid,

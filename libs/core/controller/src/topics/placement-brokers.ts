@@ -2,7 +2,7 @@ import type { MetadataImage } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 import type { PlacementBroker } from './replica-placement';
 
-/** The brokers replicas may be placed on, or INVALID_REPLICATION_FACTOR when they cannot carry that many. */
+/** The brokers for replica placement. Fails with INVALID_REPLICATION_FACTOR if there are too few or none is active. */
 export function placementBrokers(image: MetadataImage, replicationFactor: number): Result<readonly PlacementBroker[]> {
   const brokers = image.brokers().map(({ id, rack, fenced, inControlledShutdown }) => ({
     id,

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { placeReplicas, type PlacementBroker } from './replica-placement';
 
-/** A draw that repeats for the same seed. */
+/** A deterministic random number generator for a seed. */
 function drawFrom(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {
@@ -63,7 +63,7 @@ describe('placing replicas', () => {
     );
   });
 
-  it('lets no broker lead that is fenced, and gives it replicas only when there are too few others', () => {
+  it('makes no fenced broker a leader, and gives it replicas only when there are too few others', () => {
     const brokers = [1, 2, 3, 4].map((id) => ({ id, rack: `r${id}`, usable: id <= 2 }));
     const placed = placeReplicas({ brokers, partitions: 20, replicationFactor: 3, draw: drawFrom(1) });
     for (const [leader, second, third] of placed) {
@@ -81,7 +81,7 @@ describe('placing replicas', () => {
     expect(sharing.size).toBe(6);
   });
 
-  it('starts where the draw says, so that small topics do not all land on one broker', () => {
+  it('starts at a random broker, so that small topics do not all land on the same one', () => {
     const brokers = [1, 2, 3].map((id) => ({ id, usable: true }));
     const first = (index: number) => placeReplicas({ brokers, partitions: 1, replicationFactor: 1, draw: () => index });
     expect([first(0), first(1), first(2)]).toEqual([[[1]], [[2]], [[3]]]);

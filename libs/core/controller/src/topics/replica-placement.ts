@@ -1,21 +1,24 @@
 /** A broker that replicas can be placed on. */
 export interface PlacementBroker {
   readonly id: number;
-  /** Brokers without a rack count as one rack of their own kind. */
+  /** The broker's rack. All brokers without a rack count as one additional rack. */
   readonly rack?: string;
-  /** Fenced or leaving: leads nothing, and gets replicas only when there are too few others. */
+  /**
+   * False if fenced or in controlled shutdown: the broker gets no leaders, and replicas only if there are too few
+   * others.
+   */
   readonly usable: boolean;
 }
 
-/** What to place. */
+/** The input of `placeReplicas`. */
 export interface PlacementRequest {
   readonly partitions: number;
-  /** At most the number of brokers; at least one broker is usable. */
+  /** Must not exceed the number of brokers. At least one broker must be usable. */
   readonly replicationFactor: number;
   readonly brokers: readonly PlacementBroker[];
-  /** Replicas of the partitions the topic has already, which count when balancing. */
+  /** The replicas of the topic's existing partitions, which count towards the balance. */
   readonly placed?: readonly (readonly number[])[];
-  /** A uniform integer in [0, bound). */
+  /** Returns a uniformly random integer in [0, bound). */
   draw(bound: number): number;
 }
 
@@ -25,10 +28,10 @@ interface Candidate extends PlacementBroker {
 }
 
 /**
- * Chooses replicas for each new partition of a topic, the preferred leader first. Leaders go round the usable brokers, so
- * that their counts differ by at most one. Followers go to usable brokers first, then to racks the partition has fewest
- * replicas in, then to brokers with fewest replicas of the topic. What is still equal is drawn, so that partitions do
- * not form fixed groups of brokers and topics do not all begin with the same one.
+ * Chooses the replicas of each new partition of a topic, preferred leader first. Leaders are spread over the usable
+ * brokers so that their counts differ by at most one. Followers prefer usable brokers, then the racks with the fewest
+ * replicas of the partition, then the brokers with the fewest replicas of the topic. Ties are broken randomly, so that
+ * partitions do not form fixed groups of brokers and topics do not all start on the same broker.
  */
 export function placeReplicas({
   partitions,
@@ -63,7 +66,7 @@ export function placeReplicas({
   });
 }
 
-/** The item that is smallest by the first measure, among those by the second and so on; a draw decides between equals. */
+/** The smallest item, comparing by each measure in turn. Ties are broken randomly. */
 function smallest<T>(
   items: readonly T[],
   draw: (bound: number) => number,

@@ -1,19 +1,19 @@
 import type { MetadataImage } from '@milena/metadata';
 
-/** Dots and underscores of a name up to which its other spellings are looked up rather than searched for. */
+/** Up to this many dots and underscores, each colliding spelling is looked up; with more, all topics are scanned. */
 const SEPARATORS_MAX = 6;
 
 /**
- * Names that no new topic may have: those that exist, those taken here, and all that fall together with one of them where
- * metric names replace '.' by '_'. Of such names at most one exists.
+ * Detects topic name collisions with existing topics and with topics created earlier in the same request. Names also
+ * collide if they differ only in '.' versus '_', because metric names replace '.' by '_'.
  */
 export class TakenNames {
-  /** Names taken here, by their key. */
+  /** The names taken by this request, by collision key. */
   readonly #taken = new Map<string, string>();
 
   constructor(private readonly image: MetadataImage) {}
 
-  /** The name that is in the way of `name`, itself or another; undefined when it is free. */
+  /** The existing name that equals or collides with `name`; undefined if `name` is available. */
   collidingWith(name: string): string | undefined {
     const taken = this.#taken.get(collisionKey(name));
     if (taken !== undefined || this.image.topicByName(name) !== undefined) return taken ?? name;
@@ -41,7 +41,7 @@ function collisionKey(name: string): string {
   return name.replaceAll('.', '_');
 }
 
-/** The name with each of its dots and underscores being either. */
+/** All variants of the name in which each separator is either a dot or an underscore. */
 function spellings(name: string): readonly string[] {
   return name
     .split(/[._]/)

@@ -3,7 +3,7 @@ import { createDelta, emptyImage, type MetadataImage } from '@milena/metadata';
 import { offset } from '@milena/model';
 import { topicConfigRules } from './topic-config-rules';
 
-/** An image in which these keys are set for all brokers. */
+/** An image with these cluster-wide broker defaults. */
 function imageWith(cluster: Record<string, string>): MetadataImage {
   const delta = createDelta(emptyImage);
   Object.entries(cluster).forEach(([name, value], index) => {
@@ -38,7 +38,7 @@ function effective(
 }
 
 describe('topic configuration', () => {
-  it('is refused with the key that is wrong', () => {
+  it('is rejected with the name of the invalid key', () => {
     expect(rules().refusal(new Map([['retention.ms', '5']]))).toBeUndefined();
     expect(rules().refusal(new Map([['retention.mss', '5']]))).toMatchObject({
       code: 'INVALID_CONFIG',
@@ -47,7 +47,7 @@ describe('topic configuration', () => {
     expect(rules().refusal(new Map([['retention.ms', 'long']]))).toMatchObject({ code: 'INVALID_CONFIG' });
   });
 
-  it("is effective from the topic, else all brokers', else the controller's own file, else the default", () => {
+  it('comes from the topic, else the cluster-wide default, else the static configuration, else the default', () => {
     expect(effective('min.insync.replicas', { 'min.insync.replicas': '2' })).toEqual(['2', 1]);
     expect(effective('min.insync.replicas', {}, { 'min.insync.replicas': '3' })).toEqual(['3', 4]);
     expect(

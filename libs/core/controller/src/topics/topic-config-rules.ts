@@ -2,7 +2,7 @@ import { CONFIG_SOURCES, topicConfigLines, validateTopicConfig, type ServerConfi
 import type { MetadataImage } from '@milena/metadata';
 import type { TopicConfigRules } from './create-topics';
 
-/** Topic configuration as the table of @milena/config-schema, this node's own and the cluster's configuration have it. */
+/** The topic config rules, from @milena/config-schema, this node's configuration and the cluster-wide defaults. */
 export function topicConfigRules(image: MetadataImage, server: ServerConfig): TopicConfigRules {
   const cluster = image.config({ type: 'BROKER', name: '' });
   const broker = image.config({ type: 'BROKER', name: String(server.number('node.id')) });

@@ -1,9 +1,9 @@
 import { failure, METADATA_PARTITION, type Failure } from '@milena/model';
 
-/** Longest topic name: `<name>-<partition>` and a suffix of ours must fit a file name of 255 bytes. */
+/** Maximum length of a topic name: `<name>-<partition>` plus a suffix must fit into a file name of 255 bytes. */
 export const TOPIC_NAME_MAX_LENGTH = 249;
 
-/** Why a name cannot be a topic's, or undefined when it can. */
+/** The validation error for a topic name; undefined if the name is valid. */
 export function topicNameRefusal(name: string): Failure | undefined {
   const refuse = (why: string) => failure('INVALID_TOPIC_EXCEPTION', why).error;
   if (name === '') return refuse('the empty string is not allowed as a topic name');

@@ -12,21 +12,21 @@ function setUp() {
 }
 
 describe('allocating producer ids', () => {
-  it('never gives an id twice', () => {
+  it('never allocates an id twice', () => {
     const { allocate } = setUp();
     expect([allocate(1), allocate(2), allocate(1)]).toEqual(
       [0, 1000, 2000].map((firstProducerId) => ({ ok: true, value: { firstProducerId, count: 1000 } })),
     );
   });
 
-  it('refuses a broker that is not registered with that epoch', () => {
+  it('rejects a broker that is not registered with that epoch', () => {
     const { scenario, allocate } = setUp();
     expect(allocate(1, 1)).toMatchObject({ error: { code: 'STALE_BROKER_EPOCH' } });
     expect(allocate(9, 1)).toMatchObject({ error: { code: 'BROKER_ID_NOT_REGISTERED' } });
     expect(scenario.image.nextProducerId).toBe(0);
   });
 
-  it('ends before ids that a number cannot hold', () => {
+  it('fails before ids exceed the safe integer range', () => {
     const { scenario, allocate } = setUp();
     const epoch = scenario.image.broker(1)!.epoch;
     const nextProducerId = producerId(Number.MAX_SAFE_INTEGER - 10);

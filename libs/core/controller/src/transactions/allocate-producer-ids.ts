@@ -13,13 +13,13 @@ export interface AllocateProducerIdsRequest {
   readonly brokerEpoch: number;
 }
 
-/** A block of producer ids nobody else will ever get. */
+/** A block of producer ids that is allocated exclusively to the requesting broker. */
 export interface AllocateProducerIdsResponse {
   readonly firstProducerId: ProducerId;
   readonly count: number;
 }
 
-/** Hands out the next block. A block given to a broker that dies is not given again. */
+/** Allocates the next block of producer ids. A block is never reused, even if its broker dies. */
 export function allocateProducerIds(
   image: MetadataImage,
   { brokerId, brokerEpoch }: AllocateProducerIdsRequest,
@@ -28,7 +28,7 @@ export function allocateProducerIds(
   if (!checked.ok) return decide([], checked);
   const firstProducerId = image.nextProducerId;
   const next = firstProducerId + PRODUCER_ID_BLOCK_SIZE;
-  if (!Number.isSafeInteger(next)) return decide([], failure('UNKNOWN_SERVER_ERROR', 'all producer ids are used up'));
+  if (!Number.isSafeInteger(next)) return decide([], failure('UNKNOWN_SERVER_ERROR', 'producer ids are exhausted'));
   return decide(
     [{ type: 'ProducerIdsRecord', brokerId, brokerEpoch: checked.value.epoch, nextProducerId: producerId(next) }],
     success({ firstProducerId, count: PRODUCER_ID_BLOCK_SIZE }),
