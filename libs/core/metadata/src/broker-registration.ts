@@ -1,9 +1,9 @@
 import { ZERO_UUID, type Offset, type Uuid } from '@milena/model';
 
-/** How a listener protects its connections; numbers on Kafka's wire are 0, 1, 2, 3 in this order. */
+/** The security protocol of a listener. Kafka's wire codes are 0 to 3, in this order. */
 export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
 
-/** Where and how a broker can be reached under a listener name. */
+/** The endpoint of one named listener of a broker or controller. */
 export interface BrokerListener {
   /** Name of the listener, upper case: `PLAINTEXT`, `INTERNAL` ... */
   readonly name: string;
@@ -12,7 +12,7 @@ export interface BrokerListener {
   readonly securityProtocol: SecurityProtocol;
 }
 
-/** Range of levels of one feature a node supports, both ends included (KIP-584). */
+/** The range of levels of one feature that a node supports, both ends inclusive (KIP-584). */
 export interface SupportedFeature {
   readonly name: string;
   readonly minLevel: number;
@@ -24,27 +24,27 @@ export interface BrokerRegistration {
   readonly id: number;
   /** Broker epoch: offset of the RegisterBrokerRecord, so a later registration always has a larger one (KIP-631). */
   readonly epoch: Offset;
-  /** Drawn anew by each start of the broker's process. */
+  /** Random id generated at each start of the broker process. */
   readonly incarnationId: Uuid;
-  /** Ids of its log directories; a replaced disk shows as a new id. */
+  /** The ids of the broker's online log directories. A replaced disk has a new id. */
   readonly directoryIds: readonly Uuid[];
   readonly listeners: readonly BrokerListener[];
   readonly rack?: string;
   readonly features: readonly SupportedFeature[];
-  /** A fenced broker leads nothing, joins no ISR and is soon not shown to clients. */
+  /** A fenced broker leads no partition and joins no ISR, and is soon omitted from the metadata sent to clients. */
   readonly fenced: boolean;
-  /** Leaving: leads nothing and joins no ISR, though still unfenced. */
+  /** The broker is in controlled shutdown: it cannot become leader or join an ISR, although it is still unfenced. */
   readonly inControlledShutdown: boolean;
 }
 
-/** Whether a broker may lead partitions and join in-sync sets: registered, unfenced and not leaving. */
+/** Whether a broker may lead partitions and join ISRs: registered, unfenced and not in controlled shutdown. */
 export function isActiveBroker(
   broker: Pick<BrokerRegistration, 'fenced' | 'inControlledShutdown'> | undefined,
 ): boolean {
   return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
 }
 
-/** Whether a replica placed in `directory` still exists on the broker: it has the directory, or the choice is the broker's. */
+/** Whether a replica's log directory is online on the broker, or is not assigned yet (ZERO_UUID). */
 export function hasDirectory(broker: Pick<BrokerRegistration, 'directoryIds'> | undefined, directory: Uuid): boolean {
   return broker !== undefined && (directory === ZERO_UUID || broker.directoryIds.includes(directory));
 }

@@ -1,17 +1,20 @@
-/** Kinds of clients that quotas know: who they are, what they call themselves, where they come from. */
+/** The entity types of client quotas. */
 export type QuotaEntityType = 'user' | 'client-id' | 'ip';
 
-/** Whom a quota is for: one name or null, the default, by kind; `user` and `client-id` may stand together (KIP-546). */
+/**
+ * The entity that a quota applies to: a name per entity type, or null for that type's default. `user` and `client-id`
+ * can be combined (KIP-546).
+ */
 export type QuotaEntity = Readonly<Partial<Record<QuotaEntityType, string | null>>>;
 
 /** The quotas of one entity. */
 export interface ClientQuota {
   readonly entity: QuotaEntity;
-  /** Limits by Kafka's key, e.g. `producer_byte_rate` in bytes a second. */
+  /** Quota values by Kafka's key, such as `producer_byte_rate` in bytes per second. */
   readonly limits: ReadonlyMap<string, number>;
 }
 
-/** Kinds in the order in which Kafka's tools name them. */
+/** The quota entity types, in the order in which Kafka's tools print them. */
 export const QUOTA_ENTITY_TYPES: readonly QuotaEntityType[] = ['user', 'client-id', 'ip'];
 
 /** A key for maps, unique per entity. */

@@ -32,10 +32,10 @@ function deltaOf(image: MetadataImage, records: readonly MetadataRecord[]) {
   return { image: delta.apply(), delta };
 }
 
-describe('what is set for clients', () => {
+describe('client quotas and credentials', () => {
   const { image, delta } = deltaOf(emptyImage, [...limits, credential]);
 
-  it('is kept by entity, the default of clients apart from the user alone', () => {
+  it('are stored per entity, with the default client id distinct from the user alone', () => {
     expect(image.clientQuota({ user: 'alice', 'client-id': null }, 'producer_byte_rate')).toBe(1000);
     expect(image.clientQuota({ user: 'alice' }, 'producer_byte_rate')).toBe(3000);
     expect(image.clientQuota({ user: null }, 'producer_byte_rate')).toBeUndefined();
@@ -43,7 +43,7 @@ describe('what is set for clients', () => {
     expect([delta.clientsChanged, delta.isEmpty]).toEqual([true, false]);
   });
 
-  it('goes one by one, an entity with its last limit', () => {
+  it('are removed individually, and an entity disappears with its last quota', () => {
     const removed = limits.map(({ type, entity, key }) => ({ type, entity, key }));
     const after = deltaOf(image, [...removed.slice(1), { type: 'RemoveUserScramCredentialRecord', ...alice }]).image;
     expect([...after.clientQuotas()]).toEqual([
@@ -52,7 +52,7 @@ describe('what is set for clients', () => {
     expect([...after.scramCredentials()]).toEqual([]);
   });
 
-  it('comes back from a snapshot, which tells whether it changed', () => {
+  it('are restored from a snapshot, whose delta reports whether they changed', () => {
     const loaded = (base: MetadataImage) => {
       const snapshot = createSnapshotDelta(base, image.provenance);
       for (const record of imageRecords(image)) snapshot.load(record);

@@ -13,13 +13,13 @@ import { scramCredentialKey } from './scram-credential';
 
 type Clients = Pick<ImageContents, 'clientQuotas' | 'scramCredentials' | 'acls'>;
 
-/** The part of a delta that holds what is set for clients: their quotas, what users authenticate by, and what they may do. */
+/** The part of a metadata delta that holds client quotas, SCRAM credentials and ACLs. */
 export class ClientsDelta {
   hasChanged = false;
   readonly #clientQuotas: Clients['clientQuotas'];
   /** Stays the same object unless it is changed: see `MetadataImage.scramCacheKey`. */
   #scramCredentials: Clients['scramCredentials'];
-  /** Stays the same object unless it is changed: authorizers keep an index of it. */
+  /** Stays the same object unless it is changed, because authorizers cache an index of it. */
   #acls: Clients['acls'];
 
   constructor({ clientQuotas, scramCredentials, acls }: Clients) {

@@ -15,7 +15,7 @@ import { isSamePartitionState } from './partition-state';
 import { nextReference, referenceHosted, type ReferenceImage } from './testing/reference-image';
 import { noTopics } from './topics-image';
 
-/** One thing that happens: what, to which topic, to which partition, how; and whether a delta ends behind it. */
+/** One random change: its kind, topic, partition and variant, and whether the delta is applied after it. */
 interface Step {
   readonly kind: number;
   readonly topic: number;
@@ -24,7 +24,7 @@ interface Step {
   readonly ends: boolean;
 }
 
-/** An image with what it must say. */
+/** An image and the reference that it must match. */
 interface Stage {
   readonly image: MetadataImage;
   readonly reference: ReferenceImage;
@@ -75,7 +75,7 @@ function changeRecord(reference: ReferenceImage, topicId: string, partitionId: n
   return { ...change, replicas: moved, directories: moved.map(idOf), isr: moved, leader: moved[0]! };
 }
 
-/** Records a step brings; none where it does not fit. */
+/** The records of a step; none if the step is not applicable. */
 function recordsOf(reference: ReferenceImage, { kind, topic, partition, how }: Step, serial: number): MetadataRecord[] {
   const [id, known] = [...reference].find(([, { name }]) => name === `t${topic}`) ?? [];
   if (id === undefined || known === undefined) {
@@ -92,7 +92,7 @@ function recordsOf(reference: ReferenceImage, { kind, topic, partition, how }: S
   return [{ type: 'ClearElrRecord', ...(how % 2 === 0 ? { topicName: `t${topic}` } : {}) }];
 }
 
-/** Plays a script, with clean copies as soon as two values are no longer in use, and keeps every stage. */
+/** Runs a script, compacting as soon as two values are unused, and returns every intermediate image. */
 function play(script: readonly Step[]): Stage[] {
   const empty = new MetadataImage({ ...emptyImage.contents(), topics: noTopics(2) });
   const stages: Stage[] = [{ image: empty, reference: new Map() }];
@@ -149,7 +149,7 @@ function load(base: MetadataImage, snapshot: MetadataImage) {
   return { delta, image: delta.apply() };
 }
 
-/** Changed partitions as the reference images tell them. */
+/** The changed partitions according to the reference images. */
 function referenceChanges(before: ReferenceImage, after: ReferenceImage): Map<string, Set<number>> {
   const changes = new Map<string, Set<number>>();
   for (const [id, { partitions }] of after) {
@@ -165,7 +165,7 @@ function isSame(left: PartitionState | undefined, right: PartitionState | undefi
 }
 
 describe('the columns of an image', () => {
-  it('say at every stage, then and later, what plain objects say', () => {
+  it('match the reference model at every stage, also after later changes', () => {
     fc.assert(
       fc.property(scripts, (script) => {
         const stages = play(script);
@@ -176,7 +176,7 @@ describe('the columns of an image', () => {
     );
   });
 
-  it('know for each broker what it has a replica of, is in sync with, and leads', () => {
+  it('list the partitions in which each broker is a replica, an ISR member or the leader', () => {
     fc.assert(
       fc.property(scripts, (script) => {
         for (const stage of play(script).slice(-3)) expectToHost(stage);
@@ -185,7 +185,7 @@ describe('the columns of an image', () => {
     );
   });
 
-  it('come out the same, digest and all, on a node that loads them from a snapshot', () => {
+  it('are equal, with the same digest, after loading from a snapshot', () => {
     fc.assert(
       fc.property(scripts, fc.nat(), (script, pick) => {
         const stages = play(script);
@@ -203,7 +203,7 @@ describe('the columns of an image', () => {
     );
   });
 
-  it('do not keep what is no longer in use', () => {
+  it('release unused rows and lists', () => {
     const topic = (serial: number): MetadataRecord[] => {
       const topicId = idOf(serial);
       const directories = [idOf(2 * serial), idOf(2 * serial + 1), idOf(serial + 7)];

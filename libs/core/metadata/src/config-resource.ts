@@ -1,7 +1,7 @@
-/** Kinds of things that carry configuration (Kafka's ConfigResource types 2, 4, 16 and 32). */
+/** The types of configurable resources (Kafka's ConfigResource types 2, 4, 16 and 32). */
 export type ConfigResourceType = 'TOPIC' | 'BROKER' | 'CLIENT_METRICS' | 'GROUP';
 
-/** One thing that carries configuration. */
+/** A resource that has a dynamic configuration, such as a topic or a broker. */
 export interface ConfigResource {
   readonly type: ConfigResourceType;
   /** Topic name, broker id as text, group id ...; empty for the cluster-wide default of all brokers. */

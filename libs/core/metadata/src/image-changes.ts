@@ -11,7 +11,7 @@ import type { TopicImage } from './topic-image';
 import type { ZnodeEvent } from './znodes/stored-znode';
 import { znodeDifferences } from './znodes/znode-differences';
 
-/** In what two images differ: the lists of a MetadataDelta. */
+/** The differences between two images, in the form that a MetadataDelta reports. */
 export interface ImageChanges {
   readonly brokers: ReadonlySet<number>;
   readonly controllers: ReadonlySet<number>;
@@ -23,7 +23,7 @@ export interface ImageChanges {
   readonly znodes: readonly ZnodeEvent[];
 }
 
-/** Compares all of two images; their offsets do not matter. */
+/** Compares the complete contents of two images, ignoring their offsets. */
 export function imageChanges(before: MetadataImage, after: MetadataImage): ImageChanges {
   const bytesOfBroker = (broker: BrokerRegistration) => encodeMetadataRecord(brokerRecord(broker));
   const bytesOfController = (controller: ControllerRegistration) => encodeMetadataRecord(controllerRecord(controller));
@@ -56,7 +56,7 @@ function changedNodes<Node extends { readonly id: number }>(
 
 function topicChanges(before: MetadataImage, after: MetadataImage): Pick<ImageChanges, 'topics' | 'deletedTopics'> {
   const topics = new Map<Uuid, ReadonlySet<number>>();
-  /** The indexes of a new topic by how many it has: one set for a million topics of one partition. */
+  /** Partition index sets of new topics, cached by partition count, so a million equal topics share one set. */
   const allOf = new Map<number, ReadonlySet<number>>();
   for (const topic of after.topics()) {
     const { id, partitionCount } = topic;

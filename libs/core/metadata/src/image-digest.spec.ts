@@ -105,7 +105,7 @@ function play(script: readonly Step[]): MetadataImage {
   return image;
 }
 
-/** The image's records replayed at once onto the empty image, as a node does that loads a snapshot. */
+/** Rebuilds an image from its snapshot records. */
 function reload(image: MetadataImage): MetadataImage {
   const delta = createDelta(emptyImage);
   let at = 0;
@@ -116,7 +116,7 @@ function reload(image: MetadataImage): MetadataImage {
 const content = (image: MetadataImage) => imageDigest(image).split(':').slice(1).join(':');
 
 describe('an image', () => {
-  it('is the same whether built record by record or from the records it is made of', () => {
+  it('is the same whether built record by record or loaded from its snapshot records', () => {
     fc.assert(
       fc.property(steps, (script) => {
         const image = play(script);
@@ -162,7 +162,7 @@ describe('an image', () => {
     );
   });
 
-  it('has another digest when one value differs', () => {
+  it('has a different digest when one value differs', () => {
     const before = play([{ kind: 8, a: 1, b: 1 }]);
     const after = play([{ kind: 8, a: 1, b: 2 }]);
     expect(imageDigest(after)).not.toBe(imageDigest(before));

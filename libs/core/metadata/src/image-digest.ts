@@ -4,9 +4,8 @@ import { imageRecords } from './image-records';
 import type { MetadataImage } from './metadata-image';
 
 /**
- * A short text that is equal for equal images at the same offset, whatever way they were built: for checks that all
- * nodes agree. An open transaction is left out, as it is with all who only follow the log. Costs an encoding of the whole
- * image.
+ * A short digest that is equal for equal images at the same offset, used to check that all nodes agree. It excludes an
+ * open transaction, as nodes that only follow the log do. Encodes the entire image, so it is expensive.
  */
 export function imageDigest({ settled: image }: MetadataImage): string {
   const encoded = [...imageRecords(image)].map(encodeMetadataRecord);

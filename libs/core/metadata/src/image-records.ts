@@ -12,7 +12,7 @@ function byText<T>(items: Iterable<T>, text: (item: T) => string): T[] {
   return [...items].sort((left, right) => (text(left) < text(right) ? -1 : 1));
 }
 
-/** The record that makes a broker's registration. */
+/** The record that re-creates a broker's registration. */
 export function brokerRecord({ id, epoch, directoryIds, ...broker }: BrokerRegistration): RegisterBrokerRecord {
   return {
     type: 'RegisterBrokerRecord',
@@ -23,18 +23,21 @@ export function brokerRecord({ id, epoch, directoryIds, ...broker }: BrokerRegis
   };
 }
 
-/** The record that makes a controller's registration. */
+/** The record that re-creates a controller's registration. */
 export function controllerRecord({ id, ...controller }: ControllerRegistration): RegisterControllerRecord {
   return { type: 'RegisterControllerRecord', controllerId: id, ...controller };
 }
 
 /**
- * The records that make `image` out of the empty one: what a snapshot holds. The order is fixed by the content alone
- * (features, brokers and controllers by id, topics by name, configuration, quotas, credentials, sessions and znodes of
- * ZooKeeper clients, producer ids), so equal images give equal records. Of an image with an open transaction ask for the records of its `settled` image.
+ * The snapshot records of an image: replaying them on the empty image re-creates it. The order depends only on the
+ * content (features, brokers and controllers by id, topics by name, configs, quotas, credentials, ACLs, ZooKeeper
+ * sessions and znodes, producer ids), so equal images give equal records. If a transaction is open, pass the `settled`
+ * image.
  */
 export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
-  invariant(image.openTransaction === undefined, 'a snapshot never ends inside a transaction', { ...image.provenance });
+  invariant(image.openTransaction === undefined, 'a snapshot must not end inside a metadata transaction', {
+    ...image.provenance,
+  });
   for (const [name, featureLevel] of image.features()) yield { type: 'FeatureLevelRecord', name, featureLevel };
   for (const broker of image.brokers()) yield brokerRecord(broker);
   for (const controller of image.controllers()) yield controllerRecord(controller);
@@ -58,7 +61,7 @@ export function* imageRecords(image: MetadataImage): Iterable<MetadataRecord> {
   }
 }
 
-/** The records that make the quotas of clients, what users authenticate by, and what they may do. */
+/** The snapshot records of client quotas, SCRAM credentials and ACLs. */
 export function* clientRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const { entity, limits } of byText(image.clientQuotas(), (quota) => quotaEntityKey(quota.entity))) {
     for (const [key, value] of byText(limits, ([name]) => name)) {
@@ -71,7 +74,10 @@ export function* clientRecords(image: MetadataImage): Iterable<MetadataRecord> {
   for (const acl of byText(image.acls.values(), aclKey)) yield { type: 'AccessControlEntryRecord', ...acl };
 }
 
-/** The records that make sessions, time and znodes; none of znodes where no client ever made one. */
+/**
+ * The snapshot records of ZooKeeper sessions, the last transaction time and znodes. No znode records if none was ever
+ * created.
+ */
 export function* znodeRecords(znodes: ZnodesImage): Iterable<MetadataRecord> {
   const sessions = [...znodes.sessions()].sort((left, right) => left.id - right.id);
   for (const { id: sessionId, ephemerals: _ephemerals, ...state } of sessions) {
@@ -79,7 +85,7 @@ export function* znodeRecords(znodes: ZnodesImage): Iterable<MetadataRecord> {
   }
   if (znodes.lastTimeMs > 0) yield { type: 'ZnodeTransactionRecord', timeMs: znodes.lastTimeMs, changes: [] };
   if (znodes.hasZnodesOf(noZnodes)) return;
-  // A path sorts behind that of its parent.
+  // Sorting puts every parent before its children.
   for (const path of [...znodes.paths()].sort()) {
     const { children: _, descendantCount: _count, descendantBytes: _bytes, ...state } = znodes.existing(path);
     yield { type: 'ZnodeRecord', path, ...state };

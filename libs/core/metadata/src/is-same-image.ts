@@ -5,8 +5,8 @@ import type { MetadataRecord } from './metadata-record';
 import { isSamePartitionState } from './partition-state';
 
 /**
- * Whether two images at the same offset say the same, whatever way they were built; false at different offsets. An open
- * transaction is left out, as in `imageDigest`, of whose equality this is the cheap form.
+ * Whether two images have the same offset and equal contents. An open transaction is excluded. Equivalent to comparing
+ * their `imageDigest`, but cheaper.
  */
 export function isSameImage({ settled: left }: MetadataImage, { settled: right }: MetadataImage): boolean {
   return (
@@ -30,7 +30,7 @@ function areSameNodes<Node>(
 ): boolean {
   if (left.length !== right.length) return false;
   const pairs = left.map((node, index) => [node, right[index] as Node] as const);
-  // Equal texts mean equal nodes; of nodes whose keys came in another order the records decide.
+  // Equal JSON implies equal nodes. If the JSON differs, possibly only in key order, compare the encoded records.
   return pairs.every(
     ([one, other]) =>
       JSON.stringify(one) === JSON.stringify(other) ||
@@ -50,7 +50,7 @@ function isSameConfig(left: ResourceConfig, right: ResourceConfig): boolean {
   return left.size === right.size && [...left].every(([name, value]) => right.get(name) === value);
 }
 
-/** Whether two images have the same quotas and ACLs, and users who authenticate by the same. */
+/** Whether two images have equal client quotas, SCRAM credentials and ACLs. */
 export function haveSameClients(left: MetadataImage, right: MetadataImage): boolean {
   const [one, other] = [left.contents(), right.contents()];
   if ((['clientQuotas', 'scramCredentials', 'acls'] as const).every((part) => one[part] === other[part])) return true;
@@ -58,7 +58,9 @@ export function haveSameClients(left: MetadataImage, right: MetadataImage): bool
   return encoded(left).equals(encoded(right));
 }
 
-/** Followers of one log share what they did not change, so that nearly always a look at references will do. */
+/**
+ * Whether two images have equal znodes. Images usually share unchanged parts, so comparing references mostly suffices.
+ */
 function haveSameZnodes(left: MetadataImage, right: MetadataImage): boolean {
   if (left.znodes === right.znodes) return true;
   const encoded = ({ znodes }: MetadataImage): Buffer =>

@@ -52,12 +52,12 @@ describe('MetadataDelta', () => {
     expect(image.provenance).toEqual({ offset: 1, epoch: 3 });
   });
 
-  it('takes the broker epoch from the record where one stands, as in a snapshot', () => {
+  it('takes the broker epoch from the record if it has one, as in a snapshot', () => {
     const record = { ...register(7), brokerEpoch: offset(42) } as MetadataRecord;
     expect(after(emptyImage, record).broker(7)?.epoch).toBe(42);
   });
 
-  it('raises the partition epoch with every change and the leader epoch only with a leader', () => {
+  it('bumps the partition epoch on every change, and the leader epoch only if the record has a leader', () => {
     const created = after(emptyImage, topic, partition(0, [1, 2, 3]));
     const shrunk = after(created, { type: 'PartitionChangeRecord', topicId, partitionId: 0, isr: [1, 2] });
     expect(shrunk.partition(topicId, 0)).toMatchObject({ isr: [1, 2], leader: 1, leaderEpoch: 0, partitionEpoch: 1 });
@@ -65,7 +65,7 @@ describe('MetadataDelta', () => {
     expect(moved.partition(topicId, 0)).toMatchObject({ isr: [2], leader: 2, leaderEpoch: 1, partitionEpoch: 2 });
   });
 
-  it('leaves the image it started from as it was', () => {
+  it('leaves the base image unchanged', () => {
     const created = after(emptyImage, topic, partition(0, [1, 2]));
     after(created, { type: 'RemoveTopicRecord', topicId }, register(1));
     expect(created.topicByName('orders')?.partitionCount).toBe(1);
@@ -73,7 +73,7 @@ describe('MetadataDelta', () => {
     expect([...created.hostedPartitions(2)]).toHaveLength(1);
   });
 
-  it('names what changed', () => {
+  it('reports what changed', () => {
     const base = after(emptyImage, topic, partition(0, [1]), partition(1, [2]), register(1));
     const delta = createDelta(base);
     delta.replay({ type: 'PartitionChangeRecord', topicId, partitionId: 1, leader: NO_NODE }, offset(10), 4);
@@ -106,7 +106,7 @@ describe('MetadataDelta', () => {
     expect([...image.hostedPartitions(1)]).toEqual([]);
   });
 
-  it('says nothing of a topic created and deleted between two images', () => {
+  it('does not report a topic that was created and deleted between two images', () => {
     const delta = createDelta(emptyImage);
     delta.replay(topic, offset(0), 1);
     delta.replay(partition(0, [1]), offset(1), 1);
@@ -126,7 +126,7 @@ describe('MetadataDelta', () => {
     expect([1, 2, 3].map((id) => image.hostedPartitionCount(id))).toEqual([1, 0, 1]);
   });
 
-  it('removes a config key that is set to nothing and a feature at level 0', () => {
+  it('removes a config key without a value and a feature at level 0', () => {
     const config = { type: 'ConfigRecord', resourceType: 'BROKER', resourceName: '', name: 'k' } as const;
     const set = after(
       emptyImage,
@@ -140,17 +140,17 @@ describe('MetadataDelta', () => {
     expect(unset.features()).toEqual([]);
   });
 
-  it('refuses records that cannot follow the image', () => {
+  it('rejects records that are inconsistent with the image', () => {
     const base = after(emptyImage, register(1), topic, partition(0, [1]));
     const stale = { type: 'FenceBrokerRecord', brokerId: 1, brokerEpoch: offset(5) } as const;
-    expect(() => after(base, stale)).toThrow('not current');
-    expect(() => after(base, { type: 'RemoveTopicRecord', topicId: ZERO_UUID })).toThrow('unknown topic');
-    expect(() => after(base, topic)).toThrow('topic exists');
+    expect(() => after(base, stale)).toThrow('current broker registration');
+    expect(() => after(base, { type: 'RemoveTopicRecord', topicId: ZERO_UUID })).toThrow('existing topic');
+    expect(() => after(base, topic)).toThrow('unused id and name');
     expect(() => after(base, { type: 'PartitionChangeRecord', topicId, partitionId: 0, leader: 9 })).toThrow('ISR');
     expect(() => createDelta(base).replay({ type: 'NoOpRecord' }, offset(2), 1)).toThrow('in order');
   });
 
-  it('hands out producer ids from where the last block ended', () => {
+  it('advances the next producer id to the end of the last block', () => {
     const record = { type: 'ProducerIdsRecord', brokerId: 1, brokerEpoch: offset(1) } as const;
     expect(after(emptyImage, { ...record, nextProducerId: producerId(1000) }).nextProducerId).toBe(1000);
   });
@@ -174,10 +174,10 @@ describe('MetadataDelta', () => {
       { elr: [], partitionEpoch: 0 },
     ]);
     expect(imageDigest(after(image, { type: 'ClearElrRecord' }))).toBe(imageDigest(cleared));
-    expect(() => after(image, { type: 'ClearElrRecord', topicName: 'unknown' })).toThrow('unknown topic');
+    expect(() => after(image, { type: 'ClearElrRecord', topicName: 'unknown' })).toThrow('existing topic');
   });
 
-  it('knows the controllers that registered, in order of id', () => {
+  it('lists registered controllers sorted by id', () => {
     const controller = (controllerId: number): MetadataRecord => ({
       type: 'RegisterControllerRecord',
       controllerId,
@@ -218,7 +218,7 @@ describe('a delta that loads a snapshot', () => {
     return delta;
   }
 
-  it('tells what changed, what appeared and what is gone against the image it replaces', () => {
+  it('reports what was changed, added and removed relative to the base image', () => {
     const base = after(emptyImage, register(1), register(2), topic, partition(0, [1]), partition(1, [2]), setting);
     const snapshot = after(
       base,
@@ -249,7 +249,7 @@ describe('a delta that loads a snapshot', () => {
     expect(back.changedConfigs).toEqual([{ type: 'BROKER', name: '1' }]);
   });
 
-  it('is empty when the image has it all already', () => {
+  it('is empty when the snapshot equals the base image', () => {
     const base = after(emptyImage, register(1), topic, partition(0, [1, 2]), setting);
     expect(load(base, base).isEmpty).toBe(true);
     expect(load(emptyImage, base).isEmpty).toBe(false);
@@ -260,20 +260,20 @@ describe('a metadata transaction', () => {
   const begin: MetadataRecord = { type: 'BeginTransactionRecord', name: 'bootstrap' };
   const base = after(emptyImage, register(1));
 
-  it('is part of the image of the controller that writes it, and its settled image is without it', () => {
+  it('is visible in the image of the controller that writes it, but not in the settled image', () => {
     const open = after(after(base, begin, topic), partition(0, [1]));
     expect(open.openTransaction).toMatchObject({ name: 'bootstrap', offset: 1 });
     expect(open.topicByName('orders')?.partitionCount).toBe(1);
     expect(open.settled).toBe(base);
     expect(imageDigest(open)).toBe(imageDigest(base));
-    expect(() => [...imageRecords(open)]).toThrow('inside a transaction');
+    expect(() => [...imageRecords(open)]).toThrow('inside a metadata transaction');
 
     const ended = after(open, { type: 'EndTransactionRecord' });
     expect(ended.settled).toBe(ended);
     expect(ended.topicByName('orders')?.partitionCount).toBe(1);
   });
 
-  it('leaves nothing but a higher offset when it is aborted', () => {
+  it('only advances the offset when it is aborted', () => {
     const open = after(base, begin, topic, partition(0, [1]));
     const delta = createDelta(open);
     delta.replay({ type: 'AbortTransactionRecord', reason: 'gone' }, offset(9), 5);
@@ -286,11 +286,9 @@ describe('a metadata transaction', () => {
 
   it('is never nested, and never ends before it begins', () => {
     const open = after(base, begin);
-    expect(() => after(open, begin)).toThrow('never nested');
-    expect(() => after(base, { type: 'EndTransactionRecord' })).toThrow('no metadata transaction is open');
-    expect(() => after(base, { type: 'AbortTransactionRecord', reason: '' })).toThrow(
-      'no metadata transaction is open',
-    );
-    expect(() => after(base, register(2), begin)).toThrow('begins with its batch');
+    expect(() => after(open, begin)).toThrow('must not be nested');
+    expect(() => after(base, { type: 'EndTransactionRecord' })).toThrow('transaction must be open');
+    expect(() => after(base, { type: 'AbortTransactionRecord', reason: '' })).toThrow('transaction must be open');
+    expect(() => after(base, register(2), begin)).toThrow('start of a batch');
   });
 });

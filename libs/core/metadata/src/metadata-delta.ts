@@ -10,19 +10,19 @@ import { TopicsDelta } from './topics-delta';
 import type { ZnodeEvent } from './znodes/stored-znode';
 import { ZnodesDelta } from './znodes/znodes-delta';
 
-/** Records between the beginning and the end of a metadata transaction, both included; who writes one keeps below it. */
+/** Maximum number of records in a metadata transaction, including its markers. Writers must stay within it. */
 export const TRANSACTION_RECORDS_MAX = 1_000_000;
 
 /**
- * Records replayed on top of an image: makes the next image and says what changed on the way. Use: `createDelta(image)`,
- * `replay` each record in log order, `apply()` once. A record that does not fit the image (a change to an unknown
- * topic, a stale broker epoch) means that the log or this code is broken, hence an InvariantViolation.
+ * Replays records on top of an image to build the next image, and tracks what changed. Usage: `createDelta(image)`,
+ * `replay` each record in log order, then `apply()` once. A record that is inconsistent with the image (an unknown
+ * topic, a stale broker epoch) means a corrupt log or a bug, and throws InvariantViolation.
  *
- * A transaction (KIP-868) that is not over when the delta is applied leaves an image with `openTransaction`: that is for
- * the controller, which decides on its own unfinished records; others keep them out with a TransactionBuffer.
+ * If a transaction (KIP-868) is still open, the resulting image has an `openTransaction`. Only controllers use such
+ * images, because they decide on top of their own unfinished records; other nodes use a TransactionBuffer.
  */
 export class MetadataDelta {
-  /** What the changes are changes to. */
+  /** The image that the changes are relative to. */
   readonly base: MetadataImage;
   #provenance: Provenance;
   #nodes: NodesDelta;
@@ -31,12 +31,12 @@ export class MetadataDelta {
   #clients: ClientsDelta;
   #znodes: ZnodesDelta;
   #transaction: OpenTransaction | undefined;
-  /** True when the content does not come from `base`, so that what changed is found by comparing the two. */
+  /** True if the content is not derived from `base`, so that changes must be found by comparing the images. */
   #compares: boolean;
   #applied: MetadataImage | undefined;
   #compared: ImageChanges | undefined;
 
-  /** Made by `createDelta` and, with the place of the last record contained, by `createSnapshotDelta`. */
+  /** Use `createDelta` or `createSnapshotDelta`. `snapshot` is the position of the last record in the snapshot. */
   constructor(base: MetadataImage, snapshot?: Provenance) {
     this.base = base;
     const contents = (snapshot === undefined ? base : emptyImage).contents();
@@ -65,7 +65,7 @@ export class MetadataDelta {
     return this.#comparison()?.topics ?? this.#topics.changed;
   }
 
-  /** Topics of the base image that are gone, by id, with their names. */
+  /** The topics of the base image that were deleted: their names by id. */
   get deletedTopics(): ReadonlyMap<Uuid, string> {
     return this.#comparison()?.deletedTopics ?? this.#topics.deleted;
   }
@@ -79,17 +79,17 @@ export class MetadataDelta {
     return this.#comparison()?.features ?? this.#settings.featuresChanged;
   }
 
-  /** Whether quotas of clients changed, or what users authenticate by. */
+  /** Whether client quotas, SCRAM credentials or ACLs changed. */
   get clientsChanged(): boolean {
     return this.#comparison()?.clients ?? this.#clients.hasChanged;
   }
 
-  /** What happened to the znodes of ZooKeeper clients, in order. */
+  /** The changes to znodes, in order. */
   get znodeEvents(): readonly ZnodeEvent[] {
     return this.#comparison()?.znodes ?? this.#znodes.events;
   }
 
-  /** Whether nothing but the offset moved. */
+  /** Whether only the offset changed. */
   get isEmpty(): boolean {
     const sets = [this.changedBrokers, this.changedControllers, this.changedTopics, this.deletedTopics];
     const lists = [this.changedConfigs, this.znodeEvents];
@@ -97,7 +97,7 @@ export class MetadataDelta {
     return sets.every(({ size }) => size === 0) && lists.every(({ length }) => length === 0) && !isAnySet;
   }
 
-  /** Takes in the record at `offset`, written in leader epoch `epoch`. */
+  /** Replays the record at `offset`, which was written in leader epoch `epoch`. */
   replay(record: MetadataRecord, offset: Offset, epoch: number): void {
     invariant(offset > this.#provenance.offset, 'records must be replayed in order', {
       offset,
@@ -107,12 +107,12 @@ export class MetadataDelta {
     this.#provenance = { offset, epoch };
   }
 
-  /** Takes in a record of the snapshot this delta was made for, whatever its place there. */
+  /** Replays a record of the snapshot that this delta was created for. Its offset in the snapshot is irrelevant. */
   load(record: MetadataRecord): void {
     this.#change(record, this.#provenance.offset);
   }
 
-  /** The image with everything replayed. The delta's lists stay readable; it must not be replayed into afterwards. */
+  /** Builds the new image. The change lists stay readable, but no more records may be replayed. */
   apply(): MetadataImage {
     const image = new MetadataImage({
       ...this.#nodes.apply(),
@@ -193,20 +193,23 @@ export class MetadataDelta {
   }
 
   #begin(name: string, offset: Offset): void {
-    invariant(this.#transaction === undefined, 'metadata transactions are never nested', {
+    invariant(this.#transaction === undefined, 'metadata transactions must not be nested', {
       name,
       open: this.#transaction?.name,
     });
-    invariant(!this.#compares && this.isEmpty, 'a metadata transaction begins with its batch', { name, offset });
+    invariant(!this.#compares && this.isEmpty, 'a metadata transaction must begin at the start of a batch', {
+      name,
+      offset,
+    });
     this.#transaction = { name, offset, before: this.base };
   }
 
   #open(): OpenTransaction {
-    invariant(this.#transaction !== undefined, 'no metadata transaction is open', {});
+    invariant(this.#transaction !== undefined, 'a metadata transaction must be open when it is ended or aborted', {});
     return this.#transaction;
   }
 
-  /** Goes back to the content before the transaction; what that changes is known by comparison only. */
+  /** Restores the contents from before the transaction. The changes must then be found by comparing images. */
   #abort(): void {
     const contents = this.#open().before.contents();
     this.#nodes = new NodesDelta(contents);
@@ -220,7 +223,11 @@ export class MetadataDelta {
 
   #comparison(): ImageChanges | undefined {
     if (!this.#compares) return undefined;
-    invariant(this.#applied !== undefined, 'what a snapshot or an abort changes is known once it is applied', {});
+    invariant(
+      this.#applied !== undefined,
+      'a delta with a snapshot or an abort must be applied before its changes are read',
+      {},
+    );
     this.#compared ??= imageChanges(this.base, this.#applied);
     return this.#compared;
   }
@@ -232,9 +239,9 @@ export function createDelta(image: MetadataImage): MetadataDelta {
 }
 
 /**
- * Starts a delta into which a whole snapshot is loaded with `load`. Its image holds what the snapshot holds and nothing
- * of `base`; once applied, its lists tell what changed, appeared and went against `base`. `last` is the place of the last
- * record the snapshot contains: the offset before the snapshot id's, and the id's epoch.
+ * Starts a delta into which a complete snapshot is loaded with `load`. The new image contains only the snapshot; after
+ * `apply`, the change lists describe the differences from `base`. `last` is the position of the last record in the
+ * snapshot: the snapshot id's offset minus one, and its epoch.
  */
 export function createSnapshotDelta(base: MetadataImage, last: Provenance): MetadataDelta {
   return new MetadataDelta(base, last);

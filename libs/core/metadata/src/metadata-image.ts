@@ -11,28 +11,28 @@ import type { TopicImage } from './topic-image';
 import { noZnodes, type ZnodesImage } from './znodes/znodes-image';
 import { noTopics, type HostedPartition, type PartitionRole, type TopicsImage } from './topics-image';
 
-/** Which part of the log an image holds. */
+/** The position in the metadata log up to which an image has replayed, like Kafka's MetadataProvenance. */
 export interface Provenance {
   /** Offset of the last record contained; NO_OFFSET for the empty image. */
   readonly offset: Offset;
-  /** Leader epoch of that record. */
+  /** Leader epoch of the last record contained. */
   readonly epoch: number;
 }
 
 /** A metadata transaction that was begun and neither ended nor aborted (KIP-868). */
 export interface OpenTransaction {
-  /** What it is for, for people. */
+  /** Human-readable purpose of the transaction. */
   readonly name: string;
-  /** Where its BeginTransactionRecord stands. */
+  /** Offset of the BeginTransactionRecord. */
   readonly offset: Offset;
-  /** The image without the transaction. */
+  /** The image from before the transaction began. */
   readonly before: MetadataImage;
 }
 
 /** Configuration of one resource: only the keys that were set. */
 export type ResourceConfig = ReadonlyMap<string, string>;
 
-/** The persistent collections behind an image. Only MetadataImage and MetadataDelta look inside. */
+/** The immutable collections behind an image. For use by MetadataImage and MetadataDelta only. */
 export interface ImageContents {
   readonly provenance: Provenance;
   readonly brokers: Map<number, BrokerRegistration>;
@@ -58,7 +58,7 @@ export class MetadataImage {
   readonly #contents: ImageContents;
   #sortedBrokers: readonly BrokerRegistration[] | undefined;
 
-  /** Made by `emptyImage` and MetadataDelta only. */
+  /** For use by `emptyImage` and MetadataDelta only. */
   constructor(contents: ImageContents) {
     this.#contents = contents;
   }
@@ -67,12 +67,12 @@ export class MetadataImage {
     return this.#contents.provenance;
   }
 
-  /** Id of the next producer id block to hand out. */
+  /** The first id of the next producer id block. */
   get nextProducerId(): ProducerId {
     return this.#contents.nextProducerId;
   }
 
-  /** What ZooKeeper clients made, and their sessions. */
+  /** The znodes and sessions of ZooKeeper clients. */
   get znodes(): ZnodesImage {
     return this.#contents.znodes;
   }
@@ -82,7 +82,7 @@ export class MetadataImage {
     return this.#contents.brokers.get(id);
   }
 
-  /** All registrations in order of id. */
+  /** All broker registrations, sorted by id. */
   brokers(): readonly BrokerRegistration[] {
     this.#sortedBrokers ??= [...this.#contents.brokers.values()].sort((left, right) => left.id - right.id);
     return this.#sortedBrokers;
@@ -93,12 +93,12 @@ export class MetadataImage {
     return [...this.#contents.controllers.values()].sort((left, right) => left.id - right.id);
   }
 
-  /** The transaction whose records are part of this image though they are not to be relied upon yet. */
+  /** The open metadata transaction, whose records are in this image but may still be aborted. */
   get openTransaction(): OpenTransaction | undefined {
     return this.#contents.openTransaction;
   }
 
-  /** What may be shown and stored: this image, or the one before the transaction that is open. */
+  /** The image that is safe to publish and snapshot: this one, or the one from before the open transaction. */
   get settled(): MetadataImage {
     return this.#contents.openTransaction?.before ?? this;
   }
@@ -111,7 +111,7 @@ export class MetadataImage {
     return this.#contents.topics.byName(name);
   }
 
-  /** All topics, in no order a caller may rely on. */
+  /** All topics, in unspecified order. */
   topics(): Iterable<TopicImage> {
     return this.#contents.topics.all();
   }
@@ -120,7 +120,7 @@ export class MetadataImage {
     return this.#contents.topics.size;
   }
 
-  /** Partitions of all topics. */
+  /** The total number of partitions. */
   get partitionCount(): number {
     return this.#contents.topics.contents.partitionCount;
   }
@@ -130,30 +130,32 @@ export class MetadataImage {
   }
 
   /**
-   * Partitions a broker has a replica of, or is in the ISR of, or leads (NO_NODE: that nobody leads). Found as they are
-   * asked for, so that a caller may stop early or go on later; the image they are of stays the same.
+   * The partitions for which a broker is a replica, an ISR member or the leader (NO_NODE as leader: offline
+   * partitions). The iteration is lazy, so a caller can stop early or resume later; it always reads this image.
    */
   hostedPartitions(brokerId: number, role: PartitionRole = 'replica'): Iterable<HostedPartition> {
     return this.#contents.topics.hosted(brokerId, role);
   }
 
-  /** How many partitions `hostedPartitions` has. At hand for replicas, a scan for the other roles. */
+  /** The number of `hostedPartitions`. Constant time for the role `replica`; scans all partitions for other roles. */
   hostedPartitionCount(brokerId: number, role: PartitionRole = 'replica'): number {
     return this.#contents.topics.hostedCount(brokerId, role);
   }
 
-  /** How many partitions are led by another than their first replica, or by nobody; a scan of a few nanoseconds each. */
+  /**
+   * The number of partitions not led by their preferred leader, including offline ones. Scans all, at a few ns each.
+   */
   ledByOthersCount(): number {
     return this.#contents.topics.ledByOthersCount();
   }
 
-  /** What is configured for a resource; empty when nothing is. Defaults are not included. */
+  /** The dynamic configuration of a resource, without defaults; empty if nothing is set. */
   config(resource: ConfigResource): ResourceConfig {
     const entries = this.#contents.configs.get(configResourceKey(resource))?.entries;
     return entries === undefined ? NO_CONFIG : new globalThis.Map(entries);
   }
 
-  /** Value of one configured key; undefined when not configured for that resource itself. */
+  /** The dynamic value of one key; undefined if it is not set on the resource itself. */
   configValue(resource: ConfigResource, name: string): string | undefined {
     return this.#contents.configs.get(configResourceKey(resource))?.entries.get(name);
   }
@@ -185,18 +187,18 @@ export class MetadataImage {
     }
   }
 
-  /** A limit of exactly this entity; undefined when it has none of its own. */
+  /** A quota value set on exactly this entity, ignoring defaults; undefined if there is none. */
   clientQuota(entity: QuotaEntity, key: string): number | undefined {
     return this.#contents.clientQuotas.get(quotaEntityKey(entity))?.limits.get(key);
   }
 
-  /** What users authenticate by. */
+  /** The SCRAM credentials of all users. */
   *scramCredentials(): Iterable<ScramCredential> {
     for (const credential of this.#contents.scramCredentials.values())
       if (credential.user !== SCRAM_SECRET_KEY.user) yield credential;
   }
 
-  /** What one user authenticates by with one mechanism. */
+  /** The SCRAM credential of one user for one mechanism. */
   scramCredential(wanted: Pick<ScramCredential, 'user' | 'mechanism'>): ScramCredential | undefined {
     if (wanted.user === SCRAM_SECRET_KEY.user) return undefined;
     return this.#contents.scramCredentials.get(scramCredentialKey(wanted));
@@ -212,17 +214,17 @@ export class MetadataImage {
     return this.#contents.scramCredentials;
   }
 
-  /** By `aclKey`; the same object for as long as no ACL changes. */
+  /** All ACLs by `aclKey`. Stays the same object until an ACL changes. */
   get acls(): Map<string, Acl> {
     return this.#contents.acls;
   }
 
-  /** True when no record but control records was ever replayed. */
+  /** True if no metadata record has been replayed yet. */
   isEmpty(): boolean {
     return this.#contents.provenance.offset === NO_OFFSET;
   }
 
-  /** The collections inside, for MetadataDelta. */
+  /** The internal collections, for MetadataDelta. */
   contents(): ImageContents {
     return this.#contents;
   }

@@ -12,7 +12,7 @@ import type {
   ZookeeperSessionRecord,
 } from './znodes/znode-records';
 
-/** A broker (re-)registers; replaces whatever registration its id had. */
+/** Registers a broker, replacing any existing registration with the same id. */
 export interface RegisterBrokerRecord {
   readonly type: 'RegisterBrokerRecord';
   readonly brokerId: number;
@@ -27,21 +27,21 @@ export interface RegisterBrokerRecord {
   readonly logDirectories: readonly Uuid[];
 }
 
-/** A broker is removed from the cluster for good. */
+/** Removes a broker from the cluster permanently. */
 export interface UnregisterBrokerRecord {
   readonly type: 'UnregisterBrokerRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
 }
 
-/** A topic exists; its partitions follow in the same batch. */
+/** Creates a topic. Its partition records follow in the same batch. */
 export interface TopicRecord {
   readonly type: 'TopicRecord';
   readonly name: string;
   readonly topicId: Uuid;
 }
 
-/** The whole state of a new partition. */
+/** Creates a partition with its complete state. */
 export interface PartitionRecord {
   readonly type: 'PartitionRecord';
   readonly topicId: Uuid;
@@ -55,9 +55,9 @@ export interface PartitionRecord {
   readonly partitionEpoch: number;
   readonly leaderRecoveryState: LeaderRecoveryState;
   readonly directories: readonly Uuid[];
-  /** Absent: none. */
+  /** The eligible leader replicas; absent means empty. */
   readonly elr?: readonly number[];
-  /** Absent: none. */
+  /** The last known ELR; absent means empty. */
   readonly lastKnownElr?: readonly number[];
 }
 
@@ -71,8 +71,8 @@ export interface ConfigRecord {
 }
 
 /**
- * Changes to a partition; an absent field stays as it is. Replaying one adds one to the partition epoch, and, when
- * `leader` is present (even unchanged), one to the leader epoch: whoever takes replicas away names the leader again.
+ * Changes a partition; absent fields stay unchanged. Replaying it bumps the partition epoch. It also bumps the leader
+ * epoch if `leader` is present, even if unchanged; a change that removes replicas therefore repeats the leader.
  */
 export interface PartitionChangeRecord {
   readonly type: 'PartitionChangeRecord';
@@ -104,7 +104,7 @@ export interface UnfenceBrokerRecord {
   readonly brokerEpoch: Offset;
 }
 
-/** A topic is gone, with its partitions and configuration. */
+/** Deletes a topic with its partitions and configuration. */
 export interface RemoveTopicRecord {
   readonly type: 'RemoveTopicRecord';
   readonly topicId: Uuid;
@@ -117,7 +117,7 @@ export interface FeatureLevelRecord {
   readonly featureLevel: number;
 }
 
-/** A block of producer ids was given to a broker; the next block begins at `nextProducerId`. */
+/** Allocates a block of producer ids to a broker. The next block begins at `nextProducerId`. */
 export interface ProducerIdsRecord {
   readonly type: 'ProducerIdsRecord';
   readonly brokerId: number;
@@ -125,13 +125,13 @@ export interface ProducerIdsRecord {
   readonly nextProducerId: ProducerId;
 }
 
-/** Changes to a registration; an absent field stays as it is. */
+/** Changes a broker registration; absent fields stay unchanged. */
 export interface BrokerRegistrationChangeRecord {
   readonly type: 'BrokerRegistrationChangeRecord';
   readonly brokerId: number;
   readonly brokerEpoch: Offset;
   readonly fenced?: boolean;
-  /** Only ever true: a broker leaves controlled shutdown by registering again. */
+  /** Never false: a broker leaves controlled shutdown only by registering again. */
   readonly inControlledShutdown?: true;
   readonly logDirectories?: readonly Uuid[];
 }
@@ -141,26 +141,28 @@ export interface NoOpRecord {
   readonly type: 'NoOpRecord';
 }
 
-/** The records that follow take effect together at the EndTransactionRecord (KIP-868). First record of its batch. */
+/**
+ * Begins a metadata transaction, whose records take effect atomically at its end (KIP-868). First record of its batch.
+ */
 export interface BeginTransactionRecord {
   readonly type: 'BeginTransactionRecord';
-  /** What the transaction is for, for people. */
+  /** Human-readable purpose of the transaction. */
   readonly name: string;
 }
 
-/** The open transaction takes effect. Last record of its batch. */
+/** Commits the open metadata transaction. Last record of its batch. */
 export interface EndTransactionRecord {
   readonly type: 'EndTransactionRecord';
 }
 
-/** The open transaction never was. Last record of its batch. */
+/** Aborts the open metadata transaction, discarding its records. Last record of its batch. */
 export interface AbortTransactionRecord {
   readonly type: 'AbortTransactionRecord';
-  /** Why, for people. */
+  /** Human-readable reason for the abort. */
   readonly reason: string;
 }
 
-/** A controller tells who and where it is; replaces whatever registration its id had (KIP-919). */
+/** Registers a controller, replacing any existing registration with the same id (KIP-919). */
 export interface RegisterControllerRecord {
   readonly type: 'RegisterControllerRecord';
   readonly controllerId: number;
@@ -169,19 +171,20 @@ export interface RegisterControllerRecord {
   readonly features: readonly SupportedFeature[];
 }
 
-/** A controller is removed from the cluster for good. */
+/** Removes a controller from the cluster permanently. */
 export interface UnregisterControllerRecord {
   readonly type: 'UnregisterControllerRecord';
   readonly controllerId: number;
 }
 
 /**
- * Eligible leader replicas and the last known ones are forgotten (KIP-966), but where the ISR is empty: there no high
- * watermark can move, so they stay true, and nobody else could lead. Raises the partition epoch where there were any.
+ * Clears the ELR and last known ELR of partitions (KIP-966) and bumps the partition epoch of those that had any.
+ * Partitions with an empty ISR are skipped: their high watermark cannot advance, so their ELR stays valid, and no other
+ * replica could be elected.
  */
 export interface ClearElrRecord {
   readonly type: 'ClearElrRecord';
-  /** The topic whose partitions are meant; absent for all topics. */
+  /** The topic to clear; absent for all topics. */
   readonly topicName?: string;
 }
 
@@ -189,32 +192,35 @@ export interface ClearElrRecord {
 export interface ClientQuotaRecord {
   readonly type: 'ClientQuotaRecord';
   readonly entity: QuotaEntity;
-  /** Kafka's key, e.g. `producer_byte_rate`. */
+  /** The quota key, such as `producer_byte_rate`. */
   readonly key: string;
   readonly value?: number;
 }
 
-/** A user may authenticate by this; replaces what they had for the mechanism (KIP-554). */
+/** Sets a user's SCRAM credential, replacing any existing one for the same mechanism (KIP-554). */
 export interface UserScramCredentialRecord extends ScramCredential {
   readonly type: 'UserScramCredentialRecord';
 }
 
-/** A user may no longer authenticate by a mechanism. */
+/** Removes a user's SCRAM credential for one mechanism. */
 export interface RemoveUserScramCredentialRecord extends Pick<ScramCredential, 'user' | 'mechanism'> {
   readonly type: 'RemoveUserScramCredentialRecord';
 }
 
-/** An ACL holds from now on. */
+/** Adds an ACL. */
 export interface AccessControlEntryRecord extends Acl {
   readonly type: 'AccessControlEntryRecord';
 }
 
-/** It holds no more. */
+/** Removes an ACL. */
 export interface RemoveAccessControlEntryRecord extends Acl {
   readonly type: 'RemoveAccessControlEntryRecord';
 }
 
-/** Everything that can stand in the metadata log: Kafka's records under Kafka's names, and those of ZooKeeper clients. */
+/**
+ * Any record of the metadata log: Kafka's record types, with Kafka's names, and those for znodes and ZooKeeper
+ * sessions.
+ */
 export type MetadataRecord =
   | RegisterBrokerRecord
   | UnregisterBrokerRecord
@@ -245,10 +251,10 @@ export type MetadataRecord =
   | ZnodeTransactionRecord
   | ZnodeRecord;
 
-/** Name of a kind of record. */
+/** The name of a metadata record type. */
 export type MetadataRecordType = MetadataRecord['type'];
 
-/** Numbers of the record types, as they stand in the frame of a record: Kafka's, and from 100 on our own. */
+/** The record type ids used in the record frame. Ids below 100 are Kafka's; the others are Milena's own. */
 export const METADATA_RECORD_IDS: Readonly<Record<MetadataRecordType, number>> = {
   RegisterBrokerRecord: 0,
   UnregisterBrokerRecord: 1,

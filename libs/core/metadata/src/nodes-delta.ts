@@ -8,7 +8,7 @@ import type {
   UnregisterBrokerRecord,
 } from './metadata-record';
 
-/** The part of a delta that holds registrations: brokers and controllers. */
+/** The part of a metadata delta that holds broker and controller registrations. */
 export class NodesDelta {
   readonly changedBrokers = new Set<number>();
   readonly changedControllers = new Set<number>();
@@ -24,7 +24,9 @@ export class NodesDelta {
     return { brokers: this.#brokers.asImmutable(), controllers: this.#controllers.asImmutable() };
   }
 
-  /** `offset` is where the record stands, and so the broker epoch unless the record comes from a snapshot. */
+  /**
+   * Replays a registration. The record's `offset` becomes the broker epoch, unless the record comes from a snapshot.
+   */
   registerBroker(record: RegisterBrokerRecord, offset: Offset): void {
     this.#brokers.set(record.brokerId, {
       id: record.brokerId,
@@ -62,18 +64,24 @@ export class NodesDelta {
   }
 
   unregisterController(controllerId: number): void {
-    invariant(this.#controllers.has(controllerId), 'record names an unknown controller', { controllerId });
+    invariant(this.#controllers.has(controllerId), 'a metadata record must refer to a registered controller', {
+      controllerId,
+    });
     this.#controllers.delete(controllerId);
     this.changedControllers.add(controllerId);
   }
 
   #currentBroker({ brokerId, brokerEpoch }: { brokerId: number; brokerEpoch: Offset }): BrokerRegistration {
     const broker = this.#brokers.get(brokerId);
-    invariant(broker !== undefined && broker.epoch === brokerEpoch, 'record names a registration that is not current', {
-      brokerId,
-      brokerEpoch,
-      current: broker?.epoch,
-    });
+    invariant(
+      broker !== undefined && broker.epoch === brokerEpoch,
+      'a metadata record must refer to the current broker registration',
+      {
+        brokerId,
+        brokerEpoch,
+        current: broker?.epoch,
+      },
+    );
     return broker;
   }
 }

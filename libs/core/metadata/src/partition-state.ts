@@ -1,12 +1,12 @@
 import type { Uuid } from '@milena/model';
 
-/** RECOVERING: the leader was elected uncleanly and may have lost records its followers must drop (KIP-704). */
+/** The leader recovery state (KIP-704). RECOVERING: the leader was elected uncleanly and may have lost records. */
 export type LeaderRecoveryState = 'RECOVERED' | 'RECOVERING';
 
 /**
- * What the controller has decided about one partition. Values are immutable: a change makes a new object.
- * Invariants: `isr` is a subset of `replicas` without repetition, `leader` is NO_NODE or a member of `isr`,
- * `directories` runs parallel to `replicas`.
+ * The state of one partition in the metadata, like Kafka's PartitionRegistration. Immutable. Invariants: `isr` is a
+ * subset of `replicas` without duplicates, `leader` is NO_NODE or a member of `isr`, and `directories` is in the order
+ * of `replicas`.
  */
 export interface PartitionState {
   /** Brokers assigned to the partition in order of preference; the first is the preferred leader. */
@@ -15,9 +15,9 @@ export interface PartitionState {
   readonly isr: readonly number[];
   /** Node id of the leader, NO_NODE while there is none. */
   readonly leader: number;
-  /** Grows by one with every change of leader. */
+  /** Incremented on every leader change, and when a replica is removed. */
   readonly leaderEpoch: number;
-  /** Grows by one with every change of any kind; the compare-and-set version of AlterPartition (KIP-497). */
+  /** Incremented on every change of the partition; the compare-and-set version of AlterPartition (KIP-497). */
   readonly partitionEpoch: number;
   readonly leaderRecoveryState: LeaderRecoveryState;
   /** Log directory id of each replica, ZERO_UUID where the broker has not chosen one yet (KIP-858). */
@@ -26,7 +26,7 @@ export interface PartitionState {
   readonly addingReplicas: readonly number[];
   /** Replicas a reassignment will remove. */
   readonly removingReplicas: readonly number[];
-  /** Eligible leader replicas: not in sync, yet with everything below the high watermark (KIP-966). Apart from `isr`. */
+  /** Eligible leader replicas: not in the ISR, but with all records below the high watermark (KIP-966). */
   readonly elr: readonly number[];
   /**
    * The last leader while the ISR is empty, then the replicas that shut down uncleanly while they were in the ISR or ELR. Each
@@ -35,7 +35,7 @@ export interface PartitionState {
   readonly lastKnownElr: readonly number[];
 }
 
-/** Whether two states say the same. */
+/** Whether two partition states are equal. */
 export function isSamePartitionState(left: PartitionState, right: PartitionState): boolean {
   return (
     left.leader === right.leader &&

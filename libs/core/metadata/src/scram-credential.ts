@@ -1,7 +1,7 @@
-/** Mechanisms of SCRAM that Kafka knows. */
+/** The SCRAM mechanisms that Kafka supports. */
 export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
-/** What a user authenticates by; the password cannot be had from it, nor what would stand for it (RFC 5802). */
+/** A user's stored SCRAM credential (RFC 5802). Neither the password nor the salted password can be derived from it. */
 export interface ScramCredential {
   readonly user: string;
   readonly mechanism: ScramMechanism;

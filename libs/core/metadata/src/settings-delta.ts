@@ -6,7 +6,7 @@ import type { ConfigRecord, FeatureLevelRecord } from './metadata-record';
 
 type Settings = Pick<ImageContents, 'configs' | 'features' | 'nextProducerId'>;
 
-/** The part of a delta that holds what is set: configuration, feature levels and the next block of producer ids. */
+/** The part of a metadata delta that holds dynamic configs, feature levels and the next producer id. */
 export class SettingsDelta {
   readonly changedConfigs = new globalThis.Map<string, ConfigResource>();
   featuresChanged = false;
@@ -38,7 +38,7 @@ export class SettingsDelta {
     this.changedConfigs.set(key, resource);
   }
 
-  /** Forgets the configuration of a deleted topic, and that it changed. */
+  /** Removes the configuration of a deleted topic, without reporting it as a config change. */
   removeTopic(name: string): void {
     const key = configResourceKey({ type: 'TOPIC', name });
     this.#configs.delete(key);

@@ -6,15 +6,15 @@ import type { PartitionState } from './partition-state';
 import type { TopicEntry } from './topic-table';
 
 /**
- * One topic of an image, with its partitions 0 to partitionCount - 1. Immutable. A view made anew by each question: ask
- * whether two are the same topic by id, and whether a partition changed by its partition epoch.
+ * An immutable view of one topic in an image, with partitions 0 to partitionCount - 1. Every lookup creates a new view,
+ * so compare topics by id, and detect partition changes by partition epoch.
  */
 export class TopicImage {
   readonly #entry: TopicEntry;
   readonly #partitions: IntTable;
   readonly #lists: PartitionLists;
 
-  /** Made by TopicsImage only. */
+  /** For use by TopicsImage only. */
   constructor(entry: TopicEntry, partitions: IntTable, lists: PartitionLists) {
     this.#entry = entry;
     this.#partitions = partitions;
@@ -39,7 +39,7 @@ export class TopicImage {
     return partitionInRow(this.#partitions, this.#lists, this.#entry.first + index);
   }
 
-  /** States of all partitions, the position being the partition's index. */
+  /** The states of all partitions, in partition order. */
   *partitions(): Iterable<PartitionState> {
     const { first, count } = this.#entry;
     for (let row = first; row < first + count; row++) yield partitionInRow(this.#partitions, this.#lists, row);

@@ -3,13 +3,13 @@ import { IntTable, PAGE_ROWS, type IntTableEdit } from './columns/int-table';
 import { TextColumn, type TextColumnEdit } from './columns/text-column';
 import { TextIndex, type TextIndexEdit } from './columns/text-index';
 
-/** Where the partitions of a topic are: `count` rows of the partition table from `first` on. */
+/** The range of rows in the partition table that holds a topic's partitions. */
 export interface TopicRows {
   readonly first: number;
   readonly count: number;
 }
 
-/** A topic as the table knows it. */
+/** One topic in the topic table. */
 export interface TopicEntry extends TopicRows {
   readonly id: Uuid;
   readonly name: string;
@@ -17,17 +17,17 @@ export interface TopicEntry extends TopicRows {
 
 const FIRST = 0;
 const COUNT = 1;
-/** Count of a topic that is gone; its slot stays empty. */
+/** The partition count that marks the slot of a deleted topic. The slot is not reused. */
 const GONE = -1;
 
-/** The columns of topics, each topic in a slot of its own. */
+/** The columns of the topic table. Each topic occupies one slot (row). */
 interface Columns {
   readonly ids: TextColumn;
   readonly names: TextColumn;
   readonly rows: IntTable;
   readonly byId: TextIndex;
   readonly byName: TextIndex;
-  /** How many topics there are. */
+  /** The number of topics, excluding deleted ones. */
   readonly live: number;
 }
 
@@ -40,7 +40,7 @@ const EMPTY: Columns = {
   live: 0,
 };
 
-/** Topics by id and by name, in columns of which a new version shares what did not change. Immutable. */
+/** An immutable columnar table of topics, indexed by id and name. Versions share their unchanged pages. */
 export class TopicTable {
   constructor(private readonly columns: Columns = EMPTY) {}
 
@@ -48,7 +48,7 @@ export class TopicTable {
     return this.columns.live;
   }
 
-  /** Slots taken up by topics that are gone. */
+  /** The number of slots left by deleted topics. */
   get emptySlots(): number {
     return this.columns.rows.size - this.columns.live;
   }
@@ -61,7 +61,7 @@ export class TopicTable {
     return entryAt(this.columns, this.columns.byName.find(name, this.columns.names));
   }
 
-  /** All topics, in the order in which they came. */
+  /** All topics, in insertion order. */
   *all(): Iterable<TopicEntry> {
     for (const slot of this.slots()) {
       const entry = entryAt(this.columns, slot);
@@ -69,7 +69,7 @@ export class TopicTable {
     }
   }
 
-  /** Slots of all topics, in the order in which they came: for scans that look at few topics closely. */
+  /** The slots of all topics, in insertion order. For scans that need the id and name of only a few topics. */
   *slots(): Iterable<number> {
     const { rows } = this.columns;
     for (let start = 0; start < rows.size; start += PAGE_ROWS) {
@@ -79,12 +79,12 @@ export class TopicTable {
     }
   }
 
-  /** Where the partitions of the topic in a slot are. */
+  /** The partition rows of the topic in a slot. */
   rowsAt(slot: number): TopicRows {
     return { first: this.columns.rows.get(slot, FIRST), count: this.columns.rows.get(slot, COUNT) };
   }
 
-  /** The topic in a slot that `slots` gave. */
+  /** The topic in a slot returned by `slots`. */
   at(slot: number): TopicEntry | undefined {
     return entryAt(this.columns, slot);
   }
@@ -106,7 +106,7 @@ function entryAt(
   return { id: ids.get(slot), name: names.get(slot), first: rows.get(slot, FIRST), count: rows.get(slot, COUNT) };
 }
 
-/** The next version of a TopicTable in the making. */
+/** A mutable builder of the next version of a TopicTable. */
 export class TopicTableEdit {
   readonly #ids: TextColumnEdit;
   readonly #names: TextColumnEdit;
@@ -136,7 +136,7 @@ export class TopicTableEdit {
     return this.#entry(this.#byName.find(name, this.#names));
   }
 
-  /** All topics, in the order in which they came. Nothing may be added meanwhile. */
+  /** All topics, in insertion order. No topic may be added during the iteration. */
   *all(): Iterable<TopicEntry> {
     for (let slot = 0; slot < this.#rows.size; slot++) {
       const entry = this.#rows.get(slot, COUNT) === GONE ? undefined : this.#entry(slot);
@@ -154,7 +154,7 @@ export class TopicTableEdit {
     this.#live += 1;
   }
 
-  /** Sets where a known topic's partitions are. */
+  /** Sets the partition rows of an existing topic. */
   place(id: Uuid, { first, count }: TopicRows): void {
     const slot = this.#byId.find(id, this.#ids);
     if (slot === undefined) return;
@@ -162,7 +162,7 @@ export class TopicTableEdit {
     this.#rows.set(slot, COUNT, count);
   }
 
-  /** Takes a known topic away. */
+  /** Removes an existing topic. */
   remove({ id, name }: TopicEntry): void {
     const slot = this.#byId.find(id, this.#ids);
     if (slot === undefined) return;

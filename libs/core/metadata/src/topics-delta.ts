@@ -7,17 +7,17 @@ import type { TopicsImage } from './topics-image';
 
 const NONE: readonly number[] = Object.freeze([]);
 
-/** The part of a delta that holds topics and their partitions. */
+/** The part of a metadata delta that holds topics and partitions. */
 export class TopicsDelta {
   /** Topics created or changed that still exist, with the indexes of their changed partitions. */
   readonly changed = new Map<Uuid, Set<number>>();
-  /** Topics of the base that are gone, with their names. */
+  /** The topics of the base image that were deleted: their names by id. */
   readonly deleted = new Map<Uuid, string>();
   readonly #base: TopicsImage;
   readonly #edit: TopicsEdit;
   readonly #tracks: boolean;
 
-  /** Without `tracks` the lists of what changed stay empty. */
+  /** With `tracks: false`, `changed` and `deleted` stay empty. */
   constructor(base: TopicsImage, { tracks = true }: { readonly tracks?: boolean } = {}) {
     this.#base = base;
     this.#edit = new TopicsEdit(base.contents);
@@ -30,7 +30,7 @@ export class TopicsDelta {
 
   createTopic({ topicId, name }: TopicRecord): void {
     const isNew = !this.#edit.hasTopic(topicId) && this.#edit.topicByName(name) === undefined;
-    invariant(isNew, 'topic exists', { topicId, name });
+    invariant(isNew, 'a new topic must have an unused id and name', { topicId, name });
     this.#edit.addTopic(topicId, name);
     if (this.#tracks) this.changed.set(topicId, new Set());
   }
@@ -38,7 +38,10 @@ export class TopicsDelta {
   createPartition(record: PartitionRecord): void {
     const { topicId, partitionId } = record;
     const topic = this.#edit.topic(topicId);
-    invariant(partitionId === topic.count, `${record.type} is not the next partition`, { topicId, partitionId });
+    invariant(partitionId === topic.count, `a ${record.type} must create the next partition of its topic`, {
+      topicId,
+      partitionId,
+    });
     const created: PartitionState = {
       replicas: record.replicas,
       isr: record.isr,
@@ -61,7 +64,7 @@ export class TopicsDelta {
     const { topicId, partitionId } = record;
     const topic = this.#edit.topic(topicId);
     const before = this.#edit.partition(topic, partitionId);
-    invariant(before !== undefined, 'change to an unknown partition', { topicId, partitionId });
+    invariant(before !== undefined, 'a partition change must refer to an existing partition', { topicId, partitionId });
     const after: PartitionState = {
       replicas: record.replicas ?? before.replicas,
       isr: record.isr ?? before.isr,
@@ -80,7 +83,10 @@ export class TopicsDelta {
     this.#changed(topicId, partitionId);
   }
 
-  /** Forgets the ELR of a topic's partitions, or of all; where the ISR is empty it stays, being all that can lead. */
+  /**
+   * Clears the ELR of one topic, or of all. Partitions with an empty ISR keep theirs, because only it can supply a
+   * leader.
+   */
   clearElr(topicName: string | undefined): void {
     for (const topic of this.#topicsMeant(topicName)) {
       for (const partitionId of this.#edit.extraordinary(topic)) {
@@ -92,7 +98,7 @@ export class TopicsDelta {
     }
   }
 
-  /** Takes a topic away and returns its name. */
+  /** Removes a topic and returns its name. */
   removeTopic(topicId: Uuid): string {
     const topic = this.#edit.topic(topicId);
     this.#edit.removeTopic(topic);
@@ -104,14 +110,14 @@ export class TopicsDelta {
   #topicsMeant(name: string | undefined): Iterable<TopicEntry> {
     if (name === undefined) return this.#edit.all();
     const topic = this.#edit.topicByName(name);
-    invariant(topic !== undefined, 'record names an unknown topic', { name });
+    invariant(topic !== undefined, 'a metadata record must refer to an existing topic', { name });
     return [topic];
   }
 
   #check(topic: TopicEntry, partition: number, state: PartitionState): void {
     const { replicas, isr, leader } = state;
     const fits = isr.every((id) => replicas.includes(id)) && (leader === NO_NODE || isr.includes(leader));
-    // Facts cost more than the check: they are gathered only when it fails.
+    // Building the error details costs more than the check, so do it only on failure.
     if (fits) return;
     const facts = { topicId: topic.id, partition, ...state };
     invariant(fits, 'the leader must be in the ISR and the ISR among the replicas', facts);

@@ -8,9 +8,9 @@ import { TopicTable, type TopicEntry, type TopicTableEdit } from './topic-table'
 import { TopicsImage, type TopicsContents } from './topics-image';
 
 /**
- * The next version of a TopicsImage in the making. The rows of a topic are side by side: one that gets a partition when
- * others have come behind it moves to the end. What topics that are gone and lists that nobody has any more leave behind
- * is cleared away by a copy once it is more than what is in use, so that the cost per change stays the same.
+ * A mutable builder of the next version of a TopicsImage. A topic's rows are contiguous, so a topic that gains a
+ * partition moves to the end of the table unless it is already there. Unused rows, slots and lists are removed by a
+ * compacting copy once they outnumber those in use, which keeps the amortized cost per change constant.
  */
 export class TopicsEdit {
   readonly #topics: TopicTableEdit;
@@ -18,10 +18,13 @@ export class TopicsEdit {
   readonly #lists: PartitionLists;
   readonly #base: TopicsContents;
   readonly #replicaCounts: Map<number, number>;
-  /** How many more or fewer partitions have a list of replicas, by the list's number. */
+  /** The change in the number of partitions that use each replica list, by list number. */
   readonly #countChanges = new globalThis.Map<number, number>();
   #partitionCount: number;
-  /** The topic asked for last, because records come topic by topic; the table may not know yet that it grew. */
+  /**
+   * The most recently used topic, cached because records arrive grouped by topic. Its row range may be newer than the
+   * table's.
+   */
   #last: TopicEntry | undefined;
   #lastGrew = false;
 
@@ -30,7 +33,7 @@ export class TopicsEdit {
     this.#base = base;
     this.#topics = topics.edit();
     this.#partitions = partitions.edit();
-    // Nobody uses the lists of a table without rows: all clusters of a process would share those of the empty image.
+    // Start a new pool for an empty table; otherwise all clusters in a process would share that of the empty image.
     this.#lists = partitions.size === 0 ? new PartitionLists() : lists;
     this.#replicaCounts = replicaCounts;
     this.#partitionCount = partitionCount;
@@ -39,7 +42,7 @@ export class TopicsEdit {
   topic(id: Uuid): TopicEntry {
     if (this.#last?.id === id) return this.#last;
     const topic = this.#topics.byId(id);
-    invariant(topic !== undefined, 'record names an unknown topic', { topicId: id });
+    invariant(topic !== undefined, 'a metadata record must refer to an existing topic', { topicId: id });
     this.#settle();
     this.#last = topic;
     return topic;
@@ -54,7 +57,7 @@ export class TopicsEdit {
     return this.#topics.byName(name);
   }
 
-  /** All topics; none may be added or moved meanwhile. */
+  /** All topics. No topic may be added or moved during the iteration. */
   all(): Iterable<TopicEntry> {
     this.#settle();
     return this.#topics.all();
@@ -80,7 +83,7 @@ export class TopicsEdit {
     return partitionInRow(this.#partitions, this.#lists, first + index);
   }
 
-  /** Index of each partition of a topic that is not as most are: recovering, being reassigned, with an ELR. */
+  /** The indexes of a topic's partitions with non-default extras: recovering, being reassigned, or with an ELR. */
   *extraordinary({ first, count }: TopicEntry): Iterable<number> {
     for (let index = 0; index < count; index++)
       if (this.#partitions.get(first + index, COLUMN.extras) !== 0) yield index;
@@ -105,7 +108,7 @@ export class TopicsEdit {
     if (hasMoved) this.#countReplicas(row, 1);
   }
 
-  /** The version made. The edit must not be written to afterwards. */
+  /** Returns the new version. The builder must not be written afterwards. */
   apply(): TopicsImage {
     this.#settle();
     const contents: TopicsContents = {
@@ -119,7 +122,7 @@ export class TopicsEdit {
     return new TopicsImage(hasTooMuchSpare(contents) ? cleanCopy(contents) : contents);
   }
 
-  /** Tells the table what only the last topic knows. */
+  /** Writes the row range of the cached topic back to the topic table. */
   #settle(): void {
     if (this.#last !== undefined && this.#lastGrew) this.#topics.place(this.#last.id, this.#last);
     this.#lastGrew = false;

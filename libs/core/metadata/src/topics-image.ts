@@ -14,29 +14,29 @@ export interface HostedPartition {
   readonly state: PartitionState;
 }
 
-/** What a broker is to a partition: has a replica of it, is in its ISR, leads it. */
+/** A broker's role in a partition: replica, ISR member or leader. */
 export type PartitionRole = 'replica' | 'isr' | 'leader';
 
-/** The tables behind the topics of an image. Only TopicsImage and TopicsDelta look inside. */
+/** The tables behind the topics of an image. For use by TopicsImage and TopicsDelta only. */
 export interface TopicsContents {
   readonly topics: TopicTable;
-  /** A row per partition, those of a topic side by side; rows of topics that are gone stay behind for a while. */
+  /** One row per partition, contiguous per topic. Rows of deleted topics remain until the next compaction. */
   readonly partitions: IntTable;
   readonly lists: PartitionLists;
-  /** How many values `lists` held when it had no more than were in use. */
+  /** The size of `lists` after the last compaction. */
   readonly listsInUse: number;
-  /** How many rows, slots or list values that are no longer in use may stay beyond as many as are in use. */
+  /** By how many the unused rows, slots or list values may outnumber the used ones before a compaction. */
   readonly spareMax: number;
-  /** Partitions of all topics. */
+  /** The total number of partitions. */
   readonly partitionCount: number;
-  /** Partitions by the broker that has a replica of them. */
+  /** The number of replicas on each broker, by broker id. */
   readonly replicaCounts: Map<number, number>;
 }
 
 /**
- * Topics and partitions of an image, in columns. Which partitions a broker has is found by a scan: a look at one 32-bit
- * number per partition costs about a nanosecond, an index of three entries per partition would cost more memory than the
- * partitions themselves. Immutable.
+ * The topics and partitions of an image, stored in immutable columns. A broker's partitions are found by a scan:
+ * reading one 32-bit number per partition takes about a nanosecond, whereas an index with three entries per partition
+ * would need more memory than the partitions themselves.
  */
 export class TopicsImage {
   constructor(readonly contents: TopicsContents) {}
@@ -58,7 +58,7 @@ export class TopicsImage {
     for (const entry of topics.all()) yield new TopicImage(entry, partitions, lists);
   }
 
-  /** Partitions to which a broker is what `role` says, topic by topic. */
+  /** The partitions in which a broker has the role, topic by topic. */
   *hosted(brokerId: number, role: PartitionRole): Iterable<HostedPartition> {
     const { topics, partitions } = this.contents;
     const [column, matches] = this.#predicate(brokerId, role);
@@ -72,7 +72,7 @@ export class TopicsImage {
     }
   }
 
-  /** To how many partitions a broker is what `role` says. */
+  /** The number of partitions in which a broker has the role. */
   hostedCount(brokerId: number, role: PartitionRole): number {
     const { topics, partitions, replicaCounts } = this.contents;
     if (role === 'replica') return replicaCounts.get(brokerId) ?? 0;
@@ -84,7 +84,7 @@ export class TopicsImage {
     return count;
   }
 
-  /** How many partitions are led by another than their first replica, or by nobody. A scan, as above. */
+  /** The number of partitions not led by their preferred leader, including offline ones. Scans all partitions. */
   ledByOthersCount(): number {
     const { topics, partitions, lists } = this.contents;
     const preferred = new Int32Array(lists.brokers.size);
@@ -95,7 +95,7 @@ export class TopicsImage {
     return count;
   }
 
-  /** The column that tells a role, and which of its values mean the broker. */
+  /** The column to scan for a role, and a test for the values that include the broker. */
   #predicate(brokerId: number, role: PartitionRole): readonly [number, (value: number) => boolean] {
     if (role === 'leader') return [COLUMN.leader, (leader) => leader === brokerId];
     const { brokers } = this.contents.lists;
@@ -109,10 +109,10 @@ export class TopicsImage {
   }
 }
 
-/** Too few values to be worth a clean copy. */
+/** Up to this many unused values are never worth a compaction. */
 const SPARE_MAX = 4096;
 
-/** No topics, and how much those to come may leave behind. */
+/** An empty TopicsImage. `spareMax` is the compaction threshold of its successors. */
 export function noTopics(spareMax: number = SPARE_MAX): TopicsImage {
   return new TopicsImage({
     topics: new TopicTable(),

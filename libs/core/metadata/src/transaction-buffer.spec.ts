@@ -20,7 +20,7 @@ describe('TransactionBuffer', () => {
     expect(buffer.isOpen).toBe(false);
   });
 
-  it('holds a transaction back until it ends, then gives all of it, markers turned into records that do nothing', () => {
+  it('holds a transaction back until it ends, then returns all of it with markers turned into no-ops', () => {
     const buffer = new TransactionBuffer<Batch>();
     expect(buffer.take(batch('1', begin, feature('a')))).toEqual([]);
     expect(buffer.take(batch('2', feature('b')))).toEqual([]);
@@ -33,19 +33,19 @@ describe('TransactionBuffer', () => {
     expect(buffer.isOpen).toBe(false);
   });
 
-  it('takes a transaction of one batch', () => {
+  it('accepts a transaction of one batch', () => {
     const buffer = new TransactionBuffer<Batch>();
     expect(buffer.take(batch('1', begin, feature('a'), end))).toEqual([batch('1', noOp, feature('a'), noOp)]);
   });
 
-  it('drops an aborted transaction but lets the offset move on', () => {
+  it('drops an aborted transaction but advances the offset', () => {
     const buffer = new TransactionBuffer<Batch>();
     buffer.take(batch('1', begin, feature('a')));
     expect(buffer.take(batch('2', feature('b'), abort))).toEqual([batch('2', noOp, noOp)]);
     expect(buffer.take(batch('3', feature('c')))).toEqual([batch('3', feature('c'))]);
   });
 
-  it('forgets an open transaction when a snapshot took its place', () => {
+  it('discards an open transaction when a snapshot is loaded', () => {
     const buffer = new TransactionBuffer<Batch>();
     buffer.take(batch('1', begin, feature('a')));
     buffer.clear();
@@ -58,8 +58,8 @@ describe('TransactionBuffer', () => {
     ['an abort without a beginning', [[feature('a'), abort]]],
     ['a beginning inside a batch', [[feature('a'), begin]]],
     ['an end inside a batch', [[begin], [end, feature('a')]]],
-  ])('refuses %s', (_what, batches) => {
+  ])('rejects %s', (_what, batches) => {
     const buffer = new TransactionBuffer<Batch>();
-    expect(() => batches.forEach((records) => buffer.take(batch('', ...records)))).toThrow('a transaction begins');
+    expect(() => batches.forEach((records) => buffer.take(batch('', ...records)))).toThrow('marker');
   });
 });

@@ -2,7 +2,7 @@ import { invariant } from '@milena/model';
 import { TRANSACTION_RECORDS_MAX } from './metadata-delta';
 import type { MetadataRecord } from './metadata-record';
 
-/** What the buffer must know of a committed batch: its records, decoded. */
+/** A committed batch with its decoded records. */
 export interface TransactionalBatch {
   readonly records: readonly MetadataRecord[];
 }
@@ -10,20 +10,19 @@ export interface TransactionalBatch {
 const NO_OP: MetadataRecord = { type: 'NoOpRecord' };
 
 /**
- * Keeps the records of an unfinished metadata transaction (KIP-868) from whoever only follows the log: brokers, gateway,
- * shim, snapshots. Committed batches go in, in log order; out come those whose records may be applied, all together.
+ * Holds back the records of an open metadata transaction (KIP-868) from consumers that only follow the log: brokers,
+ * gateway, shim and snapshots. It takes committed batches in log order and returns those that may be applied.
+ * - Outside a transaction, a batch is returned immediately.
+ * - BeginTransactionRecord is the first record of its batch. From there on, batches are held.
+ * - EndTransactionRecord is the last record of its batch. All held batches are returned, to be applied in one step.
+ * - AbortTransactionRecord is the last record of its batch. The held batches are dropped, and that batch is returned
+ * with NoOpRecords, so that the offset advances.
+ * - Markers are returned as NoOpRecords. A nested transaction throws InvariantViolation.
  *
- * - Outside of a transaction a batch comes out at once.
- * - A BeginTransactionRecord is the first record of its batch. From there on nothing comes out.
- * - An EndTransactionRecord is the last of its batch. With it everything comes out, to be applied in one step.
- * - An AbortTransactionRecord is the last of its batch. The transaction's records are dropped; what comes out is that
- *   batch with records that do nothing, so that the offset moves on.
- * - Markers come out as NoOpRecords. Transactions are never nested: InvariantViolation.
- *
- * Controllers need no buffer, because the active one decides on what it has written: they replay everything as it comes,
- * their image knows the `openTransaction`, and its `settled` image is what may be shown, digested and stored. A
- * controller that becomes active and finds a transaction open aborts it before anything else: its writer is gone. A
- * snapshot never ends inside a transaction, so that loading one finds the buffer settled: `clear` it then.
+ * Controllers need no buffer, because the active one decides on top of its own writes. They replay every record; their
+ * image has the `openTransaction`, and only its `settled` image is published, digested and snapshotted. A controller
+ * that becomes active first aborts any open transaction, whose writer is gone. A snapshot never ends inside a
+ * transaction, so call `clear` when loading one.
  */
 export class TransactionBuffer<Batch extends TransactionalBatch> {
   #held: Batch[] = [];
@@ -34,18 +33,22 @@ export class TransactionBuffer<Batch extends TransactionalBatch> {
     return this.#held.length > 0;
   }
 
-  /** Takes the next committed batch; returns what may be applied now, in log order, in one step. */
+  /** Takes the next committed batch. Returns the batches to apply now, in log order and in one step. */
   take(batch: Batch): readonly Batch[] {
     const { begins, ends } = this.#markers(batch);
-    invariant(begins ? !this.isOpen : ends === undefined || this.isOpen, 'a transaction begins, then ends', {
-      begins,
-      ends,
-      isOpen: this.isOpen,
-    });
+    invariant(
+      begins ? !this.isOpen : ends === undefined || this.isOpen,
+      'metadata transaction begin and end markers must alternate',
+      {
+        begins,
+        ends,
+        isOpen: this.isOpen,
+      },
+    );
     if (!begins && !this.isOpen) return [batch];
     this.#held.push(batch);
     this.#heldRecords += batch.records.length;
-    invariant(this.#heldRecords <= TRANSACTION_RECORDS_MAX, 'a transaction is too large', {
+    invariant(this.#heldRecords <= TRANSACTION_RECORDS_MAX, 'a metadata transaction must not exceed the record limit', {
       max: TRANSACTION_RECORDS_MAX,
     });
     if (ends === undefined) return [];
@@ -58,7 +61,7 @@ export class TransactionBuffer<Batch extends TransactionalBatch> {
     }));
   }
 
-  /** Forgets an open transaction: a snapshot took the place of everything so far. */
+  /** Discards an open transaction. Call it when a snapshot replaces the current state. */
   clear(): void {
     this.#held = [];
     this.#heldRecords = 0;
@@ -71,7 +74,10 @@ export class TransactionBuffer<Batch extends TransactionalBatch> {
     records.forEach((record, index) => {
       if (!isMarker(record)) return;
       const place = record.type === 'BeginTransactionRecord' ? 0 : records.length - 1;
-      invariant(index === place, 'a transaction begins and ends with a batch', { ...record, index });
+      invariant(index === place, 'a begin marker must be first in its batch, and an end or abort marker last', {
+        ...record,
+        index,
+      });
     });
     const type = records.at(-1)?.type;
     const ends = type === 'EndTransactionRecord' || type === 'AbortTransactionRecord' ? type : undefined;

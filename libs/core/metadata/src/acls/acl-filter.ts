@@ -3,11 +3,11 @@ import type { NumberedAcl } from './acl-forms';
 
 type Named = 'resourceName' | 'principal' | 'host';
 
-/** Which ACLs are meant, as Kafka's protocol says it: 1 and null match all. */
+/** An ACL filter as in Kafka's protocol: the code 1 (ANY) and null match everything. */
 export type AclFilter = Omit<NumberedAcl, Named> & Readonly<Record<Named, string | null>>;
 
 const ANY = 1;
-/** As a pattern type: whatever covers the name. */
+/** The MATCH pattern type: selects every ACL whose pattern matches the name. */
 const MATCH = 2;
 const WORDED = Object.keys(ACL_WORDS) as readonly (keyof typeof ACL_WORDS)[];
 
@@ -17,19 +17,19 @@ export const ALL_ACLS: AclFilter = {
   ...{ resourceName: null, principal: null, host: null },
 };
 
-/** Whether all its numbers mean something. */
+/** Whether all numeric codes in the filter are in the valid range. */
 export function isAclFilter(filter: AclFilter): boolean {
   return WORDED.every(
     (field) => filter[field] >= ANY && filter[field] <= Math.max(...Object.values<number>(ACL_WORDS[field])),
   );
 }
 
-/** Whether an ACL is about a resource of that name, if the type is its own. */
+/** Whether an ACL's pattern matches a resource name. The resource type is not checked. */
 export function coversName({ patternType, resourceName }: Acl, name: string): boolean {
   return patternType === 'PREFIXED' ? name.startsWith(resourceName) : resourceName === name || resourceName === '*';
 }
 
-/** Whether a filter means an ACL. */
+/** Whether a filter matches an ACL. */
 export function matchesAcl(filter: AclFilter, acl: Acl): boolean {
   const { resourceName, principal, host, patternType } = filter;
   if ((principal ?? acl.principal) !== acl.principal || (host ?? acl.host) !== acl.host) return false;

@@ -4,16 +4,16 @@ import { ACL_WORDS, CLUSTER_RESOURCE, type Acl } from './acl';
 
 type Worded = keyof typeof ACL_WORDS;
 
-/** An ACL as it travels: Kafka's protocol and our records have numbers for its words. */
+/** An ACL with Kafka's numeric codes in place of enum names, as in the protocol and in metadata records. */
 export type NumberedAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number>>;
 
 type GivenAcl = Omit<Acl, Worded> & Readonly<Record<Worded, number | string>>;
 
-/** Of its three texts together. */
+/** Maximum combined length of an ACL's resource name, principal and host. */
 const CHARACTERS_MAX = 2_000;
 const IPV4_MAPPED_PREFIX = '0,0,0,0,0,0,0,0,0,0,255,255';
 
-/** With numbers for its words. */
+/** Converts an ACL's enum names to Kafka's numeric codes. */
 export function numberedAcl({ resourceName, principal, host, ...words }: Acl): NumberedAcl {
   return {
     ...{ resourceName, principal, host },
@@ -24,7 +24,7 @@ export function numberedAcl({ resourceName, principal, host, ...words }: Acl): N
   };
 }
 
-/** The ACL that is meant by numbers, or by words in any case; INVALID_REQUEST says what is wrong with it. */
+/** Parses and validates a new ACL, given as numeric codes or case-insensitive names. Fails with INVALID_REQUEST. */
 export function parseAcl(given: GivenAcl): Result<Acl> {
   // Only a new ACL is checked for this: the metadata log may hold older ones with an empty host.
   return given.host === '' ? failure('INVALID_REQUEST', 'the host of an ACL may not be empty') : aclOf(given);
@@ -37,14 +37,15 @@ function aclOf(given: GivenAcl): Result<Acl> {
     const value = given[field as Worded];
     const said = typeof value === 'string' ? value.toUpperCase().replaceAll('-', '_') : value;
     const [word] = Object.entries<number>(words).find((entry) => entry.includes(said)) ?? [];
-    if (word === undefined) return failure('INVALID_REQUEST', `${field} is one of ${Object.keys(words).join(', ')}`);
+    if (word === undefined)
+      return failure('INVALID_REQUEST', `${field} must be one of ${Object.keys(words).join(', ')}`);
     acl[field] = word;
   }
   const problem = problemOf(acl as Acl);
   return problem === undefined ? success(acl as Acl) : failure('INVALID_REQUEST', problem);
 }
 
-/** Of a record or a peer; throws MalformedInput. */
+/** Parses an ACL from a metadata record or from another node. Throws MalformedInput if it is invalid. */
 export function readAcl(numbered: NumberedAcl): Acl {
   const acl = aclOf(numbered);
   if (!acl.ok) throw new MalformedInput(acl.error.message);
@@ -52,18 +53,18 @@ export function readAcl(numbered: NumberedAcl): Acl {
 }
 
 function problemOf({ resourceType, resourceName, principal, host }: Acl): string | undefined {
-  if (resourceName === '') return 'a resource has a name';
+  if (resourceName === '') return 'the resource name must not be empty';
   if (resourceType === 'CLUSTER' && resourceName !== CLUSTER_RESOURCE)
-    return `the cluster is called ${CLUSTER_RESOURCE}`;
-  if (!principal.includes(':')) return 'a principal has its type before it, as in User:alice';
+    return `the name of the CLUSTER resource must be ${CLUSTER_RESOURCE}`;
+  if (!principal.includes(':')) return 'the principal must have the form type:name, such as User:alice';
   const isLong = resourceName.length + principal.length + host.length > CHARACTERS_MAX;
-  if (isLong) return `an ACL has at most ${CHARACTERS_MAX} characters`;
+  if (isLong) return `an ACL must not exceed ${CHARACTERS_MAX} characters`;
   return host.includes('/') && !isCidr(host)
     ? `host '${host}' is not valid CIDR notation, such as 10.0.0.0/8 or 2001:db8::/32`
     : undefined;
 }
 
-/** Kafka rejects a range of IPv4-mapped addresses. It would match no client, because such a client counts as IPv4. */
+/** Whether the host is a valid CIDR range. As in Kafka, IPv4-mapped ranges are invalid: such clients count as IPv4. */
 function isCidr(host: string): boolean {
   if (!isRange(host)) return false;
   if (!host.includes(':')) return /\/\d{1,2}$/.test(host);

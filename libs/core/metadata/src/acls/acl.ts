@@ -1,4 +1,4 @@
-/** The words of ACLs with Kafka's numbers for them (KIP-140, KIP-290). */
+/** The enum names of ACL fields with Kafka's numeric codes (KIP-140, KIP-290). */
 export const ACL_WORDS = {
   resourceType: { TOPIC: 2, GROUP: 3, CLUSTER: 4, TRANSACTIONAL_ID: 5, DELEGATION_TOKEN: 6, USER: 7 },
   patternType: { LITERAL: 3, PREFIXED: 4 },
@@ -13,11 +13,11 @@ export const ACL_WORDS = {
 /** The name of the one resource of the type CLUSTER. */
 export const CLUSTER_RESOURCE = 'kafka-cluster';
 
-/** Who may do what with which resources, or may not. */
+/** An ACL binding: allows or denies a principal an operation on the resources that match a pattern. */
 export type Acl = { readonly [Field in keyof typeof ACL_WORDS]: keyof (typeof ACL_WORDS)[Field] } & {
-  /** `*` as a literal stands for all. */
+  /** The resource name or prefix. The literal name `*` matches all resources. */
   readonly resourceName: string;
-  /** `User:*` stands for everybody. */
+  /** The principal, such as `User:alice`. `User:*` matches all users. */
   readonly principal: string;
   /** The client's IP address, a CIDR range such as `10.0.0.0/8`, or `*`. */
   readonly host: string;

@@ -17,7 +17,7 @@ import { recordMessage, type RecordForm, type RecordMessage } from './record-mes
 import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from './node-values';
 import { offsetFromWire } from './wire-values';
 
-/** RegisterBrokerRecord as a message. */
+/** Protobuf codec of RegisterBrokerRecord. */
 export const registerBrokerMessage: RecordForm<RegisterBrokerRecord, typeof RegisterBrokerRecordSchema> = recordMessage(
   RegisterBrokerRecordSchema,
   (record: RegisterBrokerRecord) => ({
@@ -45,7 +45,7 @@ export const registerBrokerMessage: RecordForm<RegisterBrokerRecord, typeof Regi
   }),
 );
 
-/** UnregisterBrokerRecord as a message. */
+/** Protobuf codec of UnregisterBrokerRecord. */
 export const unregisterBrokerMessage: RecordForm<UnregisterBrokerRecord, typeof UnregisterBrokerRecordSchema> =
   recordMessage(
     UnregisterBrokerRecordSchema,
@@ -57,14 +57,14 @@ export const unregisterBrokerMessage: RecordForm<UnregisterBrokerRecord, typeof 
     }),
   );
 
-/** FenceBrokerRecord as a message. */
+/** Protobuf codec of FenceBrokerRecord. */
 export const fenceBrokerMessage: RecordMessage<FenceBrokerRecord> = recordMessage(
   FenceBrokerRecordSchema,
   ({ brokerId, brokerEpoch }: FenceBrokerRecord) => ({ id: brokerId, epoch: BigInt(brokerEpoch) }),
   ({ id, epoch }) => ({ type: 'FenceBrokerRecord', brokerId: id, brokerEpoch: offsetFromWire(epoch) }),
 );
 
-/** UnfenceBrokerRecord as a message. */
+/** Protobuf codec of UnfenceBrokerRecord. */
 export const unfenceBrokerMessage: RecordMessage<UnfenceBrokerRecord> = recordMessage(
   UnfenceBrokerRecordSchema,
   ({ brokerId, brokerEpoch }: UnfenceBrokerRecord) => ({ id: brokerId, epoch: BigInt(brokerEpoch) }),
@@ -77,11 +77,11 @@ const UNCHANGED = 0;
 
 function fencedFromWire(value: number): { fenced?: boolean } {
   if (value === UNCHANGED) return {};
-  if (value !== FENCED && value !== UNFENCED) throw new MalformedInput(`${value} is no change of fencing`);
+  if (value !== FENCED && value !== UNFENCED) throw new MalformedInput(`invalid value ${value} for the fenced field`);
   return { fenced: value === FENCED };
 }
 
-/** BrokerRegistrationChangeRecord as a message. */
+/** Protobuf codec of BrokerRegistrationChangeRecord. */
 export const brokerRegistrationChangeMessage: RecordMessage<BrokerRegistrationChangeRecord> = recordMessage(
   BrokerRegistrationChangeRecordSchema,
   (record: BrokerRegistrationChangeRecord) => ({

@@ -15,7 +15,7 @@ import type {
 import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
 import { quotaEntityOnWire, scramMechanismOnWire } from './wire-values';
 
-/** ClientQuotaRecord as a message. */
+/** Protobuf codec of ClientQuotaRecord. */
 export const clientQuotaMessage: RecordMessage<ClientQuotaRecord> = recordMessage(
   ClientQuotaRecordSchema,
   ({ entity, key, value }: ClientQuotaRecord) => ({
@@ -31,7 +31,7 @@ export const clientQuotaMessage: RecordMessage<ClientQuotaRecord> = recordMessag
   }),
 );
 
-/** UserScramCredentialRecord as a message. */
+/** Protobuf codec of UserScramCredentialRecord. */
 export const userScramCredentialMessage: RecordForm<UserScramCredentialRecord, typeof UserScramCredentialRecordSchema> =
   recordMessage(
     UserScramCredentialRecordSchema,
@@ -47,7 +47,7 @@ export const userScramCredentialMessage: RecordForm<UserScramCredentialRecord, t
       type: 'UserScramCredentialRecord',
       user: name,
       mechanism: scramMechanismOnWire.fromWire(mechanism),
-      // Copies: what was read may be a view into a buffer of many records.
+      // Copy the bytes: they may be views into a buffer that holds many records.
       salt: Buffer.from(salt),
       storedKey: Buffer.from(storedKey),
       serverKey: Buffer.from(serverKey),
@@ -55,7 +55,7 @@ export const userScramCredentialMessage: RecordForm<UserScramCredentialRecord, t
     }),
   );
 
-/** RemoveUserScramCredentialRecord as a message. */
+/** Protobuf codec of RemoveUserScramCredentialRecord. */
 export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCredentialRecord> = recordMessage(
   RemoveUserScramCredentialRecordSchema,
   ({ user, mechanism }: RemoveUserScramCredentialRecord) => ({
@@ -69,14 +69,14 @@ export const removeUserScramCredentialMessage: RecordMessage<RemoveUserScramCred
   }),
 );
 
-/** AccessControlEntryRecord as a message. */
+/** Protobuf codec of AccessControlEntryRecord. */
 export const accessControlEntryMessage: RecordMessage<AccessControlEntryRecord> = recordMessage(
   AccessControlEntrySchema,
   (record: AccessControlEntryRecord) => numberedAcl(record),
   (message) => ({ type: 'AccessControlEntryRecord', ...readAcl(message) }),
 );
 
-/** RemoveAccessControlEntryRecord as a message. */
+/** Protobuf codec of RemoveAccessControlEntryRecord. */
 export const removeAccessControlEntryMessage: RecordMessage<RemoveAccessControlEntryRecord> = recordMessage(
   AccessControlEntrySchema,
   (record: RemoveAccessControlEntryRecord) => numberedAcl(record),

@@ -4,7 +4,7 @@ import type { ConfigRecord, FeatureLevelRecord, NoOpRecord, ProducerIdsRecord } 
 import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
 import { configResourceTypeOnWire, offsetFromWire } from './wire-values';
 
-/** ConfigRecord as a message. */
+/** Protobuf codec of ConfigRecord. */
 export const configMessage: RecordForm<ConfigRecord, typeof ConfigRecordSchema> = recordMessage(
   ConfigRecordSchema,
   ({ resourceType, resourceName, name, value }: ConfigRecord) => ({
@@ -22,14 +22,14 @@ export const configMessage: RecordForm<ConfigRecord, typeof ConfigRecordSchema> 
   }),
 );
 
-/** FeatureLevelRecord as a message. */
+/** Protobuf codec of FeatureLevelRecord. */
 export const featureLevelMessage: RecordForm<FeatureLevelRecord, typeof FeatureLevelRecordSchema> = recordMessage(
   FeatureLevelRecordSchema,
   ({ name, featureLevel }: FeatureLevelRecord) => ({ name, featureLevel }),
   ({ name, featureLevel }) => ({ type: 'FeatureLevelRecord', name, featureLevel }),
 );
 
-/** ProducerIdsRecord as a message. */
+/** Protobuf codec of ProducerIdsRecord. */
 export const producerIdsMessage: RecordMessage<ProducerIdsRecord> = recordMessage(
   ProducerIdsRecordSchema,
   ({ brokerId, brokerEpoch, nextProducerId }: ProducerIdsRecord) => ({
@@ -45,7 +45,7 @@ export const producerIdsMessage: RecordMessage<ProducerIdsRecord> = recordMessag
   }),
 );
 
-/** NoOpRecord as a message. */
+/** Protobuf codec of NoOpRecord. */
 export const noOpMessage: RecordMessage<NoOpRecord> = recordMessage(
   NoOpRecordSchema,
   () => ({}),

@@ -3,7 +3,7 @@ import type { RegisterControllerRecord, UnregisterControllerRecord } from '../me
 import { featureFromWire, featureToWire, listenerFromWire, listenerToWire } from './node-values';
 import { recordMessage, type RecordMessage } from './record-message';
 
-/** RegisterControllerRecord as a message. */
+/** Protobuf codec of RegisterControllerRecord. */
 export const registerControllerMessage: RecordMessage<RegisterControllerRecord> = recordMessage(
   RegisterControllerRecordSchema,
   ({ controllerId, incarnationId, listeners, features }: RegisterControllerRecord) => ({
@@ -21,7 +21,7 @@ export const registerControllerMessage: RecordMessage<RegisterControllerRecord> 
   }),
 );
 
-/** UnregisterControllerRecord as a message. */
+/** Protobuf codec of UnregisterControllerRecord. */
 export const unregisterControllerMessage: RecordMessage<UnregisterControllerRecord> = recordMessage(
   UnregisterControllerRecordSchema,
   ({ controllerId }: UnregisterControllerRecord) => ({ controllerId }),

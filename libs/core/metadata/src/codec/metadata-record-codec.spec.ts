@@ -133,7 +133,7 @@ const RECORDS: MetadataRecord[] = [
 ];
 
 describe('metadata records', () => {
-  it.each(RECORDS)('come back as they were written: %j', (record) => {
+  it.each(RECORDS)('round-trip: %j', (record) => {
     expect(decodeMetadataRecord(encodeMetadataRecord(record))).toStrictEqual(record);
   });
 
@@ -153,7 +153,7 @@ describe('metadata records', () => {
     ['a mechanism nobody knows', [1, 22, 0, 0x10, 0x07], MalformedInput],
     ['a quota of a kind nobody knows', [1, 14, 0, 0x0a, 0x03, 0x0a, 0x01, 0x61], MalformedInput],
     ['a negative broker epoch', [1, 7, 0, 0x10, ...Array<number>(9).fill(0xff), 0x01], MalformedInput],
-  ])('refuse %s', (_what, bytes, error) => {
+  ])('reject %s', (_what, bytes, error) => {
     expect(() => decodeMetadataRecord(Buffer.from(bytes))).toThrow(error);
   });
 });

@@ -23,7 +23,9 @@ import { clearElrMessage, removeTopicMessage, topicMessage } from './topic-recor
 import { abortTransactionMessage, beginTransactionMessage, endTransactionMessage } from './transaction-records';
 import { endZookeeperSessionMessage, znodeMessage, zookeeperSessionMessage } from './znode-records';
 
-/** A record of a type or version this program does not know: the log was written by a newer one and must not be guessed at. */
+/**
+ * Thrown for a metadata record of unknown type or version. A newer Milena version wrote it, and it must not be skipped.
+ */
 export class UnsupportedMetadataRecord extends Error {
   override readonly name = 'UnsupportedMetadataRecord';
 
@@ -36,9 +38,9 @@ export class UnsupportedMetadataRecord extends Error {
 }
 
 const FRAME_VERSION = 1;
-/** Highest version of every record type; each adds fields only. */
+/** The highest supported version of every record type. Versions only add fields. */
 const RECORD_VERSION = 0;
-/** Frame version, type and version: as varints below 128 one byte each. */
+/** Size of the frame header: frame version, record type and record version, each a one-byte varint. */
 const FRAME_BYTES = 3;
 
 type MessageTable = { readonly [T in MetadataRecordType]: RecordMessage<Extract<MetadataRecord, { type: T }>> };
@@ -78,14 +80,14 @@ const TYPES_BY_ID: ReadonlyMap<number, MetadataRecordType> = new Map(
   (Object.keys(METADATA_RECORD_IDS) as MetadataRecordType[]).map((type) => [METADATA_RECORD_IDS[type], type]),
 );
 
-/** The table's entry for a type; its parameter type cannot be told to the compiler per key. */
+/** The codec of a record type. The cast is needed because TypeScript cannot relate the key to the parameter type. */
 function messageOf(type: MetadataRecordType): RecordMessage<MetadataRecord> {
   return MESSAGES[type] as RecordMessage<MetadataRecord>;
 }
 
 /**
- * A record as the value of a record in the metadata log: Kafka's frame (frame version 1, type, version as unsigned
- * varints) and the protobuf message of milena.metadata.v1.
+ * Encodes a record for the metadata log: Kafka's frame (frame version 1, record type and record version, as unsigned
+ * varints), followed by the protobuf message of milena.metadata.v1.
  */
 export function encodeMetadataRecord(record: MetadataRecord): Buffer {
   const message = messageOf(record.type).encode(record);
@@ -97,11 +99,12 @@ export function encodeMetadataRecord(record: MetadataRecord): Buffer {
   return value;
 }
 
-/** Reads what encodeMetadataRecord wrote. Throws MalformedInput or UnsupportedMetadataRecord; never returns a guess. */
+/** Decodes a metadata record. Throws MalformedInput or UnsupportedMetadataRecord. */
 export function decodeMetadataRecord(value: Buffer): MetadataRecord {
   const reader = new ByteReader(value);
   const frameVersion = reader.unsignedVarint();
-  if (frameVersion !== FRAME_VERSION) throw new MalformedInput(`metadata record frame version ${frameVersion}`);
+  if (frameVersion !== FRAME_VERSION)
+    throw new MalformedInput(`unsupported metadata record frame version ${frameVersion}`);
   const typeId = reader.unsignedVarint();
   const version = reader.unsignedVarint();
   const type = TYPES_BY_ID.get(typeId);
@@ -112,8 +115,8 @@ export function decodeMetadataRecord(value: Buffer): MetadataRecord {
 const decoded = new WeakMap<readonly Buffer[], readonly MetadataRecord[]>();
 
 /**
- * Reads the records of one batch. Whoever asks again for the same batch gets the same records: a process may keep the metadata
- * for several of its parts, and reading costs more than all that is done with a record.
+ * Decodes the records of one batch and caches the result by array identity. Several components of one process may
+ * follow the metadata log, and decoding costs more than applying a record.
  */
 export function decodeMetadataBatch(values: readonly Buffer[]): readonly MetadataRecord[] {
   const known = decoded.get(values);

@@ -1,19 +1,19 @@
-/** Protobuf's wire types that occur in plain messages. */
+/** The protobuf wire types that the fast path supports. */
 const VARINT = 0;
 const LENGTH_DELIMITED = 2;
-/** Bytes of a varint below 2^28; longer ones are left to the generated code. */
+/** Maximum size of a varint on the fast path (values below 2^28). Longer ones are left to the generated code. */
 const VARINT_BYTES_MAX = 4;
-/** Bytes of a varint below 2^49, which a double holds. */
+/** Maximum size of a long varint on the fast path (values below 2^49, which a double represents exactly). */
 const LONG_BYTES_MAX = 7;
 
 /**
- * Reads the fields of a protobuf message as long as they are plain: small varints, packed lists of them, ASCII texts, bytes. At
- * the first thing that is not, `isPlain` turns false and values mean nothing any more: the caller then takes the
- * generated code, which knows all of protobuf. Never reads past the end.
+ * A fast protobuf reader for messages with "plain" values only: small varints, packed lists of them, ASCII strings and
+ * bytes. On anything else `isPlain` becomes false and the values returned are meaningless; the caller must then fall
+ * back to the generated decoder. Never reads past the end of the buffer.
  */
 export class PlainFieldReader {
   #position = 0;
-  /** Where the message ends that is being read. */
+  /** End position of the message being read. */
   #limit: number;
   isPlain = true;
 
@@ -21,7 +21,7 @@ export class PlainFieldReader {
     this.#limit = bytes.length;
   }
 
-  /** Enters the message that is the value of a field, and gives what `leave` wants to know when its fields are read. */
+  /** Enters a nested message. Returns the outer limit, which must be passed to `leave` after reading the fields. */
   enter(): number {
     const outer = this.#limit;
     this.#limit = this.#end();
@@ -32,7 +32,10 @@ export class PlainFieldReader {
     this.#limit = outer;
   }
 
-  /** Number of the next field of the message; 0 at its end. Its wire type must be the one expected of that number in `wireTypes`. */
+  /**
+   * Reads the next field number; 0 at the end of the message. Expects a length-delimited field if `isText`, else a
+   * varint.
+   */
   next(isText: (field: number) => boolean): number {
     if (this.#position >= this.#limit || !this.isPlain) return 0;
     const tag = this.varint();
@@ -41,7 +44,7 @@ export class PlainFieldReader {
     return field;
   }
 
-  /** A varint below 2^28. */
+  /** Reads a varint below 2^28. */
   varint(): number {
     let value = 0;
     for (let read = 0; read < VARINT_BYTES_MAX; read++) {
@@ -54,7 +57,7 @@ export class PlainFieldReader {
     return 0;
   }
 
-  /** A varint below 2^49. */
+  /** Reads a varint below 2^49. */
   long(): number {
     let value = 0;
     for (let read = 0, scale = 1; read < LONG_BYTES_MAX; read++, scale *= 0x80) {
@@ -67,7 +70,7 @@ export class PlainFieldReader {
     return 0;
   }
 
-  /** Bytes, read from their length on; not a copy. */
+  /** Reads length-prefixed bytes without copying them. */
   view(): Buffer {
     const end = this.#end();
     const start = this.#position;
@@ -75,13 +78,13 @@ export class PlainFieldReader {
     return this.bytes.subarray(start, end);
   }
 
-  /** A zigzag varint. */
+  /** Reads a zigzag varint. */
   signed(): number {
     const value = this.varint();
     return (value >>> 1) ^ -(value & 1);
   }
 
-  /** A packed list, read from its length on. */
+  /** Reads a length-prefixed packed list of varints. */
   list(): number[] {
     const end = this.#end();
     const list: number[] = [];
@@ -90,7 +93,7 @@ export class PlainFieldReader {
     return list;
   }
 
-  /** A text, read from its length on. */
+  /** Reads a length-prefixed ASCII string. */
   text(): string {
     const start = this.#position;
     const end = this.#end();
@@ -100,7 +103,7 @@ export class PlainFieldReader {
     return this.isPlain && start < end ? this.bytes.toString('latin1', begin, end) : '';
   }
 
-  /** Enters a message that holds nothing or one packed list as its field 1. */
+  /** Reads a nested message that is empty or has a packed list as its field 1. */
   listMessage(): number[] {
     const end = this.#end();
     if (this.#position === end) return [];
@@ -110,7 +113,7 @@ export class PlainFieldReader {
     return list;
   }
 
-  /** Reads a length; returns where what it measures ends, which is within the message. */
+  /** Reads a length prefix and returns the end position of the value, which never exceeds the current message. */
   #end(): number {
     const end = this.varint() + this.#position;
     if (end <= this.#limit && this.isPlain) return end;
@@ -119,7 +122,7 @@ export class PlainFieldReader {
   }
 }
 
-/** Writes the fields of a protobuf message that holds plain values only; see PlainFieldReader. Fields in order of number. */
+/** A fast protobuf writer for "plain" values (see PlainFieldReader). Fields must be written in field number order. */
 export class PlainFieldWriter {
   #bytes: Buffer;
   #position = 0;
@@ -129,18 +132,18 @@ export class PlainFieldWriter {
     this.#bytes = Buffer.allocUnsafe(capacity);
   }
 
-  /** A varint field; left out when 0, as proto3 has it. */
+  /** Writes a varint field, omitting 0 as proto3 does. */
   number(field: number, value: number): void {
     if (value !== 0) this.present(field, value);
   }
 
-  /** A varint field, 0 or not. */
+  /** Writes a varint field, even if it is 0. */
   present(field: number, value: number): void {
     this.#tag(field, VARINT);
     this.#varint(value);
   }
 
-  /** A varint field below 2^49; left out when 0. */
+  /** Writes a varint field below 2^49, omitting 0. */
   long(field: number, value: number): void {
     if (value === 0) return;
     this.#tag(field, VARINT);
@@ -151,13 +154,13 @@ export class PlainFieldWriter {
     this.#bytes[this.#position++] = rest;
   }
 
-  /** The beginning of a message whose fields come next and take so many bytes. */
+  /** Writes the tag and length of a nested message. The caller writes its `length` bytes of fields next. */
   message(field: number, length: number): void {
     this.#tag(field, LENGTH_DELIMITED);
     this.#varint(length);
   }
 
-  /** Bytes, empty or not. */
+  /** Writes a bytes field, even if it is empty. */
   bytes(field: number, bytes: Uint8Array): void {
     this.message(field, bytes.length);
     this.#reserve(bytes.length);
@@ -165,12 +168,12 @@ export class PlainFieldWriter {
     this.#position += bytes.length;
   }
 
-  /** A zigzag varint field, 0 or not. */
+  /** Writes a zigzag varint field, even if it is 0. */
   presentSigned(field: number, value: number): void {
     this.present(field, value < 0 ? -2 * value - 1 : 2 * value);
   }
 
-  /** A packed list; left out when empty. */
+  /** Writes a packed list, omitting an empty one. */
   list(field: number, list: readonly number[]): void {
     if (list.length === 0) return;
     this.#tag(field, LENGTH_DELIMITED);
@@ -178,17 +181,17 @@ export class PlainFieldWriter {
     for (const value of list) this.#varint(value);
   }
 
-  /** A message with the list as its field 1. */
+  /** Writes a nested message with the list as its field 1. */
   listMessage(field: number, list: readonly number[]): void {
     this.#tag(field, LENGTH_DELIMITED);
     const length = this.#lengthOf(list);
-    // Its own length takes one byte as long as it is below 128; longer lists are not plain.
+    // The fast path supports only lists whose length prefixes fit into one byte.
     if (length >= 0x80 - 2) this.isPlain = false;
     this.#varint(length === 0 ? 0 : length + 2);
     this.list(1, list);
   }
 
-  /** An ASCII text, empty or not. */
+  /** Writes an ASCII string field, even if it is empty. */
   text(field: number, text: string): void {
     this.#tag(field, LENGTH_DELIMITED);
     this.#varint(text.length);
@@ -200,7 +203,7 @@ export class PlainFieldWriter {
     }
   }
 
-  /** What was written. */
+  /** Returns the bytes written. */
   finish(): Buffer {
     return this.#bytes.subarray(0, this.#position);
   }
@@ -234,7 +237,7 @@ export class PlainFieldWriter {
   }
 }
 
-/** Bytes that a varint below 2^28 takes. */
+/** The encoded size in bytes of a varint below 2^28. */
 export function varintLength(value: number): number {
   return value < 0x80 ? 1 : value < 0x4000 ? 2 : value < 0x200000 ? 3 : 4;
 }

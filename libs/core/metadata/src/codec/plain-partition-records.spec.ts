@@ -74,8 +74,8 @@ const changes: fc.Arbitrary<PartitionChangeRecord> = fc.record(
   { noNullPrototype: true, requiredKeys: ['type', 'topicId', 'partitionId'] },
 );
 
-describe('the short way to write and read partitions', () => {
-  it('writes the bytes of the generated code, and both read the same of them', () => {
+describe('the fast path for partition records', () => {
+  it('writes the same bytes as the generated code, and decodes them equally', () => {
     fc.assert(
       fc.property(partitions, (record) => {
         const generated = Buffer.from(partitionMessage.encode(record));
@@ -94,7 +94,7 @@ describe('the short way to write and read partitions', () => {
     );
   });
 
-  it('is the way of ordinary records', () => {
+  it('handles ordinary records', () => {
     const topicId = 'AAAAAAAAAAAAAAAAAAAABQ';
     const change: PartitionChangeRecord = {
       type: 'PartitionChangeRecord',
@@ -124,7 +124,7 @@ describe('the short way to write and read partitions', () => {
     expect(written && decodePlainPartition(written)).toStrictEqual(partition);
   });
 
-  it('leaves to the generated code whatever is cut short or strange, and never reads past the end', () => {
+  it('falls back to the generated code for truncated or unusual input, and never reads past the end', () => {
     const anything = fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes));
     fc.assert(
       fc.property(anything, (bytes) => {
@@ -140,7 +140,7 @@ describe('the short way to write and read partitions', () => {
   });
 });
 
-/** A value, or what it failed with. */
+/** The decoded value, or the error. */
 function read<T>(decode: () => T): T | string {
   try {
     return decode();

@@ -4,7 +4,7 @@ import type { RecordMessage } from './record-message';
 import { partitionChangeMessage, partitionMessage } from './topic-records';
 import { leaderRecoveryStateOnWire } from './wire-values';
 
-/** Numbers of the fields of a PartitionRecord in records.proto. */
+/** The field numbers of PartitionRecord in records.proto. */
 const RECORD = {
   partitionId: 1,
   topicId: 2,
@@ -21,7 +21,7 @@ const RECORD = {
   lastKnownElr: 13,
 } as const;
 
-/** Numbers of the fields of a PartitionChangeRecord in records.proto. */
+/** The field numbers of PartitionChangeRecord in records.proto. */
 const CHANGE = {
   partitionId: 1,
   topicId: 2,
@@ -32,7 +32,7 @@ const CHANGE = {
   lastKnownElr: 11,
 } as const;
 
-/** Bytes of nearly every record of a partition with three replicas. */
+/** Initial buffer size, enough for nearly every record of a partition with three replicas. */
 const USUAL_BYTES = 128;
 
 const isTextInRecord = (field: number): boolean =>
@@ -40,8 +40,8 @@ const isTextInRecord = (field: number): boolean =>
 const isTextInChange = (field: number): boolean => !(field === CHANGE.partitionId || field === CHANGE.leader);
 
 /**
- * The message of a PartitionRecord with plain values, byte for byte as the generated code writes it; undefined when that
- * must write it. Snapshots hold one of these per partition, so that their cost decides how fast a node is ready.
+ * Fast-path encoder of PartitionRecord, with the same output as the generated code; undefined if the record needs the
+ * generated code. A snapshot has one such record per partition, so their cost determines startup time.
  */
 export function encodePlainPartition(record: PartitionRecord): Buffer | undefined {
   const writer = new PlainFieldWriter(USUAL_BYTES);
@@ -61,7 +61,7 @@ export function encodePlainPartition(record: PartitionRecord): Buffer | undefine
   return writer.isPlain ? writer.finish() : undefined;
 }
 
-/** Reads a PartitionRecord with plain values; undefined when the generated code must read it. */
+/** Fast-path decoder of PartitionRecord; undefined if the record needs the generated code. */
 export function decodePlainPartition(bytes: Buffer): PartitionRecord | undefined {
   const reader = new PlainFieldReader(bytes);
   const lists: (number[] | undefined)[] = [];
@@ -98,8 +98,8 @@ export function decodePlainPartition(bytes: Buffer): PartitionRecord | undefined
 }
 
 /**
- * The message of a PartitionChangeRecord of the usual kind (leader, ISR, replicas, ELR) with plain values; undefined when
- * the generated code must write it. A broker that is lost brings one of these per partition it had.
+ * Fast-path encoder of a PartitionChangeRecord that changes only the leader, ISR, replicas or ELR; undefined if the
+ * record needs the generated code. A broker failure produces one such record per partition of the broker.
  */
 export function encodePlainPartitionChange(record: PartitionChangeRecord): Buffer | undefined {
   const { removingReplicas, addingReplicas, directories, leaderRecoveryState } = record;
@@ -116,7 +116,7 @@ export function encodePlainPartitionChange(record: PartitionChangeRecord): Buffe
   return writer.isPlain ? writer.finish() : undefined;
 }
 
-/** Reads a PartitionChangeRecord of the usual kind with plain values; undefined when the generated code must read it. */
+/** Fast-path decoder of a PartitionChangeRecord; undefined if the record needs the generated code. */
 export function decodePlainPartitionChange(bytes: Buffer): PartitionChangeRecord | undefined {
   const reader = new PlainFieldReader(bytes);
   const lists: (number[] | undefined)[] = [];
@@ -148,13 +148,13 @@ function isUsualList(field: number): boolean {
   return field === CHANGE.isr || field === CHANGE.replicas || field === CHANGE.elr || field === CHANGE.lastKnownElr;
 }
 
-/** PartitionRecord as a message: the short way where it goes, else by generated code. */
+/** Protobuf codec of PartitionRecord that tries the fast path and falls back to the generated code. */
 export const quickPartitionMessage: RecordMessage<PartitionRecord> = {
   encode: (record) => encodePlainPartition(record) ?? partitionMessage.encode(record),
   decode: (bytes) => decodePlainPartition(bytes) ?? partitionMessage.decode(bytes),
 };
 
-/** PartitionChangeRecord as a message: the short way where it goes, else by generated code. */
+/** Protobuf codec of PartitionChangeRecord that tries the fast path and falls back to the generated code. */
 export const quickPartitionChangeMessage: RecordMessage<PartitionChangeRecord> = {
   encode: (record) => encodePlainPartitionChange(record) ?? partitionChangeMessage.encode(record),
   decode: (bytes) => decodePlainPartitionChange(bytes) ?? partitionChangeMessage.decode(bytes),

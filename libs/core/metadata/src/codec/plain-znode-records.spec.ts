@@ -32,8 +32,8 @@ const read = (bytes: Buffer): ZnodeTransactionRecord | undefined => {
   }
 };
 
-describe('the short way to write and read what clients change', () => {
-  it('writes the bytes of the generated code, and both read the same of them', () => {
+describe('the fast path for znode transaction records', () => {
+  it('writes the same bytes as the generated code, and decodes them equally', () => {
     fc.assert(
       fc.property(transactions, (record) => {
         const generated = Buffer.from(znodeTransactionMessage.encode(record));
@@ -44,7 +44,7 @@ describe('the short way to write and read what clients change', () => {
     );
   });
 
-  it('is the way of ordinary writes, whose data is no part of what was read', () => {
+  it('handles ordinary writes, and copies their data out of the input buffer', () => {
     const written: ZnodeTransactionRecord = {
       type: 'ZnodeTransactionRecord',
       timeMs: 1_790_000_000_123,
@@ -61,7 +61,7 @@ describe('the short way to write and read what clients change', () => {
     expect(first?.kind === 'data' && first.data?.buffer.byteLength).toBe(300);
   });
 
-  it('leaves to the generated code whatever is cut short or strange, and never reads past the end', () => {
+  it('falls back to the generated code for truncated or unusual input, and never reads past the end', () => {
     const strange = fc.oneof(
       fc.uint8Array({ maxLength: 40 }).map((bytes) => Buffer.from(bytes)),
       fc.tuple(transactions, fc.nat(), fc.nat(255)).map(([record, at, byte]) => {

@@ -4,20 +4,21 @@ import { PlainFieldReader, PlainFieldWriter, varintLength } from './plain-fields
 import type { RecordMessage } from './record-message';
 import { znodeTransactionMessage } from './znode-records';
 
-/** Numbers of the fields in znode_records.proto. */
+/** The field numbers in znode_records.proto. */
 const TRANSACTION = { timeMs: 1, changes: 2 } as const;
 const CHANGE = { path: 1, delete: 3, data: 4 } as const;
 const DATA = { value: 1 } as const;
 
-/** Bytes of a tag and of a length at most. */
+/** Maximum size of a field's tag plus length prefix. */
 const FIELD_BYTES_MAX = 5;
 
 const isTextInTransaction = (field: number): boolean => field === TRANSACTION.changes;
 const isText = (): boolean => true;
 
 /**
- * The message of a ZnodeTransactionRecord that writes and deletes znodes, byte for byte as the generated code writes it;
- * undefined when that must write it. Clients bring some thousand of these a second, and every node reads them all.
+ * Fast-path encoder of a ZnodeTransactionRecord that only sets data and deletes znodes, with the same output as the
+ * generated code; undefined if the record needs the generated code. Clients can produce thousands of these records per
+ * second, and every node reads them all.
  */
 export function encodePlainTransaction({ timeMs, changes }: ZnodeTransactionRecord): Buffer | undefined {
   let capacity = 2 * FIELD_BYTES_MAX;
@@ -38,7 +39,7 @@ export function encodePlainTransaction({ timeMs, changes }: ZnodeTransactionReco
   return writer.isPlain ? writer.finish() : undefined;
 }
 
-/** Reads a ZnodeTransactionRecord that writes and deletes znodes; undefined when the generated code must read it. */
+/** Fast-path decoder of a ZnodeTransactionRecord that only sets data and deletes; undefined for any other record. */
 export function decodePlainTransaction(bytes: Buffer): ZnodeTransactionRecord | undefined {
   const reader = new PlainFieldReader(bytes);
   const changes: ZnodeChange[] = [];
@@ -82,7 +83,7 @@ function dataLength(data: Buffer | undefined): number {
   return data === undefined ? 0 : 1 + varintLength(data.length) + data.length;
 }
 
-/** ZnodeTransactionRecord as a message: the short way where it goes, else by generated code. */
+/** Protobuf codec of ZnodeTransactionRecord that tries the fast path and falls back to the generated code. */
 export const quickTransactionMessage: RecordMessage<ZnodeTransactionRecord> = {
   encode: (record) => encodePlainTransaction(record) ?? znodeTransactionMessage.encode(record),
   decode: (bytes) => decodePlainTransaction(bytes) ?? znodeTransactionMessage.decode(bytes),

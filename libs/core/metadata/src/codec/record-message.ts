@@ -9,21 +9,21 @@ import {
 import { MalformedInput } from '@milena/bytes';
 import type { MetadataRecord } from '../metadata-record';
 
-/** How one kind of metadata record is written as its protobuf message and read back. */
+/** The protobuf codec of one metadata record type. */
 export interface RecordMessage<R extends MetadataRecord> {
   encode(record: R): Uint8Array;
-  /** Throws MalformedInput when the bytes are no such message or hold a value out of range. */
+  /** Throws MalformedInput if the bytes are not a valid message or a value is out of range. */
   decode(bytes: Buffer): R;
 }
 
-/** A RecordMessage that can also stand inside another message. */
+/** The codec of a record type that can also be embedded in another protobuf message. */
 export interface RecordForm<R extends MetadataRecord, Desc extends DescMessage> extends RecordMessage<R> {
   toMessage(record: R): MessageInitShape<Desc>;
   /** Throws MalformedInput when the message holds a value out of range. */
   fromMessage(message: MessageShape<Desc>): R;
 }
 
-/** Pairs a protobuf message with the translations to and from the core's record. */
+/** Creates a record codec from a protobuf schema and the conversions between its message and the record. */
 export function recordMessage<R extends MetadataRecord, Desc extends DescMessage>(
   schema: Desc,
   toMessage: (record: R) => MessageInitShape<Desc>,
@@ -41,6 +41,6 @@ function parse<Desc extends DescMessage>(schema: Desc, bytes: Uint8Array): Messa
   try {
     return fromBinary(schema, bytes, { readUnknownFields: false });
   } catch (cause) {
-    throw new MalformedInput(`not a ${schema.typeName}`, { cause });
+    throw new MalformedInput(`failed to decode ${schema.typeName}`, { cause });
   }
 }

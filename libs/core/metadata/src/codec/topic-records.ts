@@ -15,21 +15,21 @@ import type {
 import { recordMessage, type RecordForm, type RecordMessage } from './record-message';
 import { leaderRecoveryStateOnWire } from './wire-values';
 
-/** TopicRecord as a message. */
+/** Protobuf codec of TopicRecord. */
 export const topicMessage: RecordForm<TopicRecord, typeof TopicRecordSchema> = recordMessage(
   TopicRecordSchema,
   ({ name, topicId }: TopicRecord) => ({ name, topicId }),
   ({ name, topicId }) => ({ type: 'TopicRecord', name, topicId }),
 );
 
-/** RemoveTopicRecord as a message. */
+/** Protobuf codec of RemoveTopicRecord. */
 export const removeTopicMessage: RecordForm<RemoveTopicRecord, typeof RemoveTopicRecordSchema> = recordMessage(
   RemoveTopicRecordSchema,
   ({ topicId }: RemoveTopicRecord) => ({ topicId }),
   ({ topicId }) => ({ type: 'RemoveTopicRecord', topicId }),
 );
 
-/** PartitionRecord as a message, by generated code. */
+/** Protobuf codec of PartitionRecord, using the generated code. */
 export const partitionMessage: RecordForm<PartitionRecord, typeof PartitionRecordSchema> = recordMessage(
   PartitionRecordSchema,
   (record: PartitionRecord) => ({
@@ -65,7 +65,7 @@ export const partitionMessage: RecordForm<PartitionRecord, typeof PartitionRecor
   }),
 );
 
-/** PartitionChangeRecord as a message, by generated code. */
+/** Protobuf codec of PartitionChangeRecord, using the generated code. */
 export const partitionChangeMessage: RecordMessage<PartitionChangeRecord> = recordMessage(
   PartitionChangeRecordSchema,
   ({
@@ -111,7 +111,7 @@ export const partitionChangeMessage: RecordMessage<PartitionChangeRecord> = reco
   }),
 );
 
-/** ClearElrRecord as a message. */
+/** Protobuf codec of ClearElrRecord. */
 export const clearElrMessage: RecordMessage<ClearElrRecord> = recordMessage(
   ClearElrRecordSchema,
   ({ topicName = '' }: ClearElrRecord) => ({ topicName }),

@@ -2,21 +2,21 @@ import { AbortTransactionRecordSchema, BeginTransactionRecordSchema, EndTransact
 import type { AbortTransactionRecord, BeginTransactionRecord, EndTransactionRecord } from '../metadata-record';
 import { recordMessage, type RecordMessage } from './record-message';
 
-/** BeginTransactionRecord as a message. */
+/** Protobuf codec of BeginTransactionRecord. */
 export const beginTransactionMessage: RecordMessage<BeginTransactionRecord> = recordMessage(
   BeginTransactionRecordSchema,
   ({ name }: BeginTransactionRecord) => ({ name }),
   ({ name }) => ({ type: 'BeginTransactionRecord', name }),
 );
 
-/** EndTransactionRecord as a message. */
+/** Protobuf codec of EndTransactionRecord. */
 export const endTransactionMessage: RecordMessage<EndTransactionRecord> = recordMessage(
   EndTransactionRecordSchema,
   () => ({}),
   () => ({ type: 'EndTransactionRecord' }),
 );
 
-/** AbortTransactionRecord as a message. */
+/** Protobuf codec of AbortTransactionRecord. */
 export const abortTransactionMessage: RecordMessage<AbortTransactionRecord> = recordMessage(
   AbortTransactionRecordSchema,
   ({ reason }: AbortTransactionRecord) => ({ reason }),

@@ -6,7 +6,7 @@ import type { ConfigResourceType } from '../config-resource';
 import type { LeaderRecoveryState } from '../partition-state';
 import type { ScramMechanism } from '../scram-credential';
 
-/** A two-way table between names of ours and numbers on the wire; unknown numbers are MalformedInput. */
+/** A two-way mapping between enum names and wire codes. An unknown code throws MalformedInput. */
 interface WireNames<Name extends string> {
   toWire(name: Name): number;
   fromWire(value: number): Name;
@@ -19,13 +19,13 @@ function wireNames<Name extends string>(kind: string, numbers: Readonly<Record<N
     toWire: (name) => numbers[name],
     fromWire(value) {
       const name = names.get(value);
-      if (name === undefined) throw new MalformedInput(`${value} is no known ${kind}`);
+      if (name === undefined) throw new MalformedInput(`unknown ${kind} ${value}`);
       return name;
     },
   };
 }
 
-/** Kafka's numbers of security protocols. */
+/** Kafka's wire codes of security protocols. */
 export const securityProtocolOnWire: WireNames<SecurityProtocol> = wireNames('security protocol', {
   PLAINTEXT: 0,
   SSL: 1,
@@ -33,7 +33,7 @@ export const securityProtocolOnWire: WireNames<SecurityProtocol> = wireNames('se
   SASL_SSL: 3,
 });
 
-/** Kafka's numbers of config resource types. */
+/** Kafka's wire codes of config resource types. */
 export const configResourceTypeOnWire: WireNames<ConfigResourceType> = wireNames('config resource type', {
   TOPIC: 2,
   BROKER: 4,
@@ -41,19 +41,19 @@ export const configResourceTypeOnWire: WireNames<ConfigResourceType> = wireNames
   GROUP: 32,
 });
 
-/** Kafka's numbers of leader recovery states. */
+/** Kafka's wire codes of leader recovery states. */
 export const leaderRecoveryStateOnWire: WireNames<LeaderRecoveryState> = wireNames('leader recovery state', {
   RECOVERED: 0,
   RECOVERING: 1,
 });
 
-/** Kafka's numbers of SCRAM mechanisms. */
+/** Kafka's wire codes of SCRAM mechanisms. */
 export const scramMechanismOnWire: WireNames<ScramMechanism> = wireNames('SCRAM mechanism', {
   'SCRAM-SHA-256': 1,
   'SCRAM-SHA-512': 2,
 });
 
-/** Whom a quota is for, as a list of components. */
+/** Converts a quota entity to and from its wire form, a list of (entity type, name) components. */
 export const quotaEntityOnWire = {
   toWire: (entity: QuotaEntity) =>
     QUOTA_ENTITY_TYPES.flatMap((entityType) => {
@@ -61,27 +61,28 @@ export const quotaEntityOnWire = {
       if (entityName === undefined) return [];
       return [entityName === null ? { entityType } : { entityType, entityName }];
     }),
-  /** Throws MalformedInput for a kind that is not known, or that is named twice. */
+  /** Throws MalformedInput for an unknown or duplicate entity type. */
   fromWire(
     components: readonly { readonly entityType: string; readonly entityName?: string | undefined }[],
   ): QuotaEntity {
     const entity: Partial<Record<QuotaEntityType, string | null>> = {};
     for (const { entityType, entityName } of components) {
       const type = QUOTA_ENTITY_TYPES.find((each) => each === entityType);
-      if (type === undefined || entity[type] !== undefined) throw new MalformedInput(`quota entity ${entityType}`);
+      if (type === undefined || entity[type] !== undefined)
+        throw new MalformedInput(`unknown or duplicate quota entity type ${entityType}`);
       entity[type] = entityName ?? null;
     }
     return entity;
   },
 };
 
-/** A 64-bit value of a protobuf message as a number; MalformedInput when it is not a safe integer. */
+/** Converts a protobuf 64-bit integer to a number. Throws MalformedInput if it is not a safe integer. */
 export function longFromWire(value: bigint): number {
-  if (!isSafeLong(value)) throw new MalformedInput(`${value} is outside the safe integers`);
+  if (!isSafeLong(value)) throw new MalformedInput(`${value} is outside the safe integer range`);
   return Number(value);
 }
 
-/** A 64-bit value of a protobuf message as an offset (also: broker epoch); MalformedInput when it cannot be one. */
+/** Converts a protobuf 64-bit integer to an offset or broker epoch. Throws MalformedInput if it is out of range. */
 export function offsetFromWire(value: bigint): Offset {
   const number = longFromWire(value);
   if (number < 0) throw new MalformedInput(`${number} is not an offset`);

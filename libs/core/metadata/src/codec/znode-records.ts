@@ -20,7 +20,7 @@ import type {
 import { recordMessage, type RecordMessage } from './record-message';
 import { longFromWire, offsetFromWire } from './wire-values';
 
-/** ZookeeperSessionRecord as a message. */
+/** Protobuf codec of ZookeeperSessionRecord. */
 export const zookeeperSessionMessage: RecordMessage<ZookeeperSessionRecord> = recordMessage(
   ZookeeperSessionRecordSchema,
   ({ sessionId, timeoutMs, attachment, password }: ZookeeperSessionRecord) => ({
@@ -38,14 +38,14 @@ export const zookeeperSessionMessage: RecordMessage<ZookeeperSessionRecord> = re
   }),
 );
 
-/** EndZookeeperSessionRecord as a message. */
+/** Protobuf codec of EndZookeeperSessionRecord. */
 export const endZookeeperSessionMessage: RecordMessage<EndZookeeperSessionRecord> = recordMessage(
   EndZookeeperSessionRecordSchema,
   ({ sessionId }: EndZookeeperSessionRecord) => ({ sessionId: BigInt(sessionId) }),
   ({ sessionId }) => ({ type: 'EndZookeeperSessionRecord', sessionId: offsetFromWire(sessionId) }),
 );
 
-/** ZnodeTransactionRecord as a message. */
+/** Protobuf codec of ZnodeTransactionRecord. */
 export const znodeTransactionMessage: RecordMessage<ZnodeTransactionRecord> = recordMessage(
   ZnodeTransactionRecordSchema,
   ({ timeMs, changes }: ZnodeTransactionRecord) => ({ timeMs: BigInt(timeMs), changes: changes.map(changeToWire) }),
@@ -56,7 +56,7 @@ export const znodeTransactionMessage: RecordMessage<ZnodeTransactionRecord> = re
   }),
 );
 
-/** ZnodeRecord as a message. */
+/** Protobuf codec of ZnodeRecord. */
 export const znodeMessage: RecordMessage<ZnodeRecord> = recordMessage(
   ZnodeRecordSchema,
   ({ type: _type, data, acl, lifetime, czxid, mzxid, pzxid, ctimeMs, mtimeMs, ...others }: ZnodeRecord) => ({
@@ -125,7 +125,7 @@ function changeFromWire({ path, change }: ZnodeChangeMessage): ZnodeChange {
     case 'acl':
       return { kind: 'acl', path, acl: aclFromWire(change.value) };
     case undefined:
-      throw new MalformedInput(`nothing is said to happen to znode ${path}`);
+      throw new MalformedInput(`the change of znode ${path} has no operation`);
   }
 }
 
@@ -133,7 +133,7 @@ function dataToWire(data: Buffer | undefined): { readonly value?: Uint8Array } {
   return data === undefined ? {} : { value: data };
 }
 
-/** A copy: what is read is part of a whole batch, which must not be kept for it. */
+/** Copies the data, so that the znode does not keep the entire batch buffer in memory. */
 function dataFromWire(message: { readonly value?: Uint8Array | undefined } | undefined): Buffer | undefined {
   return message?.value === undefined ? undefined : Buffer.from(message.value);
 }

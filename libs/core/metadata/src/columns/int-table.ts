@@ -1,28 +1,28 @@
 import { Pages, type PageKind, type PagesEdit } from './pages';
 
-/** Rows of one page. A page of seven columns is 1.75 KiB: little to copy for one change, and ten times its own overhead. */
+/** Rows per page. A page of seven columns is 1.75 KiB: cheap to copy for one change, yet ten times its own overhead. */
 export const PAGE_ROWS = 64;
 
 function pageKind(columns: number): PageKind<Int32Array> {
   return { empty: () => new Int32Array(columns * PAGE_ROWS), copy: (page) => page.slice() };
 }
 
-/** Rows of 32-bit integers in columns, of which a new version shares the pages that did not change. Immutable. */
+/** An immutable columnar table of 32-bit integers. Versions share their unchanged pages. */
 export class IntTable {
-  /** Made with the number of columns; the pages are those of an edit. */
+  /** Pass only `columns` for an empty table; `IntTableEdit` supplies the other arguments. */
   constructor(
     readonly columns: number,
-    /** How many rows there are. */
+    /** The number of rows. */
     readonly size: number = 0,
     private readonly pages: Pages<Int32Array> = new Pages(pageKind(columns)),
   ) {}
 
-  /** A value; 0 in rows that were never written to. */
+  /** The value of a cell; 0 in rows that were never written. */
   get(row: number, column: number): number {
     return this.pages.at(Math.floor(row / PAGE_ROWS))?.[column * PAGE_ROWS + (row % PAGE_ROWS)] ?? 0;
   }
 
-  /** The page a row is in: column c of the row is at `c * PAGE_ROWS + row % PAGE_ROWS`. For scans. */
+  /** The page that holds a row, for scans. Column c of the row is at `c * PAGE_ROWS + row % PAGE_ROWS`. */
   pageOf(row: number): Int32Array | undefined {
     return this.pages.at(Math.floor(row / PAGE_ROWS));
   }
@@ -32,7 +32,7 @@ export class IntTable {
   }
 }
 
-/** The next version of an IntTable in the making. */
+/** A mutable builder of the next version of an IntTable. */
 export class IntTableEdit {
   readonly #pages: PagesEdit<Int32Array>;
   #size: number;
@@ -54,7 +54,7 @@ export class IntTableEdit {
     return this.#pages.at(Math.floor(row / PAGE_ROWS))?.[column * PAGE_ROWS + (row % PAGE_ROWS)] ?? 0;
   }
 
-  /** As IntTable.pageOf, until the row is written to. */
+  /** The page that holds a row, as in IntTable.pageOf. Valid only until the row is written. */
   pageOf(row: number): Int32Array | undefined {
     return this.#pages.at(Math.floor(row / PAGE_ROWS));
   }

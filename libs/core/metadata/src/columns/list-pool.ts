@@ -1,24 +1,25 @@
-/** Numbers given lately that are looked at first; a power of two. */
+/** Size of the cache of recently returned list numbers. Must be a power of two. */
 const RECENT = 1024;
 
 /**
- * Gives equal lists one number and one array: thousands of partitions have the same replicas. Only grows; whoever keeps
- * one sees to it that it is replaced by one with the lists still in use (see TopicsEdit). Number 0 is the empty list.
+ * Interns lists: equal lists get the same number and array, because thousands of partitions have the same replicas. The
+ * pool only grows; its owner must replace it occasionally with one that holds only the lists in use (see TopicsEdit).
+ * Number 0 is the empty list.
  */
 export class ListPool<T extends string | number> {
   readonly #lists: (readonly T[])[] = [Object.freeze([])];
   readonly #numbers = new Map<string, number>([['', 0]]);
-  /** Made with the first list: a cluster without partitions makes a pool for each batch of metadata. */
+  /** Allocated on first use, because a cluster without partitions creates a pool for every metadata batch. */
   #recent: Int32Array | undefined;
 
-  /** How many lists it holds. */
+  /** The number of lists in the pool. */
   get size(): number {
     return this.#lists.length;
   }
 
   /**
-   * The number of a list, which is copied when it is new. No item may be an empty text or contain a comma. Lists that
-   * come with the same `hint` are often the same, which is tried first because it is much cheaper.
+   * Returns the number of a list, adding a copy if it is new. Items must not be empty strings or contain commas. The
+   * last list seen with the same `hint` is tried first, which is much cheaper than building the key.
    */
   numberOf(list: readonly T[], hint: number): number {
     this.#recent ??= new Int32Array(RECENT);
@@ -35,7 +36,7 @@ export class ListPool<T extends string | number> {
     return number;
   }
 
-  /** The list of a number. */
+  /** The list with this number. */
   get(number: number): readonly T[] {
     return this.#lists[number] ?? [];
   }

@@ -1,7 +1,7 @@
-/** Pages a chunk of the directory refers to. */
+/** The number of pages per directory chunk. */
 const CHUNK_PAGES = 64;
 
-/** How pages of one kind are made and copied. */
+/** Creates and copies the pages of one type. */
 export interface PageKind<Page extends object> {
   empty(): Page;
   copy(page: Page): Page;
@@ -10,8 +10,8 @@ export interface PageKind<Page extends object> {
 type Directory<Page> = readonly (readonly Page[])[];
 
 /**
- * A row of pages, numbered from 0, of which a new version shares all pages that did not change: two levels of directory,
- * so that changing one page copies that page, one chunk of 64 references and the references to the chunks. Immutable.
+ * An immutable copy-on-write array of pages. The directory has two levels, so changing one page copies only that page,
+ * one chunk of 64 references, and the list of chunks.
  */
 export class Pages<Page extends object> {
   readonly #directory: Directory<Page>;
@@ -23,22 +23,22 @@ export class Pages<Page extends object> {
     this.#directory = directory;
   }
 
-  /** The page of a number; undefined where there is none yet. */
+  /** The page at an index; undefined if there is none yet. */
   at(index: number): Page | undefined {
     return this.#directory[Math.floor(index / CHUNK_PAGES)]?.[index % CHUNK_PAGES];
   }
 
-  /** Begins a next version. */
+  /** Starts building the next version. */
   edit(): PagesEdit<Page> {
     return new PagesEdit(this.kind, this.#directory);
   }
 }
 
-/** The next version of Pages in the making. A page is copied when it is first written to. */
+/** A mutable builder of the next version of Pages. A page is copied on its first write. */
 export class PagesEdit<Page extends object> {
   readonly #kind: PageKind<Page>;
   readonly #base: Directory<Page>;
-  /** Chunks written to; the others are those of the base. */
+  /** The chunks that were written. All others are read from the base. */
   readonly #chunks: Page[][] = [];
   #owned: Set<Page> | undefined;
 
@@ -52,7 +52,7 @@ export class PagesEdit<Page extends object> {
     return (this.#chunks[chunk] ?? this.#base[chunk])?.[index % CHUNK_PAGES];
   }
 
-  /** The page of a number, to be written to; an empty one where there is none yet. */
+  /** A writable copy of the page at an index; an empty page if there is none yet. */
   writable(index: number): Page {
     const number = Math.floor(index / CHUNK_PAGES);
     const chunk = (this.#chunks[number] ??= [...(this.#base[number] ?? [])]);
@@ -64,7 +64,7 @@ export class PagesEdit<Page extends object> {
     return page;
   }
 
-  /** The version made. The edit must not be written to afterwards. */
+  /** Returns the new version. The builder must not be written afterwards. */
   apply(): Pages<Page> {
     if (this.#chunks.length === 0) return new Pages(this.#kind, this.#base);
     const directory: (readonly Page[])[] = this.#base.slice();

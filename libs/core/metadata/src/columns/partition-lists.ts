@@ -2,7 +2,7 @@ import type { Uuid } from '@milena/model';
 import type { LeaderRecoveryState } from '../partition-state';
 import { ListPool } from './list-pool';
 
-/** What is nearly always the same: recovered, and no lists. */
+/** The partition fields that nearly always have their default: RECOVERED and empty lists. */
 export interface PartitionExtras {
   readonly leaderRecoveryState: LeaderRecoveryState;
   readonly addingReplicas: readonly number[];
@@ -20,9 +20,8 @@ const ORDINARY: PartitionExtras = Object.freeze({
 });
 
 /**
- * The values that many partitions have in common, by number: replicas and ISRs, their directories, and the rest. Number 0
- * is the empty list, and what is ordinary of the rest. Only grows, as ListPool does; shared by an image and those that
- * come of it.
+ * Interned values that many partitions share: replica and ISR lists, directory lists, and PartitionExtras. Number 0 is
+ * the empty list or the default extras. Only grows, like ListPool; shared by an image and its successors.
  */
 export class PartitionLists {
   readonly brokers = new ListPool<number>();
@@ -30,12 +29,12 @@ export class PartitionLists {
   readonly #extras: PartitionExtras[] = [ORDINARY];
   readonly #extrasNumbers = new Map<string, number>();
 
-  /** How many values it holds. */
+  /** The number of interned values. */
   get size(): number {
     return this.brokers.size + this.directories.size + this.#extras.length;
   }
 
-  /** The number of a list of brokers. */
+  /** Interns a list of broker ids and returns its number. */
   brokersNumber(list: readonly number[]): number {
     let hint = 0;
     for (const id of list) hint = Math.imul(hint, 31) + id;

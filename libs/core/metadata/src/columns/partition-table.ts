@@ -2,7 +2,7 @@ import type { PartitionState } from '../partition-state';
 import { IntTable, PAGE_ROWS, type IntTableEdit } from './int-table';
 import type { PartitionLists } from './partition-lists';
 
-/** Columns of a partition: 28 bytes. Those of lists hold numbers of PartitionLists. */
+/** The columns of the partition table, 28 bytes per row. List columns hold numbers from PartitionLists. */
 export const COLUMN = {
   replicas: 0,
   isr: 1,
@@ -15,12 +15,12 @@ export const COLUMN = {
 
 const NO_PAGE: Int32Array = new Int32Array(0);
 
-/** A table of partitions without rows. */
+/** An empty partition table. */
 export function emptyPartitionTable(): IntTable {
   return new IntTable(Object.keys(COLUMN).length);
 }
 
-/** The state in a row. */
+/** Reads the partition state from a row. */
 export function partitionInRow(table: IntTable | IntTableEdit, lists: PartitionLists, row: number): PartitionState {
   const page = table.pageOf(row) ?? NO_PAGE;
   const at = row % PAGE_ROWS;
@@ -42,7 +42,7 @@ export function partitionInRow(table: IntTable | IntTableEdit, lists: PartitionL
   };
 }
 
-/** A state as the values of a row. */
+/** Converts a partition state to the column values of a row. */
 export function rowOfPartition(lists: PartitionLists, state: PartitionState): number[] {
   const replicas = lists.brokersNumber(state.replicas);
   return [
@@ -56,7 +56,7 @@ export function rowOfPartition(lists: PartitionLists, state: PartitionState): nu
   ];
 }
 
-/** How many of `count` rows from `first` on have another leader than `preferred` names by the number of their replicas. */
+/** Counts the rows in a range whose leader is not the preferred one. `preferred` is indexed by replica list number. */
 export function countLedByOthers(
   table: IntTable,
   { first, count }: { readonly first: number; readonly count: number },
@@ -77,7 +77,7 @@ export function countLedByOthers(
   return found;
 }
 
-/** Index among `count` rows from `first` on, of each whose column holds a value that `matches` (1) or not (0). */
+/** Yields the index, relative to `first`, of each row in a range whose value in `column` satisfies `matches`. */
 export function* rowsWhere(
   table: IntTable,
   { first, count, column }: { readonly first: number; readonly count: number; readonly column: number },

@@ -5,11 +5,11 @@ type TextPage = string[];
 
 const TEXT_PAGES: PageKind<TextPage> = { empty: () => [], copy: (page) => [...page] };
 
-/** A column of texts, of which a new version shares the pages that did not change. Immutable. */
+/** An immutable column of strings. Versions share their unchanged pages. */
 export class TextColumn {
   constructor(private readonly pages: Pages<TextPage> = new Pages(TEXT_PAGES)) {}
 
-  /** The text of a row; empty where none was written. */
+  /** The string in a row; empty if none was written. */
   get(row: number): string {
     return this.pages.at(Math.floor(row / PAGE_ROWS))?.[row % PAGE_ROWS] ?? '';
   }
@@ -19,7 +19,7 @@ export class TextColumn {
   }
 }
 
-/** The next version of a TextColumn in the making. */
+/** A mutable builder of the next version of a TextColumn. */
 export class TextColumnEdit {
   readonly #pages: PagesEdit<TextPage>;
 

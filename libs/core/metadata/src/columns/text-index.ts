@@ -1,29 +1,29 @@
 import { IntTable, type IntTableEdit } from './int-table';
 
-/** Where the texts are of which an index knows the rows. */
+/** The column of strings that a TextIndex indexes. */
 export interface Texts {
   get(row: number): string;
 }
 
-/** Smallest number of places. */
+/** Minimum number of hash table slots. */
 const PLACES_MIN = 256;
-/** A place that was never taken ends a search; one that was given up does not. */
+/** Slot markers: a slot that was never used ends a probe; a tombstone does not. */
 const FREE = 0;
 const GIVEN_UP = -1;
 
 /**
- * Finds the row of a text: a hash table with open addressing whose places hold row + 1 in an IntTable, so that a new
- * version shares what did not change and an entry costs 8 to 16 bytes. Immutable.
+ * An immutable index from a string to its row: an open-addressing hash table whose slots hold row + 1. It is stored in
+ * an IntTable, so versions share unchanged pages and an entry costs 8 to 16 bytes.
  */
 export class TextIndex {
   constructor(
     private readonly places: IntTable = new IntTable(1),
     private readonly capacity: number = PLACES_MIN,
-    /** Places that are not free. */
+    /** The number of slots in use, including tombstones. */
     private readonly taken: number = 0,
   ) {}
 
-  /** The row whose text in `texts` is `text`. */
+  /** The row in which `texts` has the string `text`. */
   find(text: string, texts: Texts): number | undefined {
     return search(this.places, this.capacity, text, texts)?.row;
   }
@@ -33,7 +33,7 @@ export class TextIndex {
   }
 }
 
-/** The next version of a TextIndex in the making. */
+/** A mutable builder of the next version of a TextIndex. */
 export class TextIndexEdit {
   #places: IntTableEdit;
   #capacity: number;
@@ -49,13 +49,13 @@ export class TextIndexEdit {
     return search(this.#places, this.#capacity, text, texts)?.row;
   }
 
-  /** Adds a text that is not there yet. */
+  /** Adds a string that is not in the index yet. */
   add(text: string, row: number, texts: Texts): void {
     if (this.#taken * 2 >= this.#capacity) this.#grow(texts);
     this.#put(text, row);
   }
 
-  /** Takes a text away. */
+  /** Removes a string, leaving a tombstone. */
   remove(text: string, texts: Texts): void {
     const found = search(this.#places, this.#capacity, text, texts);
     if (found !== undefined) this.#places.set(found.place, 0, GIVEN_UP);
@@ -72,7 +72,7 @@ export class TextIndexEdit {
     this.#taken += 1;
   }
 
-  /** Begins anew with room for twice what is really there. */
+  /** Rehashes without tombstones, into a table in which the entries can double before the next rehash. */
   #grow(texts: Texts): void {
     const rows: number[] = [];
     for (let place = 0; place < this.#capacity; place++) {
@@ -101,7 +101,7 @@ function search(
   }
 }
 
-/** FNV-1a over the UTF-16 units, stirred once more so that the low bits depend on all of them. */
+/** FNV-1a over the UTF-16 code units, with a final mix so that the low bits depend on all of them. */
 function hashOf(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);

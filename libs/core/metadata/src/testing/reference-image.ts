@@ -8,10 +8,10 @@ export interface ReferenceTopic {
   readonly partitions: readonly PartitionState[];
 }
 
-/** Topics by id, as plain objects: what the columns of an image must agree with. */
+/** A simple model of the topics by id, against which specs check the columnar image. */
 export type ReferenceImage = ReadonlyMap<string, ReferenceTopic>;
 
-/** The reference image with a record about topics taken in; other records change nothing. */
+/** Applies a topic or partition record to the reference image. Other records change nothing. */
 export function nextReference(before: ReferenceImage, record: MetadataRecord): ReferenceImage {
   const after = new Map(before);
   const put = (id: string, index: number, state: PartitionState) => {
@@ -62,7 +62,7 @@ function known(image: ReferenceImage, id: string): ReferenceTopic {
   return topic;
 }
 
-/** Partitions to which a broker is what the role says, as `topic-index`. */
+/** The partitions in which a broker has the role, as `topic-index`. */
 export function referenceHosted(image: ReferenceImage, brokerId: number, role: PartitionRole): string[] {
   const hosts: Record<PartitionRole, (state: PartitionState) => boolean> = {
     replica: ({ replicas }) => replicas.includes(brokerId),

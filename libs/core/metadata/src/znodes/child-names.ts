@@ -38,5 +38,5 @@ export class ChildNames implements Iterable<string> {
   }
 }
 
-/** Shared by all leaves. */
+/** The empty child list, shared by all leaf znodes. */
 export const noChildren: ChildNames = new ChildNames();

@@ -1,64 +1,66 @@
 import type { Set } from 'immutable';
 import type { ChildNames } from './child-names';
 
-/** One entry of a znode's access control list: who may do what. */
+/** One entry of a znode's ACL. */
 export interface AclEntry {
-  /** Bits: read 1, write 2, create 4, delete 8, admin 16. */
+  /** Permission bits: read 1, write 2, create 4, delete 8, admin 16. */
   readonly permissions: number;
   readonly scheme: string;
   readonly id: string;
 }
 
-/** What ends a znode beside its deletion; an empty one lasts. */
+/** The conditions under which a znode is deleted automatically. Empty for a persistent znode. */
 export interface ZnodeLifetime {
-  /** The session whose end is the znode's end: it is ephemeral. */
+  /** The owning session of an ephemeral znode, which is deleted when that session ends. */
   readonly sessionId?: number;
-  /** Ends when it has had children and has none any more. */
+  /** Set for a container znode, which is deleted once it has had children and has none left. */
   readonly isContainer?: true;
-  /** Ends when it has no children and was not changed for so long. */
+  /** The TTL: the znode is deleted when it has no children and has not been modified for this long. */
   readonly ttlMs?: number;
 }
 
-/** A znode that a client made. zxids are log offsets plus one; times are ms since 1970. */
+/**
+ * A znode created by a client. zxids are metadata log offsets plus one; times are milliseconds since the Unix epoch.
+ */
 export interface StoredZnode {
-  /** Undefined where ZooKeeper has null. */
+  /** The znode's data; undefined corresponds to ZooKeeper's null. */
   readonly data: Buffer | undefined;
   readonly acl: readonly AclEntry[];
   readonly lifetime: ZnodeLifetime;
   readonly czxid: number;
   readonly mzxid: number;
-  /** zxid that last made or deleted a child; its own czxid before that. */
+  /** The zxid of the last creation or deletion of a child; initially the znode's czxid. */
   readonly pzxid: number;
   readonly ctimeMs: number;
   readonly mtimeMs: number;
   readonly version: number;
   readonly aversion: number;
-  /** Children made so far, deleted ones included: what a sequential child is numbered by. */
+  /** The number of children ever created, including deleted ones. Provides the suffix of a sequential child. */
   readonly childrenCreated: number;
   readonly children: ChildNames;
-  /** Znodes below this one, at any depth. */
+  /** The number of descendants, at any depth. */
   readonly descendantCount: number;
-  /** Size of their data. */
+  /** The total data size of all descendants. */
   readonly descendantBytes: number;
 }
 
-/** What of a znode follows from those below it. */
+/** The fields of a znode that are derived from its descendants. */
 export type DerivedState = 'children' | 'descendantCount' | 'descendantBytes';
 
-/** A session of a ZooKeeper client, as the log knows it. */
+/** The replicated state of a ZooKeeper client session. */
 export interface ZookeeperSession {
-  /** Offset of the record with which it began. */
+  /** The session id: the offset of the record that created the session. */
   readonly id: number;
   readonly timeoutMs: number;
-  /** Number of the connection that carries it, from 1. */
+  /** Sequence number of the connection that currently owns the session, starting at 1. */
   readonly attachment: number;
-  /** By which a client proves that it may take the session up; without one nobody may. */
+  /** Session password, required to reconnect. A session without one cannot be resumed. */
   readonly password?: Buffer;
-  /** Paths of the ephemeral znodes it owns. */
+  /** Paths of the session's ephemeral znodes. */
   readonly ephemerals: Set<string>;
 }
 
-/** Something that happened to a znode. That its parent's children changed follows from the first two. */
+/** A change to a znode. NodeCreated and NodeDeleted imply that the parent's children changed. */
 export interface ZnodeEvent {
   readonly type: 'NodeCreated' | 'NodeDeleted' | 'NodeDataChanged';
   readonly path: string;

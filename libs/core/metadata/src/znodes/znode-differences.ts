@@ -2,8 +2,8 @@ import type { ZnodeEvent } from './stored-znode';
 import type { ZnodesImage } from './znodes-image';
 
 /**
- * What must have happened to znodes between two images: of each the last thing that those who watch have to know. Deletions
- * come first, children before their parents; then parents before their children.
+ * The net znode events between two images, which watchers need to see. Deletions come first, children before parents;
+ * then creations, parents before children; then data changes.
  */
 export function znodeDifferences(before: ZnodesImage, after: ZnodesImage): readonly ZnodeEvent[] {
   if (after.hasZnodesOf(before)) return [];

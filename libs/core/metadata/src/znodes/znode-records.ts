@@ -1,17 +1,17 @@
 import type { AclEntry, DerivedState, StoredZnode, ZnodeLifetime } from './stored-znode';
 
-/** A session of a ZooKeeper client begins, or another connection carries it from here on. */
+/** Creates a ZooKeeper session, or moves an existing one to a new connection. */
 export interface ZookeeperSessionRecord {
   readonly type: 'ZookeeperSessionRecord';
-  /** Absent in the log where the session begins, as its id is this record's own offset. */
+  /** Absent in the record that creates the session, whose own offset becomes the session id. */
   readonly sessionId?: number;
   readonly timeoutMs: number;
   readonly attachment: number;
-  /** Absent for a session that is there, whose password stays. */
+  /** The session password. Absent when an existing session reconnects, which keeps its password. */
   readonly password?: Buffer;
 }
 
-/** A session is over, and its ephemeral znodes are gone. */
+/** Ends a ZooKeeper session and deletes its ephemeral znodes. */
 export interface EndZookeeperSessionRecord {
   readonly type: 'EndZookeeperSessionRecord';
   readonly sessionId: number;
@@ -30,15 +30,18 @@ export type ZnodeChange =
   | { readonly kind: 'data'; readonly path: string; readonly data: Buffer | undefined }
   | { readonly kind: 'acl'; readonly path: string; readonly acl: readonly AclEntry[] };
 
-/** What one request changed; all of it has one zxid, the offset of this record plus one. In a snapshot it tells the time only. */
+/**
+ * The znode changes of one request. They share one zxid: the record's offset plus one. In a snapshot, it carries only
+ * the time.
+ */
 export interface ZnodeTransactionRecord {
   readonly type: 'ZnodeTransactionRecord';
-  /** The active controller's wall clock, in ms since 1970. It may be less than in earlier records. */
+  /** The active controller's wall clock, in ms since the Unix epoch. May be earlier than in previous records. */
   readonly timeMs: number;
   readonly changes: readonly ZnodeChange[];
 }
 
-/** Whole state of a znode, for snapshots; parents come before their children. */
+/** The complete state of a znode in a snapshot. Parents come before their children. */
 export interface ZnodeRecord extends Omit<StoredZnode, DerivedState> {
   readonly type: 'ZnodeRecord';
   readonly path: string;

@@ -9,9 +9,9 @@ import type {
 import type { ZnodesEditor } from './znodes-editor';
 import type { ZnodesImage } from './znodes-image';
 
-/** The part of a delta that holds what ZooKeeper clients did. */
+/** The part of a metadata delta that holds znodes and ZooKeeper sessions. */
 export class ZnodesDelta {
-  /** What happened to znodes, in order. */
+  /** The changes to znodes, in order. */
   readonly events: ZnodeEvent[] = [];
   /** Holds the changes that `image` does not have yet. */
   #editor: ZnodesEditor<ZnodesImage> | undefined;
@@ -24,7 +24,7 @@ export class ZnodesDelta {
     return this.image;
   }
 
-  /** `offset` is where the record stands, and so the id of a session that begins with it. */
+  /** Replays a session record. For a new session, the record's `offset` becomes the session id. */
   attachSession(record: ZookeeperSessionRecord, offset: Offset): void {
     this.image = this.apply().withSession(record.sessionId ?? offset, record);
   }

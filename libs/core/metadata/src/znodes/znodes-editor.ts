@@ -5,11 +5,11 @@ import { noChildren } from './child-names';
 import { parentPath, znodeName, type StoredZnode, type ZnodeEvent, type ZookeeperSession } from './stored-znode';
 import type { ZnodeChange, ZnodeRecord } from './znode-records';
 
-/** Where in the log a change stands. */
+/** The zxid and time of a znode change. */
 export interface ZnodeMoment {
   /** Offset of the record plus one. */
   readonly zxid: number;
-  /** Ms since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly timeMs: number;
 }
 
@@ -83,7 +83,7 @@ export class ZnodesEditor<Image> {
   /** Returns a znode that must exist. */
   existing(path: string): StoredZnode {
     const znode = this.znode(path);
-    invariant(znode !== undefined, 'record names a znode that is not there', { path });
+    invariant(znode !== undefined, 'a metadata record must refer to an existing znode', { path });
     return znode;
   }
 
@@ -117,7 +117,7 @@ export class ZnodesEditor<Image> {
   /** Ends a session and deletes its ephemeral znodes. */
   endSession(id: number, moment: ZnodeMoment, events?: ZnodeEvent[]): void {
     const ephemerals = this.#ephemeralsOf(id);
-    invariant(ephemerals !== undefined, 'record ends a session that is not there', { id });
+    invariant(ephemerals !== undefined, 'a metadata record must end an existing ZooKeeper session', { id });
     this.#sessions = this.#sessions.delete(id);
     this.#ephemerals.delete(id);
     this.#ephemeralCount -= ephemerals.size;
@@ -154,7 +154,9 @@ export class ZnodesEditor<Image> {
   }
 
   #create({ path, data, acl, lifetime }: ZnodeChange & { kind: 'create' }, { zxid, timeMs }: ZnodeMoment): void {
-    invariant(path !== '/' && this.znode(path) === undefined, 'record makes a znode that is there', { path });
+    invariant(path !== '/' && this.znode(path) === undefined, 'a metadata record must not create an existing znode', {
+      path,
+    });
     const parent = this.#add(
       path,
       newZnode({
@@ -190,9 +192,13 @@ export class ZnodesEditor<Image> {
     // A deleted znode needs no copy: nothing changes it.
     const edited = this.#edited.get(path) ?? { path, znode: this.existing(path), parent: undefined };
     const parent = this.#parentOf(edited)?.znode;
-    invariant(parent !== undefined && edited.znode.children.size === 0, 'record deletes a znode that has children', {
-      path,
-    });
+    invariant(
+      parent !== undefined && edited.znode.children.size === 0,
+      'a metadata record must not delete the root or a znode with children',
+      {
+        path,
+      },
+    );
     this.#edited.set(path, null);
     this.#account(edited, -1);
     parent.pzxid = zxid;
@@ -255,7 +261,7 @@ export class ZnodesEditor<Image> {
   }
 }
 
-/** Lists every field, because V8 builds an object from spreads many times more slowly. */
+/** Creates a znode. Lists every field explicitly, because V8 builds an object from spreads many times more slowly. */
 function newZnode(state: Omit<ZnodeRecord, 'type' | 'path'>): MutableZnode {
   return {
     data: state.data && keptBytes(state.data),

@@ -16,7 +16,7 @@ const ACL = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 const PATHS = ['/a', '/b', '/a/x', '/a/y', '/a/x/1', '/b/z'];
 const SESSIONS = [0, 1, 2];
 
-/** The record of a step if it fits what is there. */
+/** Random steps, each of which yields a record if it is valid for the current tree. */
 const steps = fc.record({
   what: fc.constantFrom('create', 'delete', 'data', 'acl', 'begin', 'end'),
   path: fc.constantFrom(...PATHS),
@@ -48,7 +48,7 @@ function fitting({ znodes }: MetadataImage, { what, path, session }: Step): Meta
   return change === undefined ? nothing : { type: 'ZnodeTransactionRecord', timeMs: 5, changes: [change] };
 }
 
-/** Paths that are there after the events, beginning with those there were. */
+/** The paths that exist after applying the events to the previous paths. */
 function told(before: MetadataImage, events: readonly { readonly type: string; readonly path: string }[]): string[] {
   const paths = new Set(before.znodes.paths());
   for (const { type, path } of events) {
@@ -59,7 +59,7 @@ function told(before: MetadataImage, events: readonly { readonly type: string; r
 }
 
 describe('the znodes of clients', () => {
-  it('are the same on who replays the log and who loads a snapshot, and whoever watches is told what happened', () => {
+  it('are equal after replaying the log and after loading a snapshot, and both produce correct events', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 60 }), fc.nat(60), (script, seen) => {
         let image = emptyImage;
@@ -86,7 +86,7 @@ describe('the znodes of clients', () => {
     );
   });
 
-  it('take no room once they are gone', () => {
+  it('use no memory once they are deleted', () => {
     const step = (image: MetadataImage, at: number, ...changes: ZnodeChange[]): MetadataImage => {
       const delta = createDelta(image);
       delta.replay({ type: 'ZnodeTransactionRecord', timeMs: at, changes }, offset(at), 1);

@@ -5,29 +5,29 @@ import type { AclEntry, StoredZnode, ZookeeperSession } from './stored-znode';
 import type { ZnodeRecord, ZookeeperSessionRecord } from './znode-records';
 import { ZnodesEditor, type ZnodesContents } from './znodes-editor';
 
-/** Whom ZooKeeper lets do everything. */
+/** ZooKeeper's OPEN_ACL_UNSAFE: all permissions for everyone. */
 const ANYONE: readonly AclEntry[] = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 
 /**
- * The znodes that ZooKeeper clients made, and the clients' sessions. Immutable: every change gives another image that shares
- * all else. Changes are carried out as the log says them; whether they may be made was decided before.
+ * The znodes and sessions of ZooKeeper clients. Immutable: every change returns a new image that shares the unchanged
+ * parts. It applies changes as the log records them; the controller has already validated them.
  */
 export class ZnodesImage {
-  /** Made by `noZnodes` and by changes only. */
+  /** For use by `noZnodes` and the editing methods only. */
   constructor(private readonly contents: ZnodesContents) {}
 
   znode(path: string): StoredZnode | undefined {
     return this.contents.znodes.get(path);
   }
 
-  /** A znode that is there. */
+  /** Returns a znode that must exist. */
   existing(path: string): StoredZnode {
     const znode = this.znode(path);
-    invariant(znode !== undefined, 'record names a znode that is not there', { path });
+    invariant(znode !== undefined, 'a metadata record must refer to an existing znode', { path });
     return znode;
   }
 
-  /** All paths, in no order a caller may rely on. */
+  /** All paths, in unspecified order. */
   paths(): Iterable<string> {
     return this.contents.znodes.keys();
   }
@@ -57,7 +57,7 @@ export class ZnodesImage {
     return this.contents.sessions.size;
   }
 
-  /** What all znodes take, roughly. */
+  /** Approximate memory used by all znodes. */
   get sizeInBytes(): number {
     return this.contents.sizeInBytes;
   }
@@ -67,7 +67,7 @@ export class ZnodesImage {
     return this.contents.lastTimeMs;
   }
 
-  /** Whether the znodes are the very same, whatever became of sessions. */
+  /** Whether both images share the same znode map object. Sessions are ignored. */
   hasZnodesOf(other: ZnodesImage): boolean {
     return this.contents.znodes === other.contents.znodes;
   }
@@ -77,7 +77,7 @@ export class ZnodesImage {
     return new ZnodesEditor(this.contents, (contents) => new ZnodesImage(contents));
   }
 
-  /** A session begins, or another connection carries it. */
+  /** Returns an image in which the session is created, or moved to a new connection. */
   withSession(id: number, { timeoutMs, attachment, password }: ZookeeperSessionRecord): ZnodesImage {
     const known = this.session(id) ?? { ephemerals: Set<string>() };
     const secret = password === undefined ? {} : { password: keptBytes(password) };
@@ -85,7 +85,7 @@ export class ZnodesImage {
     return this.#with({ sessions: this.contents.sessions.set(id, session) });
   }
 
-  /** Takes in a znode of a snapshot, whose parent is there. The root comes first, and with it all that is there by itself goes. */
+  /** Adds a znode from a snapshot; its parent must exist. The root comes first and replaces all built-in znodes. */
   loaded(record: ZnodeRecord): ZnodesImage {
     const editor = (record.path === '/' ? this.#with({ znodes: Map(), sizeInBytes: 0 }) : this).edit();
     editor.load(record);
@@ -105,7 +105,7 @@ const BUILT_IN: Omit<ZnodeRecord, 'path'> = {
   ...{ czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0, version: 0, aversion: 0, childrenCreated: 0 },
 };
 
-/** What there is before any client came: the root, where Kafka's old consumers kept offsets, and where quotas are set. */
+/** The initial tree: the root, `/consumers` (offsets of Kafka's old consumers) and `/zookeeper/quota`. */
 export const noZnodes: ZnodesImage = ['/', '/consumers', '/zookeeper', '/zookeeper/quota'].reduce(
   (image, path) => image.loaded({ ...BUILT_IN, path }),
   new ZnodesImage({
