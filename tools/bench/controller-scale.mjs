@@ -37,7 +37,7 @@ async function readyAfter(cluster, role, id) {
 /** Keeps what the nodes' logs say of snapshots, before the latest lines push it out. */
 function listen({ cluster, heard }) {
   const lines = Buffer.concat(cluster.errors).toString().split('\n');
-  for (const line of lines) if (line.endsWith(' a snapshot of the metadata"}')) heard.add(line);
+  for (const line of lines) if (/ (metadata snapshot|snapshot of the metadata)"}$/.test(line)) heard.add(line);
 }
 
 /** Milliseconds that snapshots took, by node: those whose line begins its message with `verb`. */
@@ -129,7 +129,7 @@ async function weigh(bench, empty) {
     );
   }
   listen(bench);
-  for (const verb of ['wrote', 'read']) {
+  for (const verb of ['wrote', 'loaded']) {
     for (const line of snapshotTimes(bench, verb)) print(`${verb} snapshots: ${line}`);
   }
 }

@@ -4,13 +4,13 @@ import type { Result } from '@milena/model';
 import type { CallOrigin } from '@milena/platform';
 import type { ControllerServerOptions } from './controller-server-options';
 
-/** How a request waits for commitment. */
+/** Options of an operation submitted to the controller: its name, its origin, and how long to wait for the commit. */
 export interface RequestOptions extends CallOrigin {
   readonly operation: string;
   readonly timeoutMs?: number;
 }
 
-/** A controller as its duties see it: what it knows, and how it changes that. QuorumController says what each means. */
+/** The view of the controller that its background tasks use. The members are documented on QuorumController. */
 export interface ActingController {
   readonly options: ControllerServerOptions;
   readonly defaults: ControllerDefaults;

@@ -5,7 +5,7 @@ import { CONTROLLER_LIMITS } from './controller-server-options';
 import { isPortGone } from './probe-broker';
 import type { ActingController } from './acting-controller';
 
-/** Fences brokers that went silent or whose port refuses, while its controller is the active one. */
+/** Fences brokers whose session has expired or whose port refuses connections. Runs on the active controller only. */
 export class BrokerFencing {
   readonly #controller: ActingController;
   #expiryTimer: DeadlineTimer | undefined;
@@ -14,7 +14,7 @@ export class BrokerFencing {
     this.#controller = controller;
   }
 
-  /** Watches sessions from here on. */
+  /** Starts checking periodically for expired broker sessions. */
   start(): void {
     this.#expiryTimer?.close();
     const { clock, timers } = this.#controller.options.platform;
@@ -37,12 +37,14 @@ export class BrokerFencing {
     this.#expiryTimer = undefined;
   }
 
-  /** Brokers may have died together with the former active controller. */
+  /** Probes the ports of all unfenced brokers, which may have died together with the previous active controller. */
   probeAll(): void {
     for (const broker of this.#controller.latestImage.brokers()) if (!broker.fenced) this.#fenceIfGone(broker, 1);
   }
 
-  /** A broken stream is what the death of a broker's process looks like; its port tells (decision 11). */
+  /**
+   * Handles a broken stream from a broker. Its process may have died, which probing its port confirms (decision 11).
+   */
   streamLost(brokerId: number, { reason }: ChannelFailure): void {
     const broker = this.#controller.latestImage.broker(brokerId);
     if (!this.#controller.isActive || broker === undefined || reason !== 'reset') return;
@@ -60,7 +62,7 @@ export class BrokerFencing {
     isPortGone({ broker, listenerName, probes, connector, timers: platform.timers }).then(fenceIf).catch(onFatal);
   }
 
-  /** What is refused now is found again by the next look at the sessions. */
+  /** Fences a broker. If the append is rejected, the next check for expired sessions retries. */
   #fence(broker: BrokerRegistration, why: string): void {
     const controller = this.#controller;
     controller.sessions.end(broker.id);

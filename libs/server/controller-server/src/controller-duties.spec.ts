@@ -33,7 +33,7 @@ function leaders(cluster: TestCluster, name: string): ReadonlySet<number> {
 }
 
 describe('the bootstrap of a cluster', () => {
-  it('stands in a metadata transaction, ELR included', async () => {
+  it('is written in a metadata transaction, including ELR', async () => {
     const cluster = await ledBy101();
     const [first = []] = written(cluster);
     const [begin, ...features] = types(first);
@@ -62,7 +62,7 @@ describe('the bootstrap of a cluster', () => {
 });
 
 describe('controllers', () => {
-  it('make themselves known, each life once', async () => {
+  it('register once per incarnation', async () => {
     const cluster = await ledBy101();
     await cluster.time.advance(2000);
     cluster.quorum.elect(102);
@@ -77,7 +77,7 @@ describe('controllers', () => {
 });
 
 describe('an idle controller', () => {
-  it('writes a no-op record every five seconds, and none while one waits', async () => {
+  it('writes a no-op record every five seconds, and none while one is uncommitted', async () => {
     const cluster = await ledBy101();
     await cluster.time.advance(3000);
     const before = cluster.quorum.batches.length;
@@ -90,7 +90,7 @@ describe('an idle controller', () => {
 });
 
 describe('a heartbeat that changes nothing', () => {
-  it('is answered while the log stands still and requests wait for it', async () => {
+  it('gets a response while commits are stalled and other requests wait', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
     void cluster.send(101, createTopicsRpc, topicRequest('orders'));
@@ -103,7 +103,7 @@ describe('a heartbeat that changes nothing', () => {
 });
 
 describe('two live processes with one directory', () => {
-  it('do not take the id from each other: the older is told to stop', async () => {
+  it('do not take the broker id from each other: the older one is rejected', async () => {
     const cluster = await ledBy101([1]);
     const older = cluster.brokers.get(1)!.epoch;
     const newer = await cluster.call(101, registerBrokerRpc, registration(1, { incarnationId: id(9) }));
@@ -124,7 +124,7 @@ describe('two live processes with one directory', () => {
   });
 });
 
-describe('a broker of more partitions than one batch holds', () => {
+describe('a broker with more partitions than fit into one batch', () => {
   const partitions = SWEEP_STEP.recordsMax + 500;
 
   it('is fenced by the first batch; the rest follows', async () => {
@@ -158,7 +158,7 @@ describe('a broker of more partitions than one batch holds', () => {
     expect([...after].some(({ state }) => state.isr.includes(1))).toBe(false);
   });
 
-  it('may stop only when all it leads has moved', async () => {
+  it('may stop only after all its leaderships have moved', async () => {
     const cluster = await ledBy101([1, 2]);
     await createPartitions(cluster, 'many', partitions);
     const leaving = { wantShutDown: true };
@@ -169,7 +169,7 @@ describe('a broker of more partitions than one batch holds', () => {
     expect(await cluster.heartbeat(101, 1, leaving)).toMatchObject({ response: { value: { shouldShutDown: true } } });
   });
 
-  it('is registered anew only after its former life has left everything', async () => {
+  it('re-registers only after its previous incarnation has left all partitions', async () => {
     const cluster = await ledBy101([1, 2]);
     await createPartitions(cluster, 'many', partitions);
     const before = cluster.quorum.batches.length;

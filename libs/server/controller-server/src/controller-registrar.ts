@@ -8,9 +8,8 @@ import { CONTROLLER_LIMITS, type ControllerServerOptions } from './controller-se
 import type { ActingController } from './acting-controller';
 
 /**
- * Makes this controller known to the cluster, once in each life of its process: with the active controller, which may be
- * itself, as soon as the level of metadata.version knows such records. Until everybody has told what it supports nobody
- * raises a level over its head.
+ * Registers this controller with the active controller, which may be itself, once per process start and as soon as
+ * metadata.version supports controller registration. Feature levels cannot be raised until all voters have registered.
  */
 export class ControllerRegistrar {
   readonly #controller: ActingController;
@@ -35,7 +34,7 @@ export class ControllerRegistrar {
     };
   }
 
-  /** Something was committed, or leads now: there may be something to do. */
+  /** Starts the registration if it is needed and possible. Called after every commit and leader change. */
   look(): void {
     if (this.#state !== 'unknown') return;
     const { committedImage: image, isActive, options } = this.#controller;
@@ -60,8 +59,9 @@ export class ControllerRegistrar {
     const { platform } = this.#controller.options;
     const outcome = isActive ? await this.#submit() : await this.#call();
     if (this.#state !== 'calling') return;
-    if (!outcome.ok) platform.logger.debug('this controller is not registered yet', { reason: outcome.error.message });
-    // Whether it worked is seen in the log; if not, it is tried again a little later.
+    if (!outcome.ok)
+      platform.logger.debug('failed to register this controller; will retry', { reason: outcome.error.message });
+    // Success is detected from the metadata log. Check it again after a pause, and retry if necessary.
     this.#state = 'pausing';
     this.#pause = platform.timers.after(CONTROLLER_LIMITS.registrationPauseMs, () => {
       this.#state = 'unknown';

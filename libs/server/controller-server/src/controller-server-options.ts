@@ -7,66 +7,76 @@ import type { MetadataLog } from '@milena/raft-driver';
 /** Identity and settings of a controller. */
 export interface ControllerServerConfig {
   readonly clusterId: Uuid;
-  /** Kafka's keys, checked and with their defaults. */
+  /** The validated server configuration, including defaults. */
   readonly server: ServerConfig;
 }
 
-/** Everything a controller is made from. */
+/** The dependencies and settings of a controller. */
 export interface ControllerServerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'random' | 'logger' | 'tracer' | 'meter'>;
   readonly nodeId: number;
   readonly config: ControllerServerConfig;
   readonly metadataLog: MetadataLog;
-  /** Values of the metadata records that `storage format` left for the first active controller of a new cluster. */
+  /** The encoded metadata records that `storage format` wrote for the first active controller of a new cluster. */
   readonly bootstrapRecords?: readonly Buffer[];
-  /** Levels of features this controller supports: those of its program, unless a simulation plays an older one. */
+  /** Overrides the supported feature levels, so that simulations can run an older version. */
   readonly supportedFeatures?: readonly SupportedFeature[];
-  /** Where this controller is reached, for its registration. */
+  /** The endpoint that this controller advertises in its registration. */
   readonly endpoint?: Endpoint;
-  /** Asks whether a broker's port refuses. */
+  /** Connects to brokers and other controllers, and probes whether a broker's port refuses connections. */
   readonly connector: Connector;
-  /** Where BrokerLifecycleService and ControllerService are registered, before it starts listening. */
+  /** The host on which BrokerLifecycleService and ControllerService are registered. It must not be listening yet. */
   readonly serviceHost: ServiceHost;
   /** Called when an invariant broke: the state can no longer be trusted, and the process must stop. */
   readonly onFatal: (error: Error) => void;
 }
 
-/** Bounds that Kafka has no key for. Milliseconds. */
+/** Fixed controller limits that have no Kafka config key. Times are in milliseconds. */
 export const CONTROLLER_LIMITS = {
-  /** Answers waiting for commitment, and batches appended but not committed. */
+  /** Maximum number of responses waiting for a commit, and of uncommitted batches. */
   parkedMax: 10_000,
-  /** Longest a request waits for commitment, whatever it asks for. */
+  /** Maximum time a request waits for its commit, regardless of its own timeout. */
   commitWaitMsMax: 60_000,
-  /** How long requests without a wait of their own wait for commitment. */
+  /** Time that a request without its own timeout waits for its commit. */
   commitWaitMs: 5_000,
-  /** Longest a request waits for the outcome of an election. */
+  /** Maximum time a request waits for the outcome of a controller election. */
   electionWaitMs: 500,
-  /** Probes of a broker's port after its stream broke, and the pause between them: a dying process closes it last. */
+  /**
+   * Number of port probes after a broker's stream broke. Several are needed: a dying process closes its listener last.
+   */
   lostBrokerProbes: 4,
+  /** Pause between two probes of a port. */
   lostBrokerProbeGapMs: 25,
   lostBrokerProbeTimeoutMs: 500,
-  /** How long after becoming active all partitions are looked at, and the pause before a sweep that was refused. */
+  /** Delay between becoming active and the sweep over all partitions. */
   firstSweepDelayMs: 250,
+  /** Pause before a sweep is restarted after a failed batch. */
   sweepRetryMs: 100,
-  /** How long a controller's own registration may take, and the pause before it is tried again. */
+  /** Timeout of this controller's own registration request. */
   registrationTimeoutMs: 5_000,
+  /** Pause before the registration is retried. */
   registrationPauseMs: 1_000,
-  /** Partitions whose logs are compared at a time; how long after a broker came or went, and until the next look. */
+  /** Maximum number of partitions per DescribeReplicaLogs request and per batch of elections by log comparison. */
   recoveredAtOnceMax: 2_000,
+  /** Delay between a relevant metadata change and the comparison of logs. */
   recoveryDelayMs: 100,
+  /** Interval between comparisons while partitions stay offline. */
   recoveryRetryMs: 1_000,
   recoveryCallTimeoutMs: 2_000,
   /**
-   * What ZooKeeper clients may have under way at a time: far less than the log and the memory of recent calls hold, so that
-   * others always find room there. A call of a shim has up to 128 changes, and one that is refused pauses for all its clients.
+   * Maximum number of znode changes in flight. It is far below the capacity of the log and of the cache of recent
+   * calls, so that other writers are never blocked. A shim's call has up to 128 changes; a rejected call pauses all of
+   * that shim's clients.
    */
   znodeChangesMax: 1_000,
+  /** Maximum total size of the znode changes in flight. */
   znodeChangeBytesMax: 16 * 1024 * 1024,
-  /** Their sessions, and how many of them are ended in one batch. */
+  /** Maximum number of ZooKeeper sessions. */
   zookeeperSessionsMax: 200_000,
+  /** Maximum number of ZooKeeper sessions expired in one batch. */
   sessionsEndedAtOnceMax: 1_000,
-  /** Znodes that perished and are deleted in one batch. */
+  /** Maximum number of expired container and TTL znodes deleted in one batch. */
   znodesPerishedAtOnceMax: 1_000,
-  /** Pause between two warnings of one kind about bounds that clients reach again and again. */
+  /** Minimum interval between two identical warnings about a limit that clients keep reaching. */
   rareWarningPauseMs: 600_000,
 } as const;

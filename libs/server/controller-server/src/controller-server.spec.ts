@@ -39,7 +39,7 @@ describe('the first active controller', () => {
 });
 
 describe('a standby', () => {
-  it('answers NOT_CONTROLLER and has the same metadata as the active controller', async () => {
+  it('returns NOT_CONTROLLER and has the same metadata as the active controller', async () => {
     const cluster = await ledBy101([1]);
     expect(await cluster.createTopic(102, 'orders')).toEqual({ failed: 'NOT_CONTROLLER' });
     await cluster.createTopic(101, 'orders');
@@ -79,14 +79,14 @@ describe('a standby', () => {
 });
 
 describe('registration', () => {
-  it('answers with the offset of the record, and the first heartbeat unfences', async () => {
+  it('returns the offset of the record, and the first heartbeat unfences the broker', async () => {
     const cluster = await ledBy101([1]);
     const broker = cluster.controller(101).committedImage().broker(1);
     expect(broker).toMatchObject({ fenced: false, epoch: cluster.brokers.get(1)!.epoch });
     expect(cluster.quorum.batches.some(({ baseOffset }) => baseOffset === broker?.epoch)).toBe(true);
   });
 
-  it('refuses a second broker with a live id and another disk, and says who holds the id', async () => {
+  it('rejects a second broker with a live id and another disk, and names the holder of the id', async () => {
     const cluster = await ledBy101([1]);
     const other = registration(1, { incarnationId: id(9), logDirectories: [id(8)] });
     const answer = await cluster.call(101, registerBrokerRpc, other);
@@ -100,7 +100,7 @@ describe('registration', () => {
     });
   });
 
-  it('counts as a sign of life of a starting broker, which holds its id while it is still fenced', async () => {
+  it('starts the session of a broker, which holds its id while it is still fenced', async () => {
     const cluster = await ledBy101();
     await cluster.call(101, registerBrokerRpc, registration(1));
     const other = registration(1, { incarnationId: id(9), logDirectories: [id(8)] });
@@ -112,8 +112,8 @@ describe('registration', () => {
   });
 });
 
-describe('an answer', () => {
-  it('leaves only when the records are committed', async () => {
+describe('a response', () => {
+  it('is sent only after the records are committed', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
     let answer: unknown;
@@ -128,7 +128,7 @@ describe('an answer', () => {
     expect(answer).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }], metadataOffset } });
   });
 
-  it('says that the outcome is unknown when leadership is lost, and the loss is complete', async () => {
+  it('reports an unknown outcome when leadership is lost, and the uncommitted change is discarded', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
     const lost = cluster.send(101, createTopicsRpc, topicRequest('orders'));
@@ -142,14 +142,14 @@ describe('an answer', () => {
     });
   });
 
-  it('is INVALID_REQUEST to bytes that are no request', async () => {
+  it('is INVALID_REQUEST for a malformed request', async () => {
     const cluster = await ledBy101();
     const answer = cluster.sendBytes(101, createTopicsRpc.method, Buffer.from([0x0a, 0x7f]));
     expect(await cluster.time.resolve(answer)).toEqual({ failed: 'INVALID_REQUEST' });
     expect(cluster.fatal).toEqual([]);
   });
 
-  it('is an error, and the process is told to stop, when an invariant breaks', async () => {
+  it('is an error, and onFatal is called, when an invariant breaks', async () => {
     const cluster = await ledBy101();
     cluster.quorum.nextOffset = 0;
     expect(await cluster.call(101, registerBrokerRpc, registration(1))).toEqual({ failed: 'UNKNOWN_SERVER_ERROR' });
@@ -157,7 +157,7 @@ describe('an answer', () => {
   });
 });
 
-describe('a broker that goes silent', () => {
+describe('a broker that stops sending heartbeats', () => {
   it('is fenced when its session expires, and its leaderships move', async () => {
     const cluster = await ledBy101([1, 2]);
     await cluster.createTopic(101, 'orders', 2);
@@ -169,7 +169,7 @@ describe('a broker that goes silent', () => {
     expect(image.topicByName('orders')?.partition(0)).toMatchObject({ leader: other, isr: [other], leaderEpoch: 1 });
   });
 
-  it('comes back with its next heartbeat', async () => {
+  it('is unfenced by its next heartbeat', async () => {
     const cluster = await ledBy101([1]);
     await cluster.time.advance(SESSION_TIMEOUT_MS + 500);
     expect(fencedIn(cluster, 1)).toBe(true);
@@ -177,7 +177,7 @@ describe('a broker that goes silent', () => {
     expect(fencedIn(cluster, 1)).toBe(false);
   });
 
-  it('is not silent while its heartbeats wait for a commit', async () => {
+  it('is not fenced while its heartbeats wait for a commit', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
     void cluster.send(101, createTopicsRpc, topicRequest('orders'));
@@ -190,7 +190,7 @@ describe('a broker that goes silent', () => {
 });
 
 describe('a broker whose stream breaks', () => {
-  it('is fenced at once when its port refuses', async () => {
+  it('is fenced immediately when its port refuses connections', async () => {
     const cluster = await ledBy101([1]);
     cluster.brokers.get(1)!.process.crash();
     cluster.quorum.lose(1, 'reset');
@@ -198,7 +198,7 @@ describe('a broker whose stream breaks', () => {
     expect(fencedIn(cluster, 1)).toBe(true);
   });
 
-  it('is fenced when its port refuses a little later, as that of a dying process does', async () => {
+  it('is fenced when its port refuses connections slightly later, as with a dying process', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.lose(1, 'reset');
     cluster.time.timers.after(30, () => cluster.brokers.get(1)!.port.stop());
@@ -206,7 +206,7 @@ describe('a broker whose stream breaks', () => {
     expect(fencedIn(cluster, 1)).toBe(true);
   });
 
-  it('is left alone while its port answers, or when the stream just timed out', async () => {
+  it('is not fenced while its port accepts connections, or when the stream only timed out', async () => {
     const cluster = await ledBy101([1, 2]);
     cluster.quorum.lose(1, 'reset');
     cluster.brokers.get(2)!.process.crash();
@@ -215,7 +215,7 @@ describe('a broker whose stream breaks', () => {
     expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, false]);
   });
 
-  it('is left alone when it has registered anew meanwhile', async () => {
+  it('is not fenced if it has re-registered meanwhile', async () => {
     const cluster = await ledBy101([1]);
     cluster.brokers.get(1)!.process.crash();
     cluster.quorum.lose(1, 'reset');
@@ -235,7 +235,7 @@ describe('a broker whose stream breaks', () => {
 });
 
 describe('a new active controller', () => {
-  it('gives every broker a whole session, then fences those it has not heard of', async () => {
+  it('grants every broker a full session, then fences those that sent no heartbeat', async () => {
     const cluster = await ledBy101([1, 2]);
     await beat(cluster, 101, [1, 2], 2);
     cluster.quorum.elect(102);
@@ -245,7 +245,7 @@ describe('a new active controller', () => {
     expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, true]);
   });
 
-  it('fences at once brokers that died with the former one', async () => {
+  it('immediately fences brokers that died with the previous controller', async () => {
     const cluster = await ledBy101([1, 2]);
     cluster.brokers.get(2)!.process.crash();
     cluster.quorum.elect(102);
@@ -253,7 +253,7 @@ describe('a new active controller', () => {
     expect([fencedIn(cluster, 1), fencedIn(cluster, 2)]).toEqual([false, true]);
   });
 
-  it('never gives a producer id the former one gave', async () => {
+  it('never allocates a producer id that the previous controller allocated', async () => {
     const cluster = await ledBy101([1]);
     const first = await cluster.allocateProducerIds(101, 1);
     cluster.quorum.elect(102);
@@ -266,7 +266,7 @@ describe('a new active controller', () => {
 });
 
 describe('a controlled shutdown', () => {
-  it('lets the broker go when the others know that it leads nothing', async () => {
+  it('lets the broker stop once the other brokers know that it leads nothing', async () => {
     const cluster = await ledBy101([1, 2]);
     await cluster.createTopic(101, 'orders', 2);
     const leader = cluster.controller(101).latestImage().topicByName('orders')!.partition(0)!.leader;
@@ -280,12 +280,12 @@ describe('a controlled shutdown', () => {
       response: { value: { shouldShutDown: true } },
     });
     expect(fencedIn(cluster, leader)).toBe(true);
-    expect(cluster.logger.lines.map(({ message }) => message)).toContain('a broker began a controlled shutdown');
+    expect(cluster.logger.lines.map(({ message }) => message)).toContain('broker began controlled shutdown');
   });
 });
 
 describe('stopping', () => {
-  it('answers who waits, and refuses from then on', async () => {
+  it('completes pending requests and rejects later ones', async () => {
     const cluster = await ledBy101([1]);
     cluster.quorum.autoCommit = false;
     const waiting = cluster.send(101, createTopicsRpc, topicRequest('orders'));

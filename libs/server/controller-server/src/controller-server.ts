@@ -29,25 +29,25 @@ import { QuorumController } from './quorum-controller';
 import { registerZookeeperMetrics } from './znodes/zookeeper-metrics';
 import { SnapshottingController } from './snapshotting-controller';
 
-/** A controller minus its sockets. */
+/** A complete controller, without the network transport. */
 export interface ControllerServer {
-  /** Begins to follow the metadata log, and to lead the cluster whenever this node leads the log. */
+  /** Starts following the metadata log. The node is the active controller whenever it leads that log. */
   start(): void;
-  /** Ends what waits for commitment. Requests that still come are answered NOT_CONTROLLER, as soon as it is settled who leads. */
+  /** Fails the requests that wait for a commit. Later requests get NOT_CONTROLLER, after any election in progress. */
   stop(): void;
   /** Whether this is the active controller. */
   isActive(): boolean;
   /** Whether this controller takes part in a working quorum: it knows a leader and has caught up with what is committed. */
   isReady(): boolean;
-  /** Submits a change that no request asks for, while this is the active controller; what was refused is logged. */
+  /** Submits a change that belongs to no request. Only the active controller can do so; a failure is logged. */
   submitInBackground(operation: string, decideOn: (image: MetadataImage) => Decision<unknown>): void;
   /** Metadata as of the last committed batch. */
   committedImage(): MetadataImage;
-  /** Metadata as decisions see it: uncommitted records included while active. */
+  /** The metadata that decisions are based on. On the active controller it includes uncommitted records. */
   latestImage(): MetadataImage;
 }
 
-/** Makes a controller and registers its services; it does nothing before `start`. */
+/** Creates a controller and registers its gRPC services. It does nothing until `start` is called. */
 export function createControllerServer(options: ControllerServerOptions): ControllerServer {
   const { metadataLog, serviceHost, platform } = options;
   const controller = new QuorumController(options);

@@ -17,8 +17,8 @@ async function askedDuringElection() {
   return { cluster, asked };
 }
 
-describe('a request that comes during an election', () => {
-  it('is decided by the controller that it waits at when that one wins', async () => {
+describe('a request that arrives during an election', () => {
+  it('is handled by the controller that holds it, if that controller wins', async () => {
     const { cluster, asked } = await askedDuringElection();
     cluster.quorum.elect(102);
     cluster.quorum.tellElection(102, false);
@@ -26,7 +26,7 @@ describe('a request that comes during an election', () => {
     expect(asked.answer).toMatchObject({ response: { topics: [{ name: 'orders', result: { ok: true } }] } });
   });
 
-  it('is refused as soon as another one leads', async () => {
+  it('is rejected as soon as another controller wins', async () => {
     const { cluster, asked } = await askedDuringElection();
     cluster.quorum.elect(101);
     cluster.quorum.tellElection(102, false);
@@ -34,13 +34,13 @@ describe('a request that comes during an election', () => {
     expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
-  it('is refused when nobody wins in time', async () => {
+  it('is rejected when no controller wins in time', async () => {
     const { cluster, asked } = await askedDuringElection();
     await cluster.time.advance(CONTROLLER_LIMITS.electionWaitMs);
     expect(asked.answer).toEqual({ failed: 'NOT_CONTROLLER' });
   });
 
-  it('is refused by a controller that was told to stop, even if it wins', async () => {
+  it('is rejected by a stopped controller, even if it wins', async () => {
     const { cluster, asked } = await askedDuringElection();
     cluster.controller(102).stop();
     cluster.quorum.elect(102);

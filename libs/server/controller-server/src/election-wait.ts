@@ -1,17 +1,17 @@
 import type { Timer, Timers } from '@milena/platform';
 
-/** Bounds of the wait. */
+/** The limits of an ElectionWait. */
 export interface ElectionWaitOptions {
   readonly timers: Timers;
-  /** Longest wait of one request, milliseconds. */
+  /** Maximum wait of one request, in milliseconds. */
   readonly maxMs: number;
-  /** Most requests that wait; who comes then does not. */
+  /** Maximum number of waiting requests. Further requests proceed without waiting. */
   readonly maxWaiting: number;
 }
 
 /**
- * Where requests wait while it is open who leads the metadata log: an election takes some milliseconds, and a caller that is
- * refused meanwhile would ask again, of the very processors that the election needs, or only after its own long pause.
+ * Holds requests while an election for the metadata log is in progress. An election takes a few milliseconds; a
+ * rejected caller would either retry at once, competing with the election for CPU, or only after a long backoff.
  */
 export class ElectionWait {
   readonly #waiting = new Set<() => void>();
@@ -19,14 +19,14 @@ export class ElectionWait {
 
   constructor(private readonly options: ElectionWaitOptions) {}
 
-  /** Whether it is open from now on who leads. When that is settled, whoever waits goes on, in the order they came. */
+  /** Sets whether an election is in progress. When it ends, the waiting requests proceed in arrival order. */
   set(isOpen: boolean): void {
     this.#isOpen = isOpen;
     if (isOpen) return;
     for (const goOn of this.#waiting) goOn();
   }
 
-  /** Resolves when it is settled who leads, or the longest wait is over; undefined when there is nothing to wait for. */
+  /** Resolves when the election ends or the maximum wait expires; undefined if the request need not wait. */
   over(): Promise<void> | undefined {
     const { timers, maxMs, maxWaiting } = this.options;
     if (!this.#isOpen || this.#waiting.size >= maxWaiting) return undefined;

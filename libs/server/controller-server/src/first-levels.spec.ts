@@ -1,7 +1,7 @@
 import { encodeMetadataRecord } from '@milena/metadata';
 import { firstLevels } from './first-levels';
 
-it('takes the feature levels out of the records that format left', () => {
+it('reads the feature levels from the records written by storage format', () => {
   const records = [
     encodeMetadataRecord({ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }),
     encodeMetadataRecord({ type: 'NoOpRecord' }),

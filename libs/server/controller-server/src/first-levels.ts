@@ -1,9 +1,7 @@
 import type { FirstLevels } from '@milena/controller';
 import { decodeMetadataRecord } from '@milena/metadata';
 
-/**
- * The feature levels and users that `storage format` chose for a new cluster, out of the record values it left beside the first voters.
- */
+/** Decodes the feature levels and initial users of a new cluster from the records that `storage format` wrote. */
 export function firstLevels(values: readonly Buffer[]): Omit<FirstLevels, 'kraftVersion'> {
   const records = values.map((value) => decodeMetadataRecord(value));
   const levels = records.filter((record) => record.type === 'FeatureLevelRecord');

@@ -3,8 +3,8 @@ import type { Timer } from '@milena/platform';
 import type { ActingController } from './acting-controller';
 
 /**
- * Writes a NoOpRecord whenever nothing was written for `metadata.max.idle.interval.ms`: a log that grows is one whose
- * readers' lag can be measured, and a leader that cannot commit is noticed. Never while one is waiting for commitment.
+ * Writes a NoOpRecord whenever nothing was written for `metadata.max.idle.interval.ms`. This keeps the lag of readers
+ * measurable and exposes a leader that cannot commit. At most one such record is uncommitted at a time.
  */
 export class IdleRecords {
   #timer: Timer | undefined;
@@ -12,7 +12,7 @@ export class IdleRecords {
 
   constructor(
     private readonly controller: ActingController,
-    /** 0 for never. */
+    /** `metadata.max.idle.interval.ms`; 0 disables no-op records. */
     private readonly intervalMs: number,
   ) {}
 

@@ -25,7 +25,7 @@ const levelOf = (cluster: TestCluster, nodeId: number) =>
   cluster.controller(nodeId).committedImage().featureLevel(KRAFT);
 
 describe('kraft.version', () => {
-  it('is that of the quorum, also where the metadata of an older program say otherwise', async () => {
+  it('follows the quorum, even if metadata written by an older version disagrees', async () => {
     const cluster = await staticQuorum();
     expect(levelOf(cluster, 102)).toBe(0);
     cluster.quorum.append(1, [encodeMetadataRecord({ type: 'FeatureLevelRecord', name: KRAFT, featureLevel: 1 })]);
@@ -34,7 +34,7 @@ describe('kraft.version', () => {
     expect(levelOf(cluster, 101)).toBe(0);
   });
 
-  it('is raised in the quorum, and then shown to everybody', async () => {
+  it('is upgraded in the quorum and then published in the metadata', async () => {
     const cluster = await staticQuorum();
     expect(await raise(cluster, [], true)).toMatchObject({ response: { result: { ok: true } } });
     expect(cluster.quorum.kraftVersion).toBe(0);
@@ -45,7 +45,7 @@ describe('kraft.version', () => {
     expect(await raise(cluster)).toMatchObject({ response: { result: { ok: true } } });
   });
 
-  it('stays when the quorum refuses, and whoever asked hears why', async () => {
+  it('stays unchanged when the quorum rejects the upgrade, and the response gives the reason', async () => {
     const cluster = await staticQuorum();
     cluster.quorum.kraftRefusal = failure('FEATURE_UPDATE_FAILED', 'voter 3 has not told').error;
     expect(await raise(cluster)).toMatchObject({
@@ -56,14 +56,14 @@ describe('kraft.version', () => {
     expect(await raise(cluster)).toMatchObject({ failed: 'REQUEST_TIMED_OUT' });
   });
 
-  it('stays when another feature of the same request is refused', async () => {
+  it('stays unchanged when another feature of the same request is rejected', async () => {
     const cluster = await staticQuorum();
     const refused = await raise(cluster, [{ name: ELR, level: 9, upgradeType: 'UPGRADE' }]);
     expect(refused).toMatchObject({ response: { result: { error: { code: 'INVALID_UPDATE_VERSION' } } } });
     expect(cluster.quorum.kraftVersion).toBe(0);
   });
 
-  it('is shown by the next controller when the one that raised it died before', async () => {
+  it('is published by the next controller if the one that upgraded it died first', async () => {
     const cluster = await staticQuorum();
     cluster.quorum.kraftVersion = 1;
     cluster.quorum.elect(102);

@@ -4,12 +4,12 @@ import { TestCluster, topicRequest } from './testing/test-cluster';
 const PERIOD_MS = 60_000;
 const PARTITIONS = 4;
 
-/** Controller 101 looks every minute for brokers that lead less than three quarters of what they should. */
+/** A cluster whose controller 101 checks every minute for brokers with more than 25 percent leader imbalance. */
 async function cluster(config: Readonly<Record<string, string>> = {}): Promise<TestCluster> {
   const made = new TestCluster([101, 102], {
     'leader.imbalance.check.interval.seconds': String(PERIOD_MS / 1000),
     'leader.imbalance.per.broker.percentage': '25',
-    // Nobody beats while minutes pass.
+    // No heartbeats are sent while the test advances by minutes.
     'broker.session.timeout.ms': '3600000',
     ...config,
   });
@@ -27,7 +27,7 @@ async function createPartitions(of: TestCluster, name: string, count: number): P
   await of.call(101, createTopicsRpc, { ...request, topics });
 }
 
-/** Of four partitions that prefer broker 1, broker 2 comes to lead so many; broker 1 is back in sync everywhere. */
+/** Makes broker 2 the leader of `count` of four partitions that prefer broker 1, which is back in every ISR. */
 async function misplace(of: TestCluster, count: number): Promise<void> {
   await createPartitions(of, 'moved', count);
   await loseLeaderships(of);
@@ -58,7 +58,7 @@ function led(of: TestCluster): readonly number[] {
 }
 
 describe('the leader balancer', () => {
-  it('gives leaderships back when its period is over, not before', async () => {
+  it('elects preferred leaders after the check interval, not before', async () => {
     const made = await cluster();
     await misplace(made, 2);
     await made.time.advance(PERIOD_MS - made.time.nowMs() - 1);
@@ -66,11 +66,11 @@ describe('the leader balancer', () => {
     await made.time.advance(100);
     expect(led(made)).toEqual([4, 0]);
     expect(made.logger.lines).toContainEqual(
-      expect.objectContaining({ message: 'gave leaderships back', facts: { elections: 2 } }),
+      expect.objectContaining({ message: 'rebalanced leadership to preferred replicas', facts: { elections: 2 } }),
     );
   });
 
-  it('goes on looking, a period after each look', async () => {
+  it('keeps checking, one interval after each check', async () => {
     const made = await cluster();
     await misplace(made, 4);
     await made.time.advance(PERIOD_MS);
@@ -81,21 +81,21 @@ describe('the leader balancer', () => {
     expect(led(made)).toEqual([4, 0]);
   });
 
-  it('leaves an imbalance alone that does not exceed the percentage', async () => {
+  it('ignores an imbalance that does not exceed the percentage', async () => {
     const made = await cluster();
     await misplace(made, 1);
     await made.time.advance(3 * PERIOD_MS);
     expect(led(made)).toEqual([3, 1]);
   });
 
-  it('does nothing when it is switched off', async () => {
+  it('does nothing when it is disabled', async () => {
     const made = await cluster({ 'auto.leader.rebalance.enable': 'false' });
     await misplace(made, 4);
     await made.time.advance(3 * PERIOD_MS);
     expect(led(made)).toEqual([0, 4]);
   });
 
-  it('begins its period anew on the controller that takes over', async () => {
+  it('restarts its interval after a controller failover', async () => {
     const made = await cluster();
     await misplace(made, 4);
     await made.time.advance(PERIOD_MS / 2);

@@ -2,7 +2,7 @@ import { decide, partitionRules, PreferredLeaders } from '@milena/controller';
 import type { Timer } from '@milena/platform';
 import type { ActingController } from './acting-controller';
 
-/** What the balancer is told by the configuration. */
+/** The configuration of automatic leader rebalancing. */
 export interface LeaderBalancerSettings {
   /** `auto.leader.rebalance.enable`. */
   readonly isEnabled: boolean;
@@ -12,11 +12,11 @@ export interface LeaderBalancerSettings {
   readonly percentage: number;
 }
 
-/** Looks now and then whether brokers lead what they should, and gives leaderships back in small batches. */
+/** Periodically checks for leader imbalance and runs preferred leader elections in small batches. */
 export class LeaderBalancer {
   #timer: Timer | undefined;
-  /** Grows when this controller stops being active: a look of its former reign ends. */
-  #reign = 0;
+  /** Incremented when this controller stops being active, which ends the check in progress. */
+  #generation = 0;
 
   constructor(
     private readonly controller: ActingController,
@@ -31,31 +31,32 @@ export class LeaderBalancer {
   }
 
   stop(): void {
-    this.#reign += 1;
+    this.#generation += 1;
     this.#timer?.cancel();
     this.#timer = undefined;
   }
 
   async #look(): Promise<void> {
-    const reign = this.#reign;
+    const generation = this.#generation;
     const { controller } = this;
     const leaders = new PreferredLeaders(controller.latestImage, this.settings.percentage);
     let elections = 0;
-    while (reign === this.#reign && !leaders.isDone) {
+    while (generation === this.#generation && !leaders.isDone) {
       const image = controller.latestImage;
       const records = leaders.step(image, { rulesOf: partitionRules(image, controller.defaults) });
       if (records.length > 0) {
         const outcome = await controller.submit(() => decide(records, undefined), {
           operation: 'elect preferred leaders',
         });
-        // What was refused is found again by the next look.
+        // The next check retries the elections that failed.
         if (!outcome.ok) break;
         elections += records.length;
       }
       await new Promise<void>((resolve) => this.#after(0, resolve));
     }
-    if (elections > 0) controller.options.platform.logger.info('gave leaderships back', { elections });
-    if (reign === this.#reign) this.start();
+    if (elections > 0)
+      controller.options.platform.logger.info('rebalanced leadership to preferred replicas', { elections });
+    if (generation === this.#generation) this.start();
   }
 
   #after(ms: number, run: () => void): Timer {

@@ -12,7 +12,9 @@ const COMPARED = 'kafka_controller_controllerstats_electionsbycomparison_total';
 const AWAITING = 'kafka_controller_kafkacontroller_offlinepartitionsawaitingbroker';
 const OPERATOR = { principal: 'User:alice', validateOnly: false, timeoutMs: 1000 };
 
-/** `orders`, on brokers 1 to 3, of which all have lost power and 1 and 2 are back; how far their logs go. */
+/**
+ * A topic `orders` on brokers 1 to 3 after a power failure. Brokers 1 and 2 are back, with the log end offsets `ends`.
+ */
 async function afterPowerFailure(flushMessages: string, ends: Readonly<Record<number, number>>): Promise<TestCluster> {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
@@ -58,7 +60,7 @@ async function beat(cluster: TestCluster, seconds: number): Promise<void> {
   }
 }
 
-it('finds the replica that has every acknowledged record by comparing logs, says so and counts it', async () => {
+it('finds the replica that has every acknowledged record by comparing logs, and logs and counts the election', async () => {
   const cluster = await afterPowerFailure('1', { 1: 80, 2: 81 });
   await cluster.time.advance(3_000);
   expect(stateOf(cluster)).toMatchObject({ leader: 2, leaderRecoveryState: 'RECOVERED' });

@@ -3,7 +3,7 @@ import type { Logger } from '@milena/platform';
 
 const NAMES_MAX = 10;
 
-/** Counts the leaders a decision elects out of sync, and says which partitions may have lost records by it. */
+/** Logs a warning with the partitions for which a decision elects a leader uncleanly, and returns their number. */
 export function logUncleanElections(logger: Logger, image: MetadataImage, records: readonly MetadataRecord[]): number {
   const elections = records.filter(isUncleanElection);
   if (elections.length === 0) return 0;

@@ -24,12 +24,12 @@ function load(record: MetadataRecord) {
 describe.each([
   ['a record', replay],
   ['a snapshot', load],
-])('a program that meets a level of a feature in %s', (_, meet) => {
-  it('works at one that it supports', () => {
+])('a controller that reads a feature level from %s', (_, meet) => {
+  it('accepts a supported level', () => {
     expect(meet(level(27)).featureLevel(METADATA_VERSION_FEATURE)).toBe(27);
   });
 
-  it('ends at one that only newer programs know, and says so', () => {
+  it('fails with an explanation at a level that only newer versions support', () => {
     expect(() => meet(level(28))).toThrow(
       'the cluster is at level 28 of metadata.version, and this controller supports levels 7 to 27 only',
     );

@@ -18,8 +18,8 @@ import { callMemory } from './znodes/call-memory';
 import { UnsupportedFeatureLevel } from './unsupported-feature-level';
 
 /**
- * The cluster's metadata as a replicated state machine of a program that supports these levels: images, moved by metadata
- * records. Throws UnsupportedFeatureLevel at a level it does not know.
+ * The cluster metadata as a replicated state machine: images, advanced by metadata records. Throws
+ * UnsupportedFeatureLevel if a finalized feature level is outside `features`.
  */
 export function metadataStateMachine(
   features: readonly SupportedFeature[],
@@ -44,7 +44,7 @@ function supported(image: MetadataImage, features: readonly SupportedFeature[]):
   return image;
 }
 
-/** The image a snapshot holds, a batch at each step. Throws UnsupportedFeatureLevel, as replaying its records does. */
+/** Loads the image from a snapshot, yielding after each batch. Throws UnsupportedFeatureLevel, as replaying does. */
 export function* imageOfSnapshot(
   { id, batches }: MetadataSnapshot,
   features: readonly SupportedFeature[],

@@ -12,36 +12,39 @@ import type { TraceContext } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 import type { ActingController } from './acting-controller';
 
-/** When a sweep begins, and what it belongs to. */
+/** The start delay of a sweep and the trace that it belongs to. */
 interface SweepStart {
   readonly delayMs: number;
   readonly trace: TraceContext | undefined;
 }
 
 /**
- * Carries on what did not fit into one batch: a fenced broker's partitions get their new leaders in batches of bounded
- * size, between which everything else goes on. Two batches of a sweep wait for commitment at most. What a former
- * controller left undone is found by one sweep over everything after this one became active.
+ * Runs the partition changes that did not fit into a decision's batch, such as electing new leaders for a fenced
+ * broker's partitions. It writes batches of bounded size, with at most two uncommitted per sweep, and other requests
+ * run in between. After this controller becomes active, a sweep over all partitions completes whatever its predecessor
+ * left unfinished.
  */
 export class PartitionSweeper {
   readonly #controller: ActingController;
-  /** Sweeps under way by broker; those over everything under undefined. */
+  /** The number of sweeps in progress by broker id; the key undefined counts sweeps over all partitions. */
   readonly #running = new KeyCounts<number | undefined>();
-  /** Brokers that were leaving when this controller became active: a former one may not have moved all they lead. */
+  /** Brokers that were in controlled shutdown when this controller became active. They may still have leaderships. */
   #leavingBefore: ReadonlySet<number> = new Set();
-  /** Grows when this controller stops being active: sweeps of its former reign end. */
-  #reign = 0;
+  /** Incremented when this controller stops being active, which ends the sweeps in progress. */
+  #generation = 0;
 
   constructor(controller: ActingController) {
     this.#controller = controller;
   }
 
-  /** Whether leaderships of a broker that leaves may still have to be moved. */
+  /** Whether a sweep in progress may still move leaderships off this broker. */
   isSweeping(brokerId: number): boolean {
     return this.#running.has(brokerId) || (this.#running.has(undefined) && this.#leavingBefore.has(brokerId));
   }
 
-  /** Looks, a moment from now, at all partitions: the requests of those that waited for a controller come first. */
+  /**
+   * Starts a sweep over all partitions after a short delay, so that requests that waited for a controller run first.
+   */
   begin(trace?: TraceContext): void {
     const { latestImage } = this.#controller;
     const leaving = latestImage.brokers().filter(({ inControlledShutdown }) => inControlledShutdown);
@@ -49,13 +52,13 @@ export class PartitionSweeper {
     this.#start(sweepAll(latestImage), undefined, { delayMs: CONTROLLER_LIMITS.firstSweepDelayMs, trace });
   }
 
-  /** Settles the rest of what a decision concerns. */
+  /** Continues a sweep that a decision left unfinished. */
   carryOn({ sweep, brokerId }: UnfinishedSweep): void {
     this.#start(sweep, brokerId, { delayMs: 0, trace: undefined });
   }
 
   stop(): void {
-    this.#reign += 1;
+    this.#generation += 1;
     this.#running.clear();
   }
 
@@ -65,18 +68,18 @@ export class PartitionSweeper {
   }
 
   async #run(first: PartitionSweep, brokerId: number | undefined, { delayMs, trace }: SweepStart): Promise<void> {
-    const reign = this.#reign;
+    const generation = this.#generation;
     let sweep = first;
     let before: Promise<Result<unknown>> | undefined;
     await this.#pause(delayMs);
-    while (reign === this.#reign) {
+    while (generation === this.#generation) {
       const batch = this.#step(sweep, trace);
       const isLast = sweep.isDone;
       const outcome = await (isLast ? (batch ?? before) : before);
       before = batch;
-      if (reign !== this.#reign) return;
+      if (generation !== this.#generation) return;
       if (outcome?.ok === false) {
-        // What was refused is found again from the start.
+        // Restart the sweep, which finds the failed changes again.
         await this.#pause(CONTROLLER_LIMITS.sweepRetryMs);
         sweep = this.#again(brokerId);
         before = undefined;
@@ -106,7 +109,9 @@ export class PartitionSweeper {
     if (brokerId !== undefined) this.#noteShutdown(brokerId);
   }
 
-  /** Others may send no client to a broker that leaves once they have applied the last of its leaderships' moves. */
+  /**
+   * Records the offset of the last leadership move of a broker in controlled shutdown, which other brokers must reach.
+   */
   #noteShutdown(brokerId: number): void {
     const { latestImage: image, sessions } = this.#controller;
     const broker = image.broker(brokerId);

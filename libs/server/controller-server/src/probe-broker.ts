@@ -2,18 +2,18 @@ import { interBrokerListener, type BrokerRegistration } from '@milena/metadata';
 import type { Connector, Timers } from '@milena/platform';
 import { CONTROLLER_LIMITS } from './controller-server-options';
 
-/** A broker whose process may be gone. */
+/** Options for probing whether a broker's process has died. */
 export interface ProbeOptions {
   readonly broker: BrokerRegistration;
-  /** Name of the listener that brokers use among themselves. */
+  /** Name of the inter-broker listener. */
   readonly listenerName: string;
-  /** Probes before believing that it lives; one that is refused settles it. */
+  /** Maximum number of probes. One refused connection proves that the process is dead. */
   readonly probes: number;
   readonly connector: Connector;
   readonly timers: Timers;
 }
 
-/** Whether the broker's peer port refuses connections. Silence, or a listener we do not know, is no proof of death. */
+/** Whether the broker's inter-broker port refuses connections. A timeout or an unknown listener does not count. */
 export async function isPortGone({ broker, listenerName, probes, connector, timers }: ProbeOptions): Promise<boolean> {
   const listener = interBrokerListener(broker, listenerName);
   if (listener === undefined) return false;

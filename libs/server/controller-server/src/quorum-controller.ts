@@ -34,8 +34,8 @@ import { PartitionSweeper } from './partition-sweeper';
 import { ZookeeperDuties } from './znodes/zookeeper-duties';
 
 /**
- * One controller of the quorum. As a standby it replays what is committed; while its node leads the metadata log it is the
- * active one: it decides requests, keeps brokers' sessions, and has brokers that are gone fenced.
+ * One controller of the quorum. As a standby it replays committed records. While its node leads the metadata log it is
+ * the active controller: it handles requests, tracks broker sessions and fences dead brokers.
  */
 export class QuorumController implements ActingController, MetadataLogListener {
   readonly defaults: ControllerDefaults;
@@ -50,10 +50,10 @@ export class QuorumController implements ActingController, MetadataLogListener {
   readonly #idleRecords: IdleRecords;
   readonly #registrar: ControllerRegistrar;
   readonly #balancer: LeaderBalancer;
-  /** Brokers of which a new life is being registered, and how many requests say so. */
+  /** The number of registration requests in progress, by broker id. */
   readonly #replaced = new KeyCounts<number>();
   #stopped = false;
-  /** Everything before it was taken in, control batches included. */
+  /** End offset (exclusive) of what the log has delivered, including control batches. */
   #deliveredEnd = 0;
   #hasCaughtUp = false;
   #lastAppendMs = -Infinity;
@@ -84,7 +84,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
       name: 'controller',
       machine: metadataStateMachine(this.defaults.supportedFeatures),
       log: options.metadataLog,
-      // A change that was appended may be kept by the next controller: NOT_CONTROLLER would have its caller make it twice.
+      // The next controller may still commit an appended change. NOT_CONTROLLER would make the caller apply it twice.
       failures: { notLeading: 'NOT_CONTROLLER', outcomeUnknown: 'REQUEST_TIMED_OUT' },
       timers: options.platform.timers,
       tracer: options.platform.tracer,
@@ -96,7 +96,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     return this.#options;
   }
 
-  /** The image decisions are made on: uncommitted records included while active. */
+  /** The image that decisions are based on. On the active controller it includes uncommitted records. */
   get latestImage(): MetadataImage {
     return this.#replicated.latest;
   }
@@ -116,8 +116,8 @@ export class QuorumController implements ActingController, MetadataLogListener {
   }
 
   /**
-   * Whether it knows a leader, and has once taken in all that was committed then: before, it is busy reading, and slow to
-   * vote. Ask while its log is in touch with the leader.
+   * Whether this controller knows a leader and has caught up with the high watermark at least once. Until then it is
+   * busy replaying and slow to vote. Meaningful only while its log is in contact with the leader.
    */
   get isReady(): boolean {
     const { metadataLog } = this.#options;
@@ -127,12 +127,12 @@ export class QuorumController implements ActingController, MetadataLogListener {
     return this.#hasCaughtUp;
   }
 
-  /** Answers waiting for commitment. */
+  /** The number of responses waiting for a commit. */
   get parked(): number {
     return this.#replicated.parked;
   }
 
-  /** Leaders elected out of sync, by records that this node appended. */
+  /** The number of unclean leader elections in records that this node appended. */
   get uncleanElections(): number {
     return this.#uncleanElections;
   }
@@ -142,17 +142,20 @@ export class QuorumController implements ActingController, MetadataLogListener {
     return this.#activations;
   }
 
-  /** When this node last appended anything, on the clock of `nowMs`; -Infinity for never. */
+  /** Time of this node's last append, on the clock of `nowMs`; -Infinity if there was none. */
   get lastAppendMs(): number {
     return this.#lastAppendMs;
   }
 
-  /** Monotonic now, milliseconds. */
+  /** The monotonic time in milliseconds. */
   nowMs(): number {
     return this.#options.platform.clock.monotonicMs();
   }
 
-  /** Decides on the latest image and answers once that is certain; see ReplicatedState.submit for the failures. */
+  /**
+   * Computes a decision on the latest image and responds once it is committed. See ReplicatedState.submit for the
+   * errors.
+   */
   submit<Response>(
     decideOn: (image: MetadataImage, after?: MetadataImage) => Decision<Response>,
     { operation, timeoutMs = CONTROLLER_LIMITS.commitWaitMs, ...origin }: RequestOptions,
@@ -170,19 +173,19 @@ export class QuorumController implements ActingController, MetadataLogListener {
     return outcome;
   }
 
-  /** Submits a change nobody waits for. */
+  /** Submits a change that no request waits for. A failure is logged. */
   submitInBackground(operation: string, decideOn: (image: MetadataImage) => Decision<unknown>): void {
     const { platform, onFatal } = this.#options;
     this.submit(decideOn, { operation })
       .then((result) => {
         if (result.ok) return;
         const { code } = result.error;
-        platform.logger.warn('a change by the controller itself was not committed', { operation, code });
+        platform.logger.warn('failed to commit a background controller operation', { operation, code });
       })
       .catch(onFatal);
   }
 
-  /** What the log refused did not happen: it is decided again. */
+  /** Updates metrics and starts follow-up work after a decision, unless the log rejected its records. */
   #noteDecided(
     { records, unfinished }: Pick<Decision<unknown>, 'records' | 'unfinished'>,
     before: MetadataImage,
@@ -196,12 +199,12 @@ export class QuorumController implements ActingController, MetadataLogListener {
     if (unfinished !== undefined && this.isActive) this.sweeper.carryOn(unfinished);
   }
 
-  /** Whether a new life of the broker is being registered: the former one stays fenced from here on. */
+  /** Whether a new incarnation of the broker is registering. The previous one must not be unfenced meanwhile. */
   isBeingReplaced(brokerId: number): boolean {
     return this.#replaced.has(brokerId);
   }
 
-  /** Runs a registration, during which the broker's former life is not unfenced. */
+  /** Runs a registration, during which the broker's previous incarnation cannot be unfenced. */
   async replacing<T>(brokerId: number, register: () => Promise<T>): Promise<T> {
     this.#replaced.add(brokerId);
     try {
@@ -215,7 +218,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
     const { logger } = this.#options.platform;
     const beganMs = this.nowMs();
     this.#replicated.onSnapshot(yield* imageOfSnapshot(snapshot, this.defaults.supportedFeatures));
-    logger.info('read a snapshot of the metadata', { ...snapshot.id, tookMs: Math.round(this.nowMs() - beganMs) });
+    logger.info('loaded a metadata snapshot', { ...snapshot.id, tookMs: Math.round(this.nowMs() - beganMs) });
   }
 
   onCommitted(batch: CommittedBatch): void {
@@ -249,7 +252,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   }
 
   onLeaderChange(leader: LeaderInfo): void {
-    this.#options.platform.logger.debug('the metadata log has a leader', { ...leader });
+    this.#options.platform.logger.debug('metadata log leader changed', { ...leader });
     this.#registrar.look();
   }
 
@@ -258,7 +261,7 @@ export class QuorumController implements ActingController, MetadataLogListener {
   }
 
   onResigned(epoch: number): void {
-    this.#options.platform.logger.info('is no longer the active controller', { epoch, parked: this.parked });
+    this.#options.platform.logger.info('resigned as the active controller', { epoch, parked: this.parked });
     this.#deactivate();
   }
 
@@ -266,18 +269,18 @@ export class QuorumController implements ActingController, MetadataLogListener {
     this.#fencing.streamLost(replicaId, lost);
   }
 
-  /** Stays a standby from here on; answers that wait leave with what is known of them. */
+  /** Stops this controller from being or becoming active, and completes the pending requests. */
   stop(): void {
     this.#stopped = true;
     this.#registrar.close();
     this.#deactivate();
   }
 
-  /** What the log needs before anything else: no transaction of a former controller, and levels of the features. */
+  /** The first writes of a new active controller: aborts an open transaction and adds missing bootstrap records. */
   #prepareLog(epoch: number): void {
     const { logger, random } = this.#options.platform;
     if (abortRecords(this.latestImage).length > 0) {
-      logger.warn('aborting a metadata transaction that a former controller left open', { epoch });
+      logger.warn('aborting a metadata transaction that a previous controller left open', { epoch });
       this.submitInBackground('abort transaction', (image) => decide(abortRecords(image), undefined));
     }
     const kraftVersion = this.#options.metadataLog.kraftVersion();
@@ -286,10 +289,10 @@ export class QuorumController implements ActingController, MetadataLogListener {
       logger.info('writing the bootstrap records of a new cluster', { epoch });
       this.submitInBackground('bootstrap', (image) => decide(bootstrapRecords(image, this.defaults, first), undefined));
     }
-    // Users of `storage format` and of older versions come without the secret.
+    // Users created by `storage format` or by older versions exist without a SCRAM secret.
     const secret = scramSecretRecords(this.latestImage, (count) => random.bytes(count));
     if (secret.length > 0) this.submitInBackground('SCRAM secret', () => decide(secret, undefined));
-    // A former controller may have raised it and died before the metadata said so.
+    // A previous controller may have upgraded kraft.version and died before copying it into the metadata.
     if (kraftVersionRecords(this.latestImage, kraftVersion).length > 0) {
       this.submitInBackground('kraft version', (image) => decide(kraftVersionRecords(image, kraftVersion), undefined));
     }

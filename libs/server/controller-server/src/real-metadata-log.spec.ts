@@ -126,7 +126,7 @@ async function createTopic(quorum: Quorum, nodeId: number, name: string): Promis
 }
 
 describe('controllers on the production metadata log', () => {
-  it('keep what was answered through the death of the active one and of all of them, and agree on it', async () => {
+  it('keep acknowledged changes after a crash of the active controller and of all controllers, and agree', async () => {
     const quorum = await Quorum.start();
     const [first, firstNode] = await quorum.activeNode();
     await startBroker(quorum, first);

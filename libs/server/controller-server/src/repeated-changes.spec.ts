@@ -16,7 +16,7 @@ const CALL = { callId: 'OzNYGJBrTPWiBNZpsvGO3w' };
 const asked = { principal: 'User:alice', timeoutMs: 1000, validateOnly: false };
 
 interface RepeatedChange {
-  /** Sends the change to a controller; its answer as JSON, or the error name. */
+  /** Sends the change to a controller. Returns the response as JSON, or the error name. */
   send(cluster: TestCluster, nodeId: number): Promise<string>;
 }
 
@@ -81,8 +81,8 @@ async function clusterWithOrders(): Promise<TestCluster> {
   return cluster;
 }
 
-describe.each(Object.entries(CHANGES))('%s, whose controller loses its office before it answers', (_, { send }) => {
-  it('is made once when it is asked again of the next, which answers as the first would have', async () => {
+describe.each(Object.entries(CHANGES))('%s, whose controller loses leadership before it responds', (_, { send }) => {
+  it('is applied once when retried on the next controller, which returns the original response', async () => {
     const cluster = await clusterWithOrders();
     const undisturbed = await clusterWithOrders();
     const expected = await undisturbed.time.resolve(send(undisturbed, 101));
@@ -99,7 +99,7 @@ describe.each(Object.entries(CHANGES))('%s, whose controller loses its office be
   });
 });
 
-it('tells a repeated creation the id that the topic got at first', async () => {
+it('returns the original topic id to a retried creation', async () => {
   const cluster = await clusterWithOrders();
   const create = () => cluster.time.resolve(cluster.send(101, createTopicsRpc, topicRequest('new'), CALL));
   const first = await create();
@@ -108,7 +108,7 @@ it('tells a repeated creation the id that the topic got at first', async () => {
   expect(first).toMatchObject({ response: { topics: [{ result: { value: { topicId } } }] } });
 });
 
-/** Offsets differ by the batches of elections. */
+/** Masks offsets, which differ because of leader change batches, and topic ids. */
 function withoutOffsets(answer: string): string {
   return answer.replaceAll(/"(metadataOffset)":\d+/g, '"$1":0').replaceAll(/"topicId":"[\w-]+"/g, '"topicId":""');
 }

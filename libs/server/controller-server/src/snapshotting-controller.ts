@@ -62,7 +62,7 @@ export class SnapshottingController implements MetadataLogListener {
     this.controller.onReplicaLost(replicaId, failure);
   }
 
-  /** Writes nothing more. */
+  /** Stops writing snapshots. */
   stop(): void {
     this.#generator.close();
   }

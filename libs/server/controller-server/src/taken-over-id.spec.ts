@@ -29,14 +29,14 @@ const TAKEN_OVER = {
 };
 
 describe('the newer of two copies of a broker, after the next controller took over', () => {
-  it('keeps the id although the older one asks for it before the newer one was heard', async () => {
+  it('keeps the id when the older copy registers before the newer one has sent a heartbeat', async () => {
     const { cluster, older, newer, holder } = await takenOver();
     expect(await cluster.call(102, registerBrokerRpc, older)).toMatchObject(TAKEN_OVER);
     expect(holder()).toBe(newer.incarnationId);
     expect(await cluster.heartbeat(102, 1)).toMatchObject({ response: { value: { isFenced: false } } });
   });
 
-  it('keeps the id while it is still fenced, also before the new controller has heard it', async () => {
+  it('keeps the id while it is still fenced, even before it has contacted the new controller', async () => {
     const { cluster, older, newer, holder } = await takenOver({ isUnfenced: false });
     expect(await cluster.call(102, registerBrokerRpc, older)).toMatchObject(TAKEN_OVER);
     expect(holder()).toBe(newer.incarnationId);

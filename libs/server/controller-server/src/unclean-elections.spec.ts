@@ -3,7 +3,9 @@ import { SESSION_TIMEOUT_MS, TestCluster, topicRequest } from './testing/test-cl
 
 const UNCLEAN = 'kafka_controller_controllerstats_uncleanleaderelections_total';
 
-/** Controller 101 leads; `orders` has replicas on brokers 1 and 2, is led by broker 1, and has this to say of elections. */
+/**
+ * A cluster led by controller 101, with a topic `orders` on brokers 1 (leader) and 2 and this unclean election setting.
+ */
 async function orders(uncleanElections: 'true' | 'false'): Promise<TestCluster> {
   const cluster = new TestCluster();
   cluster.quorum.elect(101);
@@ -39,7 +41,7 @@ function electUncleanly(cluster: TestCluster, validateOnly: boolean) {
   return cluster.call(101, electLeadersRpc, request);
 }
 
-/** What the two controllers count, and what was logged of it. */
+/** The unclean election counts of both controllers, and the logged warnings. */
 function told(cluster: TestCluster) {
   const lines = cluster.logger.lines.filter(({ message }) => message.startsWith('unclean leader election'));
   return { totals: [101, 102].map((id) => cluster.total(id, UNCLEAN)), lines };
@@ -60,7 +62,7 @@ describe('an unclean election', () => {
     expect(told(cluster)).toMatchObject(ONCE);
   });
 
-  it('is counted when the log takes it, however often it was refused before', async () => {
+  it('is counted when the log accepts it, regardless of earlier rejected appends', async () => {
     const cluster = await orders('true');
     await losesSync(cluster);
     cluster.quorum.isFull = true;
@@ -87,7 +89,7 @@ describe('an unclean election', () => {
     expect(told(cluster)).toMatchObject(ONCE);
   });
 
-  it('is counted when an operator demands it, and not when he only asks whether it could be held', async () => {
+  it('is counted when an operator requests it, but not for a validate-only request', async () => {
     const cluster = await orders('false');
     await losesSync(cluster);
     await dies(cluster, 1);

@@ -1,4 +1,7 @@
-/** The cluster is at a level that this program does not know: it would replay the metadata wrongly, and decide wrongly. */
+/**
+ * Thrown when the cluster has a feature level that this version does not support, so it cannot replay the metadata
+ * safely.
+ */
 export class UnsupportedFeatureLevel extends Error {
   override readonly name = 'UnsupportedFeatureLevel';
 }

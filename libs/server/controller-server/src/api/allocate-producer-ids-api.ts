@@ -7,7 +7,7 @@ import {
 import type { Result } from '@milena/model';
 import type { ControllerApi } from './controller-api';
 
-/** AllocateProducerIds. */
+/** The controller's handler of AllocateProducerIds requests. */
 export const allocateProducerIdsApi: ControllerApi<AllocateProducerIdsRequest, Result<AllocateProducerIdsResponse>> = {
   rpc: allocateProducerIdsRpc,
   handle: (controller, request, { trace }) =>

@@ -2,7 +2,7 @@ import { alterClientQuotasRpc } from '@milena/cluster-protocol';
 import { alterClientQuotas, type AlterClientQuotasRequest, type AlterClientQuotasResponse } from '@milena/controller';
 import type { ControllerApi } from './controller-api';
 
-/** AlterClientQuotas. */
+/** The controller's handler of AlterClientQuotas requests. */
 export const alterClientQuotasApi: ControllerApi<AlterClientQuotasRequest, AlterClientQuotasResponse> = {
   rpc: alterClientQuotasRpc,
   async handle(controller, request, origin) {
@@ -12,7 +12,7 @@ export const alterClientQuotasApi: ControllerApi<AlterClientQuotasRequest, Alter
       ...origin,
     });
     if (result.ok && result.value.metadataOffset >= 0) {
-      controller.options.platform.logger.info('changed quotas of clients', { entities: request.entries.length });
+      controller.options.platform.logger.info('altered client quotas', { entities: request.entries.length });
     }
     return result;
   },

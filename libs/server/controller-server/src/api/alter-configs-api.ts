@@ -3,7 +3,7 @@ import { alterConfigs, type AlterConfigsRequest, type AlterConfigsResponse } fro
 import type { ControllerApi } from './controller-api';
 import { logAlteredConfigs } from './log-altered-configs';
 
-/** AlterConfigs. */
+/** The controller's handler of AlterConfigs requests. */
 export const alterConfigsApi: ControllerApi<AlterConfigsRequest, AlterConfigsResponse> = {
   rpc: alterConfigsRpc,
   async handle(controller, request, origin) {

@@ -3,7 +3,7 @@ import { alterPartition, type AlterPartitionRequest, type AlterPartitionResponse
 import type { Result } from '@milena/model';
 import type { ControllerApi } from './controller-api';
 
-/** AlterPartition. */
+/** The controller's handler of AlterPartition requests. */
 export const alterPartitionApi: ControllerApi<AlterPartitionRequest, Result<AlterPartitionResponse>> = {
   rpc: alterPartitionRpc,
   handle: (controller, request, { trace }) =>

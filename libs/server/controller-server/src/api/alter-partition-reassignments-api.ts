@@ -7,7 +7,7 @@ import {
 import type { ControllerApi } from './controller-api';
 import { logPartitionOutcomes } from './log-partition-outcomes';
 
-/** AlterPartitionReassignments. */
+/** The controller's handler of AlterPartitionReassignments requests. */
 export const alterPartitionReassignmentsApi: ControllerApi<AlterPartitionReassignmentsRequest, PartitionOutcomes> = {
   rpc: alterPartitionReassignmentsRpc,
   async handle(controller, request, origin) {
@@ -18,7 +18,7 @@ export const alterPartitionReassignmentsApi: ControllerApi<AlterPartitionReassig
       ...origin,
     });
     if (result.ok && !request.validateOnly) {
-      logPartitionOutcomes(controller, 'changed the reassignment of partitions', result.value);
+      logPartitionOutcomes(controller, 'altered partition reassignments', result.value);
     }
     return result;
   },

@@ -8,7 +8,7 @@ import {
 import type { MetadataImage } from '@milena/metadata';
 import type { ControllerApi } from './controller-api';
 
-/** AlterUserScramCredentials. */
+/** The controller's handler of AlterUserScramCredentials requests. */
 export const alterUserScramCredentialsApi: ControllerApi<
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsResponse
@@ -28,7 +28,7 @@ export const alterUserScramCredentialsApi: ControllerApi<
     });
     if (!result.ok) return result;
     const users = result.value.users.filter((each) => each.result.ok).map(({ user }) => user);
-    if (users.length > 0) logger.info('changed what users authenticate by', { users: users.slice(0, 10) });
+    if (users.length > 0) logger.info('altered SCRAM credentials', { users: users.slice(0, 10) });
     return result;
   },
 };

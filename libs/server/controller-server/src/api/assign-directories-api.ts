@@ -3,7 +3,7 @@ import { assignDirectories, type AssignDirectoriesRequest } from '@milena/contro
 import type { Result } from '@milena/model';
 import type { ControllerApi } from './controller-api';
 
-/** AssignReplicasToDirs. */
+/** The controller's handler of AssignReplicasToDirs requests. */
 export const assignDirectoriesApi: ControllerApi<AssignDirectoriesRequest, Result<null>> = {
   rpc: assignDirectoriesRpc,
   handle: (controller, request, { trace }) =>

@@ -4,16 +4,16 @@ import { decideAttach, type AttachSessionRequest, type AttachSessionResponse } f
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from './controller-api';
 
-/** AttachZookeeperSession. */
+/** The controller's handler of AttachZookeeperSession requests, which create or resume a ZooKeeper session. */
 export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, AttachSessionResponse> = {
   rpc: attachZookeeperSessionRpc,
   async handle(controller, request, origin) {
     const { zookeeper, latestImage } = controller;
-    if (request.timeoutMs === 0) return failure('INVALID_REQUEST', 'a session of 0 ms is none');
+    if (request.timeoutMs === 0) return failure('INVALID_REQUEST', 'the session timeout must not be 0');
     const refusal = zookeeper.refusal();
     if (refusal !== undefined) return { ok: false, error: refusal };
     if (request.sessionId === undefined && latestImage.znodes.sessionCount >= CONTROLLER_LIMITS.zookeeperSessionsMax) {
-      return failure('THROTTLING_QUOTA_EXCEEDED', 'there are too many sessions of ZooKeeper clients');
+      return failure('THROTTLING_QUOTA_EXCEEDED', 'too many ZooKeeper sessions');
     }
     return zookeeper.admission.admit({ changes: 1, bytes: 0 }, () => {
       const outcome = controller.submit(
@@ -23,7 +23,7 @@ export const attachZookeeperSessionApi: ControllerApi<AttachSessionRequest, Atta
         },
         { operation: 'attach ZooKeeper session', timeoutMs: CONTROLLER_LIMITS.commitWaitMsMax, ...origin },
       );
-      // From the record on, committed or not, the session has a deadline. One that begins is named after its record's offset.
+      // Start the session timeout at the append, before the commit. A new session's id is its record's offset.
       zookeeper.sessions.attached(request.sessionId ?? controller.latestImage.provenance.offset);
       return outcome;
     });

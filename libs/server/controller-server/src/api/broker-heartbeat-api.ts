@@ -12,8 +12,9 @@ import type { QuorumController } from '../quorum-controller';
 import type { ControllerApi } from './controller-api';
 
 /**
- * BrokerHeartbeat: a sign of life from its arrival on (KAFKA-15019). One that changes nothing is answered at once, from
- * what is committed, so that no load on the log makes a broker think that nobody hears it.
+ * The controller's handler of BrokerHeartbeat requests. A heartbeat renews the session on arrival (KAFKA-15019). One
+ * that changes nothing gets an immediate response from the committed image, so that load on the metadata log cannot
+ * make a broker believe that the controller is unreachable.
  */
 export const brokerHeartbeatApi: ControllerApi<BrokerHeartbeatRequest, Result<BrokerHeartbeatResponse>> = {
   rpc: brokerHeartbeatRpc,
@@ -46,7 +47,7 @@ function contextOf(controller: QuorumController, { brokerId }: BrokerHeartbeatRe
   };
 }
 
-/** The answer when it needs nothing to be written and tells nothing that could still be lost. */
+/** The response, if it needs no write and exposes no uncommitted state; otherwise undefined. */
 function answerNow(
   controller: QuorumController,
   { brokerId, brokerEpoch }: BrokerHeartbeatRequest,
@@ -59,7 +60,7 @@ function answerNow(
   return { ...answer.value, isFenced: committed.fenced };
 }
 
-/** Draws the consequences of what was just appended, before it is committed. */
+/** Updates the broker's session and logs its state change right after the append, before the commit. */
 function noteChange(controller: QuorumController, before: BrokerRegistration): void {
   const image = controller.latestImage;
   const after = image.broker(before.id);
@@ -67,13 +68,13 @@ function noteChange(controller: QuorumController, before: BrokerRegistration): v
   const { logger } = controller.options.platform;
   const facts = { broker: after.id, brokerEpoch: after.epoch };
   if (after.inControlledShutdown && !after.fenced) {
-    // The offset that others must reach is that of the last of its leaderships.
+    // Other brokers must reach the offset of the last leadership move, so wait until the sweep has finished.
     if (!controller.sweeper.isSweeping(after.id)) {
       controller.sessions.beginControlledShutdown(after, image.provenance.offset);
     }
-    if (!before.inControlledShutdown) logger.info('a broker began a controlled shutdown', facts);
+    if (!before.inControlledShutdown) logger.info('broker began controlled shutdown', facts);
   }
   if (after.fenced === before.fenced) return;
-  logger.info(after.fenced ? 'fenced a broker at its own wish' : 'unfenced a broker', facts);
+  logger.info(after.fenced ? 'fenced a broker at its own request' : 'unfenced a broker', facts);
   if (after.fenced) controller.sessions.end(after.id);
 }

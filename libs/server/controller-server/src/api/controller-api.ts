@@ -4,16 +4,16 @@ import { failure, success, type Result } from '@milena/model';
 import type { CallOrigin, ServiceHost } from '@milena/platform';
 import type { QuorumController } from '../quorum-controller';
 
-/** One RPC as the controller serves it: translate, decide, answer once committed. */
+/** The controller's handler of one RPC. It computes a decision and responds once the records are committed. */
 export interface ControllerApi<Request, Response> {
   readonly rpc: Rpc<Request, Response>;
-  /** A failure says that the call itself did not work (NOT_CONTROLLER, REQUEST_TIMED_OUT ...). Refusals stand in the response. */
+  /** Fails only if the call itself failed (NOT_CONTROLLER, REQUEST_TIMED_OUT ...). Other errors are in the response. */
   handle(controller: QuorumController, request: Request, origin: CallOrigin): Promise<Result<Response>>;
 }
 
 /**
- * Registers an RPC. What comes during an election waits for its outcome. Bytes that are no request are INVALID_REQUEST;
- * anything else thrown is a broken invariant.
+ * Registers the handler of an RPC. Requests that arrive during a controller election wait for its outcome. A malformed
+ * request gets INVALID_REQUEST; any other exception is a broken invariant and is fatal.
  */
 export function serveApi<Request, Response>(
   host: ServiceHost,
@@ -30,7 +30,7 @@ export function serveApi<Request, Response>(
     } catch (error) {
       if (error instanceof MalformedInput) return failure('INVALID_REQUEST', error.message);
       controller.options.onFatal(error instanceof Error ? error : new Error(String(error)));
-      return failure('UNKNOWN_SERVER_ERROR', 'the controller failed');
+      return failure('UNKNOWN_SERVER_ERROR', 'fatal internal error in the controller; see its log');
     }
   });
 }

@@ -2,7 +2,7 @@ import { createPartitionsRpc } from '@milena/cluster-protocol';
 import { createPartitions, type CreatePartitionsRequest, type CreatePartitionsResponse } from '@milena/controller';
 import type { ControllerApi } from './controller-api';
 
-/** CreatePartitions. */
+/** The controller's handler of CreatePartitions requests. */
 export const createPartitionsApi: ControllerApi<CreatePartitionsRequest, CreatePartitionsResponse> = {
   rpc: createPartitionsRpc,
   async handle(controller, request, origin) {

@@ -9,7 +9,7 @@ import { METADATA_TOPIC_ID, randomUuid, ZERO_UUID, type Uuid } from '@milena/mod
 import type { QuorumController } from '../quorum-controller';
 import type { ControllerApi } from './controller-api';
 
-/** CreateTopics. */
+/** The controller's handler of CreateTopics requests. */
 export const createTopicsApi: ControllerApi<CreateTopicsRequest, CreateTopicsResponse> = {
   rpc: createTopicsRpc,
   async handle(controller, request, origin) {

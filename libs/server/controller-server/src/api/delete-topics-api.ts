@@ -2,7 +2,7 @@ import { deleteTopicsRpc } from '@milena/cluster-protocol';
 import { deleteTopics, type DeleteTopicsRequest, type DeleteTopicsResponse } from '@milena/controller';
 import type { ControllerApi } from './controller-api';
 
-/** DeleteTopics. */
+/** The controller's handler of DeleteTopics requests. */
 export const deleteTopicsApi: ControllerApi<DeleteTopicsRequest, DeleteTopicsResponse> = {
   rpc: deleteTopicsRpc,
   async handle(controller, request, origin) {

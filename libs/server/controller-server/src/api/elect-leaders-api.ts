@@ -27,7 +27,10 @@ export const electLeadersApi: ControllerApi<ElectLeadersRequest, PartitionOutcom
   },
 };
 
-const ELECTED = { PREFERRED: 'elected preferred leaders', UNCLEAN: 'elected leaders uncleanly on demand' } as const;
+const ELECTED = {
+  PREFERRED: 'elected preferred leaders',
+  UNCLEAN: 'performed a requested unclean leader election',
+} as const;
 
 /** The requested offline partitions that have more than one active replica to choose from. */
 function comparisonsFor(image: MetadataImage, request: ElectLeadersRequest): readonly LogComparison[] {

@@ -7,7 +7,7 @@ import {
 import type { ControllerApi } from './controller-api';
 import { logAlteredConfigs } from './log-altered-configs';
 
-/** IncrementalAlterConfigs. */
+/** The controller's handler of IncrementalAlterConfigs requests. */
 export const incrementalAlterConfigsApi: ControllerApi<IncrementalAlterConfigsRequest, AlterConfigsResponse> = {
   rpc: incrementalAlterConfigsRpc,
   async handle(controller, request, origin) {

@@ -1,7 +1,7 @@
 import type { PartitionOutcomes } from '@milena/controller';
 import type { QuorumController } from '../quorum-controller';
 
-/** Logs the partitions for which a request that was carried out did what it asked for, one line a topic. */
+/** Logs the partitions for which a request succeeded, one line per topic. */
 export function logPartitionOutcomes(
   controller: QuorumController,
   message: string,

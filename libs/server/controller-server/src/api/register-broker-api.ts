@@ -11,7 +11,9 @@ import type { BrokerRegistration } from '@milena/metadata';
 import type { QuorumController } from '../quorum-controller';
 import type { ControllerApi } from './controller-api';
 
-/** RegisterBroker: the broker's session begins when its record is appended, not when it is committed. */
+/**
+ * The controller's handler of RegisterBroker requests. The broker's session starts at the append, before the commit.
+ */
 export const registerBrokerApi: ControllerApi<RegisterBrokerRequest, Result<RegisterBrokerResponse>> = {
   rpc: registerBrokerRpc,
   async handle(controller, request, { trace }) {
@@ -21,7 +23,7 @@ export const registerBrokerApi: ControllerApi<RegisterBrokerRequest, Result<Regi
   },
 };
 
-/** Decides in as many steps as vacating the former life takes; each ends, because a sweep gets shorter. */
+/** Repeats the decision until the previous incarnation has left all its partitions. Every step shortens the sweep. */
 async function register(
   controller: QuorumController,
   request: RegisterBrokerRequest,
@@ -52,7 +54,7 @@ async function register(
     const step = result.value.value;
     if (step.kind === 'registered') return success(success({ brokerEpoch: step.brokerEpoch }));
     ({ vacating } = step);
-    // A step that found nothing to change waited for nothing: others have their turn.
+    // A step without records did not wait for a commit, so yield to the event loop.
     await new Promise<void>((resolve) => controller.options.platform.timers.after(0, resolve));
   }
 }
@@ -67,6 +69,6 @@ function logOutcome(
     const { brokerEpoch } = outcome.value;
     logger.info('registered a broker', { broker: brokerId, brokerEpoch, incarnationId, listeners, rack });
   } else {
-    logger.warn('refused a broker', { broker: brokerId, ...outcome.error });
+    logger.warn('rejected a broker registration', { broker: brokerId, ...outcome.error });
   }
 }

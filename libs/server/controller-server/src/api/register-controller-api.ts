@@ -3,7 +3,7 @@ import { registerController, type RegisterControllerRequest } from '@milena/cont
 import type { Result } from '@milena/model';
 import type { ControllerApi } from './controller-api';
 
-/** RegisterController. */
+/** The controller's handler of RegisterController requests. */
 export const registerControllerApi: ControllerApi<RegisterControllerRequest, Result<null>> = {
   rpc: registerControllerRpc,
   async handle(controller, request, { trace }) {

@@ -4,9 +4,9 @@ import { LEASE_STEP_MS, type AttachedSession, type RenewedSession } from '@milen
 import type { ControllerApi } from './controller-api';
 
 /**
- * RenewZookeeperSessions. A controller may have lost the quorum without knowing it, and its successor may end the sessions.
- * So it answers once something is committed that it wrote just now: whoever follows does so later, and gives everybody a
- * full timeout.
+ * The controller's handler of RenewZookeeperSessions requests. A controller may have lost its leadership without
+ * knowing it, and its successor could expire the sessions. So it responds only after one of its own recent records is
+ * committed: any successor takes over later than that, and grants every session a full timeout.
  */
 export const renewZookeeperSessionsApi: ControllerApi<readonly RenewedSession[], readonly AttachedSession[]> = {
   rpc: renewZookeeperSessionsRpc,

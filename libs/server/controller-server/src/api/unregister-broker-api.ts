@@ -2,7 +2,7 @@ import { unregisterBrokerRpc } from '@milena/cluster-protocol';
 import { unregisterBroker, type UnregisterBrokerRequest, type UnregisterBrokerResponse } from '@milena/controller';
 import type { ControllerApi } from './controller-api';
 
-/** UnregisterBroker. */
+/** The controller's handler of UnregisterBroker requests. */
 export const unregisterBrokerApi: ControllerApi<UnregisterBrokerRequest, UnregisterBrokerResponse> = {
   rpc: unregisterBrokerRpc,
   async handle(controller, request, origin) {

@@ -6,7 +6,7 @@ import {
 } from '@milena/controller';
 import type { ControllerApi } from './controller-api';
 
-/** UnregisterController. */
+/** The controller's handler of UnregisterController requests. */
 export const unregisterControllerApi: ControllerApi<UnregisterControllerRequest, UnregisterControllerResponse> = {
   rpc: unregisterControllerRpc,
   async handle(controller, request, origin) {

@@ -10,14 +10,14 @@ import { failure, NO_OFFSET, success, type Result } from '@milena/model';
 import type { QuorumController } from '../quorum-controller';
 import type { ControllerApi } from './controller-api';
 
-/** UpdateFeatures. */
+/** The controller's handler of UpdateFeatures requests. */
 export const updateFeaturesApi: ControllerApi<UpdateFeaturesRequest, UpdateFeaturesResponse> = {
   rpc: updateFeaturesRpc,
   async handle(controller, request, origin) {
     const { defaults, options } = controller;
     const voterIds = options.metadataLog.describe().voters.map(({ id }) => id);
     const context: UpdateFeaturesContext = { defaults, voterIds };
-    // In one go with the decision below: nobody can come between the quorum's record and its copy.
+    // No await between this and the decision below, so nothing is appended between the control record and its copy.
     const upgraded = raiseKraftVersion(controller, request, context);
     if (!upgraded.ok) return refusedUpgrade(upgraded);
     const result = await controller.submit((image) => updateFeatures(image, request, context), {
@@ -27,13 +27,13 @@ export const updateFeaturesApi: ControllerApi<UpdateFeaturesRequest, UpdateFeatu
     });
     const { logger } = options.platform;
     if (result.ok && result.value.result.ok && !request.validateOnly) {
-      for (const { name, level } of request.updates) logger.info('changed a feature', { feature: name, level });
+      for (const { name, level } of request.updates) logger.info('updated a feature level', { feature: name, level });
     }
     return result;
   },
 };
 
-/** The quorum raises its kraft.version when that is asked and nothing speaks against the request as a whole. */
+/** Upgrades the quorum's kraft.version if the request includes it and the entire request is valid. */
 function raiseKraftVersion(
   { epoch, latestImage, options }: QuorumController,
   request: UpdateFeaturesRequest,
@@ -47,7 +47,7 @@ function raiseKraftVersion(
   return options.metadataLog.upgradeKraftVersion({ epoch, version: wanted.level, validateOnly });
 }
 
-/** What is worth another try is the failure of the call, as elsewhere. */
+/** Maps a failed kraft.version upgrade: retriable errors fail the call, all others go into the response. */
 function refusedUpgrade({ error }: Extract<Result<void>, { readonly ok: false }>): Result<UpdateFeaturesResponse> {
   const { code, message } = error;
   if (code === 'NOT_CONTROLLER' || code === 'REQUEST_TIMED_OUT') return { ok: false, error };

@@ -4,7 +4,7 @@ import { decideWrites, isKafkaChroot, type WriteZnodesRequest, type WriteZnodesR
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import type { ControllerApi } from './controller-api';
 
-/** WriteZnodes. */
+/** The controller's handler of WriteZnodes requests, which carry the write operations of ZooKeeper clients. */
 export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesResponse> = {
   rpc: writeZnodesRpc,
   async handle(controller, request, origin) {
@@ -12,14 +12,14 @@ export const writeZnodesApi: ControllerApi<WriteZnodesRequest, WriteZnodesRespon
     const refusal = zookeeper.refusal();
     if (refusal !== undefined) return { ok: false, error: refusal };
     if (!isKafkaChroot(request.kafkaChroot ?? '/'))
-      return failure('INVALID_REQUEST', 'kafka_chroot must be none or a path outside /zookeeper');
+      return failure('INVALID_REQUEST', 'kafka_chroot must be unset or a path outside /zookeeper');
     const packets = request.clients.flatMap((client) => client.packets);
     const bytes = packets.reduce((sum, packet) => sum + packet.length, 0);
     return zookeeper.admission.admit({ changes: packets.length, bytes }, () => {
       const outcome = controller.submit(
         (image, after) => {
           const { records, respond } = decideWrites(image.znodes, request, {
-            // Decided again for the sake of a lost answer: at the time it was decided at first.
+            // When rebuilding the response for a retried request, use the time of the original decision.
             nowMs: after?.znodes.lastTimeMs ?? options.platform.clock.wallMs(),
             sizeInBytesMax: zookeeper.sizeInBytesMax,
             changeBytesMax: zookeeper.changeBytesMax,

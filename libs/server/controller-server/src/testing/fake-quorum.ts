@@ -23,21 +23,21 @@ interface Batch {
 /** How long the fake quorum takes to commit. */
 export const COMMIT_DELAY_MS = 2;
 
-/** A metadata log without Raft: leaders are named by the test, batches commit after a moment, or when told to. */
+/** A metadata log without Raft. The test chooses the leader, and batches commit after a short delay or on demand. */
 export class FakeQuorum {
   readonly #timers: Timers;
   readonly #members = new Map<number, FakeMetadataLog>();
   readonly batches: Batch[] = [];
   readonly traces: (TraceContext | undefined)[] = [];
-  /** Nodes that are told of nothing that is committed. */
+  /** Nodes to which committed batches are not delivered. */
   readonly behind = new Set<number>();
   leader: LeaderInfo = { leaderId: undefined, epoch: 0 };
   /** When false, nothing commits until `commitAll`. */
   autoCommit = true;
-  /** When true, nothing is appended, as when too much is not committed. */
+  /** When true, appends are rejected, as when too many records are uncommitted. */
   isFull = false;
   kraftVersion = 1;
-  /** Why kraft.version cannot be raised, if it cannot. */
+  /** The error with which a kraft.version upgrade fails, if any. */
   kraftRefusal: Failure | undefined;
   nextOffset = 0;
   #committed = 0;
@@ -60,7 +60,7 @@ export class FakeQuorum {
     return offset((this.batches[this.#committed - 1]?.lastOffset ?? this.#start - 1) + 1);
   }
 
-  /** Ends the reign of the present leader and begins that of another. The uncommitted tail is kept or lost. */
+  /** Replaces the leader with `nodeId` in a new epoch. `keepTail` says whether uncommitted batches survive. */
   elect(nodeId: number, { keepTail = true } = {}): void {
     this.depose();
     if (!keepTail) this.batches.length = this.#committed;
@@ -71,12 +71,12 @@ export class FakeQuorum {
     this.#members.get(nodeId)?.listener?.onLeader(this.#epoch, startOffset);
   }
 
-  /** An election begins as that node sees it, or is over. */
+  /** Notifies a node that an election has begun or ended. */
   tellElection(nodeId: number, isOpen: boolean): void {
     this.#members.get(nodeId)?.listener?.onElection?.(isOpen);
   }
 
-  /** Everybody begins with a snapshot. */
+  /** Starts all nodes from a snapshot. */
   load(id: OffsetAndEpoch, records: readonly Buffer[]): void {
     this.#start = id.offset;
     this.nextOffset = id.offset;
@@ -84,7 +84,7 @@ export class FakeQuorum {
     for (const { listener } of this.#members.values()) Array.from(listener?.onSnapshot(snapshot) ?? []);
   }
 
-  /** The present leader gives up; nobody leads. */
+  /** Makes the current leader resign, leaving the quorum without a leader. */
   depose(): void {
     const { leaderId, epoch } = this.leader;
     this.leader = { leaderId: undefined, epoch };
@@ -107,7 +107,7 @@ export class FakeQuorum {
     this.commitBatches(Infinity);
   }
 
-  /** Commits at most so many batches. */
+  /** Commits at most `count` batches. */
   commitBatches(count: number): void {
     for (const batch of this.batches.slice(this.#committed, this.#committed + count)) {
       this.#committed++;
@@ -119,7 +119,7 @@ export class FakeQuorum {
     }
   }
 
-  /** A replica's stream breaks on the serving side, which is the leader unless said otherwise. */
+  /** Breaks a replica's stream on the node `serverId`, by default the leader. */
   lose(replicaId: number, reason: ChannelFailure['reason'], serverId = this.leader.leaderId ?? -1): void {
     this.#members.get(serverId)?.listener?.onReplicaLost?.(replicaId, { reason, message: 'stream broke' });
   }

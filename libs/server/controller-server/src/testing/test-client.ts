@@ -8,17 +8,17 @@ import { TestCluster } from './test-cluster';
 /** Flags of created znodes. */
 export const FLAGS = { ephemeral: 1, sequential: 2, ephemeralSequential: 3 } as const;
 
-/** The packet that makes a znode. */
+/** A request packet that creates a znode. */
 export const create = (path: string, flags = 0): Buffer => requestPacket(1, 'create', bodyOf.create(path, flags));
-/** The packet that makes a container. */
+/** A request packet that creates a container znode. */
 export const createContainer = (path: string): Buffer => requestPacket(1, 'createContainer', bodyOf.create(path, 4));
-/** The packet that makes a znode with a time to live. */
+/** A request packet that creates a TTL znode. */
 export const createTtl = (path: string, ttlMs: number): Buffer =>
   requestPacket(1, 'createTtl', bodyOf.create(path, 5, { ttlMs }));
-/** The packet that writes a znode, whatever its version. */
+/** A request packet that sets a znode's data, at any version. */
 export const setData = (path: string, data = Buffer.alloc(0)): Buffer =>
   requestPacket(1, 'setData', bodyOf.data(path, data));
-/** The packet that deletes a znode, whatever its version. */
+/** A request packet that deletes a znode, at any version. */
 export const remove = (path: string): Buffer => requestPacket(1, 'delete', bodyOf.version(path, -1));
 
 /** Controllers 101 and 102, of which 101 is the active one. */
@@ -29,13 +29,13 @@ export async function ledBy101(config: Readonly<Record<string, string>> = {}): P
   return cluster;
 }
 
-/** Paths of what clients made, as the log tells a standby. */
+/** The paths of the znodes that clients created, in a standby's committed image. */
 export function clientPaths(cluster: TestCluster, nodeId = 102): readonly string[] {
   const { znodes } = cluster.controller(nodeId).committedImage();
   return [...znodes.paths()].filter((path) => noZnodes.znode(path) === undefined).sort();
 }
 
-/** A ZooKeeper client as a shim speaks for it. */
+/** A ZooKeeper client that sends the controller RPCs which a shim would send for it. */
 export class TestClient {
   session: AttachedSession = { sessionId: 0, attachment: 0 };
 
@@ -44,14 +44,14 @@ export class TestClient {
     private readonly timeoutMs = 4_000,
   ) {}
 
-  /** A client whose session controller 101 began. */
+  /** A client with a session created by controller 101. */
   static async of(cluster: TestCluster, timeoutMs?: number): Promise<TestClient> {
     const client = new TestClient(cluster, timeoutMs);
     await client.attach(101);
     return client;
   }
 
-  /** Begins a session, or takes up that of another client. */
+  /** Creates a session, or resumes that of another client. */
   async attach(nodeId: number, former?: TestClient, origin?: CallOrigin) {
     const request = {
       timeoutMs: this.timeoutMs,
@@ -64,13 +64,13 @@ export class TestClient {
     return answer;
   }
 
-  /** Sends changes; does not wait. */
+  /** Sends write requests without advancing the time. */
   send(nodeId: number, packets: readonly Buffer[], origin?: CallOrigin) {
     const clients = [{ session: this.session, identities: [], packets }];
     return this.cluster.send(nodeId, writeZnodesRpc, { clients }, origin);
   }
 
-  /** Makes changes; the error numbers of the answers, or why there are none. */
+  /** Sends write requests and returns their error codes, or the reason why there was no reply. */
   async write(nodeId: number, ...packets: readonly Buffer[]): Promise<readonly number[] | string> {
     const answer = await this.cluster.time.resolve(this.send(nodeId, packets));
     if ('failed' in answer) return answer.failed;
@@ -82,7 +82,7 @@ export class TestClient {
     });
   }
 
-  /** Gives a sign of life; whether the session is still carried by this client. */
+  /** Renews the session. Returns whether this client still owns it, or the error name. */
   async renew(nodeId: number): Promise<boolean | string> {
     const answer = await this.cluster.call(nodeId, renewZookeeperSessionsRpc, [this.session]);
     return 'failed' in answer ? answer.failed : answer.response.length === 0;

@@ -44,7 +44,7 @@ export function id(byte: number): Uuid {
 /** Outcome of a call: the decoded response, or the error name of the failure (or its reason). */
 export type Answer<Response> = { readonly response: Response } | { readonly failed: string };
 
-/** Controllers of a fake quorum behind a network in memory, and brokers that are nothing but ports and calls. */
+/** Controllers on a fake quorum and an in-memory network, with stub brokers that have only a port and send requests. */
 export class TestCluster {
   readonly time = createVirtualTime();
   /** Clock and timers of all controllers; `jump` sets their wall clock. */
@@ -105,7 +105,7 @@ export class TestCluster {
     return known(this.controllers, nodeId);
   }
 
-  /** A metric of a controller that only grows. */
+  /** The current value of a counter of one controller. */
   total(nodeId: number, name: string): ReturnType<ReadMetric> | undefined {
     return this.#totals.get(`${nodeId} ${name}`)?.();
   }
@@ -136,7 +136,7 @@ export class TestCluster {
     return outcome.ok ? { response: outcome.value } : { failed: nameOf(outcome.error) };
   }
 
-  /** Sends a request and lets time pass until it is answered. */
+  /** Sends a request and advances the time until the response arrives. */
   async call<Request, Response>(nodeId: number, rpc: Rpc<Request, Response>, request: Request) {
     return this.time.resolve(this.send(nodeId, rpc, request), CALL_TIMEOUT_MS);
   }
@@ -195,7 +195,7 @@ export function topicRequest(name: string, replicationFactor = 1) {
   return { principal: 'User:alice', topics: [topic], validateOnly: false, timeoutMs: 1000 };
 }
 
-/** A registration of a broker whose only disk and first life are named after its id. */
+/** A broker registration whose log directory id and incarnation id are derived from the broker id. */
 export function registration(brokerId: number, overrides: Partial<RegisterBrokerRequest> = {}): RegisterBrokerRequest {
   return {
     principal: 'User:broker',

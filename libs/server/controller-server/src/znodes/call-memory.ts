@@ -7,12 +7,13 @@ const TYPES_OF_CLIENTS: ReadonlySet<string> = new Set<MetadataRecord['type']>([
   'EndZookeeperSessionRecord',
   'ZnodeTransactionRecord',
 ]);
-/** Bytes of a znode's data that count as one record more. */
+/** The number of znode data bytes that cost as much as one record in the cache of recent calls. */
 const BYTES_PER_RECORD = 512;
 
 /**
- * Changes by ZooKeeper clients, which come by the thousand, are remembered apart from those of brokers and operators, and by
- * the data they keep alive: a znode that is written again and again has one value in the tree and many here.
+ * Classifies and weighs a call for the cache of recent calls, which deduplicates retries. ZooKeeper writes are
+ * frequent, so they are cached separately from broker and admin operations. Their weight includes their data: a znode
+ * that is written repeatedly has one value in the tree, but many in the cache.
  */
 export function callMemory(records: readonly MetadataRecord[]): CallMemory {
   if (!records.some(({ type }) => TYPES_OF_CLIENTS.has(type))) return { kind: 'metadata', cost: records.length };

@@ -9,8 +9,8 @@ import {
   TestClient,
 } from '../testing/test-client';
 
-describe('znodes that end by themselves', () => {
-  it('are deleted once they are of no use: containers without children, and the containers they were in', async () => {
+describe('container and TTL znodes', () => {
+  it('are deleted when a container is empty, followed by parent containers that become empty', async () => {
     const cluster = await ledBy101();
     const client = await TestClient.of(cluster, 600_000);
     await client.write(
@@ -27,7 +27,7 @@ describe('znodes that end by themselves', () => {
     expect(clientPaths(cluster)).toEqual(['/new']);
   });
 
-  it('are deleted when their time to live is over, and not while they are written or have children', async () => {
+  it('are deleted when their TTL expires, but not while they are written or have children', async () => {
     const cluster = await ledBy101({ 'zookeeper.znode.container.check.interval.ms': '1000' });
     const client = await TestClient.of(cluster, 600_000);
     await client.write(101, createTtl('/idle', 5_000), createTtl('/busy', 5_000), createTtl('/full', 5_000));

@@ -4,10 +4,10 @@ import { decidePerished } from '@milena/zookeeper';
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 
-/** How much sooner the next look comes while looks find something: a container may have been the last child of another. */
+/** Divides the check interval after a check that deleted something: the parent container may now be empty too. */
 const HASTE = 10;
 
-/** Deletes containers that have become empty and znodes whose time to live is over, as ZooKeeper's class of this name does. */
+/** Deletes container znodes that have become empty and expired TTL znodes, like ZooKeeper's ContainerManager. */
 export class ContainerManager {
   #timer: Timer | undefined;
 

@@ -1,7 +1,7 @@
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 
-/** A warning whose reason may come a thousand times a second, and which is worth a line now and then. */
+/** A rate-limited warning, for conditions that can occur thousands of times per second. */
 export class RareWarning {
   #lastMs = -Infinity;
 

@@ -14,7 +14,7 @@ function writtenTypes({ quorum }: TestCluster, first: number): readonly (readonl
 }
 
 describe('a session of a ZooKeeper client', () => {
-  it('ends with its ephemeral znodes when the client is silent, in one record, and not before', async () => {
+  it('expires with its ephemeral znodes in one record after its timeout, and not before', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     expect(await client.write(101, create('/stays'), create('/gone', FLAGS.ephemeral))).toEqual([0, 0]);
@@ -30,7 +30,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(cluster.total(101, 'milena_zookeeper_sessions_expired_total')).toBe(1);
   });
 
-  it('goes on while it is renewed', async () => {
+  it('stays alive while it is renewed', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     for (let round = 0; round < 10; round++) {
@@ -39,7 +39,7 @@ describe('a session of a ZooKeeper client', () => {
     }
   });
 
-  it('is not said to go on by a controller that has lost the quorum and does not know it', async () => {
+  it('is not confirmed by a controller that has unknowingly lost its leadership', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     await cluster.time.advance(300);
@@ -59,7 +59,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(clientPaths(cluster)).toEqual([]);
   });
 
-  it('that another connection took up is not ended by the silence of the former one, which is told', async () => {
+  it('that moved to a new connection does not expire with the old one, which is notified', async () => {
     const cluster = await ledBy101();
     const former = await clientOf(cluster);
     await former.write(101, create('/mine', FLAGS.ephemeral));
@@ -74,7 +74,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(clientPaths(cluster)).toEqual(['/mine']);
   });
 
-  it('ends although its client was gone before it was told that it began', async () => {
+  it('expires even if its client disappeared before receiving the connect response', async () => {
     const cluster = await ledBy101();
     void cluster.send(101, attachZookeeperSessionRpc, { timeoutMs: TIMEOUT_MS });
     await cluster.time.advance(TIMEOUT_MS - 100);
@@ -83,7 +83,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(cluster.controller(102).committedImage().znodes.sessionCount).toBe(0);
   });
 
-  it('ends behind what its client had under way, and takes that along', async () => {
+  it('expires after the in-flight writes of its client, and removes their ephemeral znodes', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     await cluster.time.advance(TIMEOUT_MS - 100);
@@ -101,7 +101,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(clientPaths(cluster)).toEqual(['/stays']);
   });
 
-  it('is not ended by a controller that is no longer active', async () => {
+  it('is not expired by a controller that is no longer active', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     cluster.quorum.depose();
@@ -110,7 +110,7 @@ describe('a session of a ZooKeeper client', () => {
     expect(await client.renew(102)).toBe(true);
   });
 
-  it('outlives the death of everybody, with its ephemeral znodes, in a snapshot', async () => {
+  it('survives a restart of all controllers from a snapshot, with its ephemeral znodes', async () => {
     const cluster = await ledBy101();
     const client = await clientOf(cluster);
     await client.write(101, create('/mine', FLAGS.ephemeral));
@@ -129,7 +129,7 @@ describe('a session of a ZooKeeper client', () => {
   });
 });
 
-it('leaves room for a topic to be created while 10,000 sessions end', async () => {
+it('does not block topic creation while 10,000 sessions expire', async () => {
   const cluster = await ledBy101();
   await cluster.startBroker(101, 1);
   cluster.quorum.depose();

@@ -5,22 +5,24 @@ import { decideExpiry, SessionLeases, type AttachedSession, type RenewedSession 
 import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 
-/** Ends sessions of ZooKeeper clients that gave no sign of life, while its controller is the active one. */
+/** Expires the ZooKeeper sessions that were not renewed within their timeout. Runs on the active controller only. */
 export class SessionExpiry {
   readonly #leases = new SessionLeases();
   #timer: DeadlineTimer | undefined;
-  /** Whether ends wait for commitment: the next ones come after them, so that other changes find room in the log. */
+  /**
+   * Whether a batch of expirations is uncommitted. The next batch waits for it, so that other writes are not starved.
+   */
   #isEnding = false;
   #ended = 0;
 
   constructor(private readonly controller: ActingController) {}
 
-  /** Sessions that this node ended because their clients were silent. */
+  /** The number of sessions that this node has expired. */
   get ended(): number {
     return this.#ended;
   }
 
-  /** Everybody has a full timeout from here on. */
+  /** Starts expiring sessions, granting each a full timeout from now. */
   start(): void {
     this.stop();
     const { clock, timers } = this.controller.options.platform;
@@ -36,7 +38,7 @@ export class SessionExpiry {
     this.#isEnding = false;
   }
 
-  /** A connection carries the session from now on. */
+  /** Restarts the timeout of a session that was created or has reconnected. */
   attached(sessionId: number): void {
     const session = this.controller.latestImage.znodes.session(sessionId);
     if (session === undefined) return;
@@ -44,7 +46,7 @@ export class SessionExpiry {
     this.#timer?.schedule();
   }
 
-  /** Notes signs of life; gives those sessions that have ended or moved. */
+  /** Renews sessions. Returns those that have ended or moved to another connection. */
   renew(sessions: readonly RenewedSession[]): readonly AttachedSession[] {
     return this.#leases.renew(this.controller.latestImage.znodes, sessions, this.controller.nowMs());
   }
@@ -55,7 +57,7 @@ export class SessionExpiry {
     const { sessionsEndedAtOnceMax } = CONTROLLER_LIMITS;
     const silent = this.#leases.silent(controller.latestImage.znodes, controller.nowMs(), sessionsEndedAtOnceMax);
     if (silent.length === 0) return;
-    logger.info('ending sessions of ZooKeeper clients that are silent', { sessions: silent.length });
+    logger.info('expiring ZooKeeper sessions', { sessions: silent.length });
     const timer = this.#timer;
     this.#isEnding = true;
     controller
@@ -63,8 +65,8 @@ export class SessionExpiry {
       .then((outcome) => {
         if (outcome.ok) this.#ended += outcome.value;
         if (timer !== this.#timer) return;
-        // What was refused is found again.
-        if (!outcome.ok) logger.warn('sessions of ZooKeeper clients were not ended', { code: outcome.error.code });
+        // The next check retries the sessions that were not expired.
+        if (!outcome.ok) logger.warn('failed to expire ZooKeeper sessions', { code: outcome.error.code });
         this.#isEnding = false;
         timer?.schedule();
       })
@@ -72,7 +74,7 @@ export class SessionExpiry {
   }
 }
 
-/** Answers how many sessions end. */
+/** The decision that expires sessions. Its response is their number. */
 function endOf({ znodes }: MetadataImage, silent: readonly AttachedSession[]): Decision<number> {
   const records = decideExpiry(znodes, silent);
   return decide(records, records.length);

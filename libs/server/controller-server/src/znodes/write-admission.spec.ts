@@ -7,8 +7,8 @@ import { topicRequest } from '../testing/test-cluster';
 const QUOTA_EXCEEDED = -125;
 const created = { response: { topics: [{ result: { ok: true } }] } };
 
-describe('changes of znodes', () => {
-  it('wait for each other beyond a bound, while those of others find room; the log says so once', async () => {
+describe('znode changes', () => {
+  it('are throttled beyond a limit while other operations proceed, with one warning', async () => {
     const cluster = await ledBy101();
     await cluster.startBroker(101, 1);
     const client = await TestClient.of(cluster);
@@ -24,11 +24,11 @@ describe('changes of znodes', () => {
     expect(await cluster.time.resolve(first)).toMatchObject({ response: { clients: [{ sessionState: 'live' }] } });
     expect(await cluster.time.resolve(topic)).toMatchObject(created);
     expect(await client.write(101, create('/more'))).toEqual([0]);
-    expect(cluster.logger.lines.filter(({ message }) => message.startsWith('ZooKeeper clients wait'))).toHaveLength(1);
+    expect(cluster.logger.lines.filter(({ message }) => message.startsWith('throttling ZooKeeper'))).toHaveLength(1);
     expect(cluster.total(101, 'milena_zookeeper_calls_refused_total')).toBe(2);
   });
 
-  it('are refused beyond what all znodes may take, while topics are created and controllers elected', async () => {
+  it('are rejected beyond the tree size limit, while topic creation and controller elections still work', async () => {
     const cluster = await ledBy101({ 'zookeeper.tree.bytes.max': `${noZnodes.sizeInBytes + 1_000}` });
     await cluster.startBroker(101, 1);
     const client = await TestClient.of(cluster);
@@ -41,7 +41,7 @@ describe('changes of znodes', () => {
     expect(await client.write(102, create('/d'))).toEqual([QUOTA_EXCEEDED]);
     expect(await cluster.createTopic(102, 'payments')).toMatchObject(created);
     const warnings = cluster.logger.lines.filter(({ message }) => message.includes('zookeeper.tree.bytes.max'));
-    expect(warnings).toHaveLength(2); // one of each controller
+    expect(warnings).toHaveLength(2); // one per controller
   });
 });
 
@@ -55,12 +55,12 @@ it.each([
   expect(await client.write(101, ...setup, create('/app/a'))).toEqual([0, 0, 0, error]);
 });
 
-describe('a change that is asked for again because its answer was lost', () => {
+describe('a change that is retried because its response was lost', () => {
   const call = { callId: 'OzNYGJBrTPWiBNZpsvGO3w' };
-  /** Made twice, they would differ. */
+  /** Changes whose results would differ if they were applied twice. */
   const changes = [create('/once'), create('/number-', FLAGS.sequential), create('/once')];
 
-  it('is made once, and the next controller answers as the first would have', async () => {
+  it('is applied once, and the next controller returns the original response', async () => {
     const cluster = await ledBy101();
     const client = await TestClient.of(cluster);
     const first = await cluster.time.resolve(client.send(101, changes, call));
@@ -71,7 +71,7 @@ describe('a change that is asked for again because its answer was lost', () => {
     expect(clientPaths(cluster, 101)).toEqual(['/another', '/number-0000000001', '/once']);
   });
 
-  it('is a session that begins: there is one', async () => {
+  it('creates only one session', async () => {
     const cluster = await ledBy101();
     const client = new TestClient(cluster);
     const first = await client.attach(101, undefined, call);

@@ -3,15 +3,15 @@ import type { ActingController } from '../acting-controller';
 import { CONTROLLER_LIMITS } from '../controller-server-options';
 import { RareWarning } from './rare-warning';
 
-/** What a call puts on the log at most. */
+/** An upper bound of what one call appends to the metadata log. */
 export interface WriteSize {
   readonly changes: number;
   readonly bytes: number;
 }
 
 /**
- * Bounds what ZooKeeper clients have under way at a time, so that what brokers and operators change finds room in the log, and
- * the controllers' memory of recent calls reaches back to all that a failover leaves open.
+ * Limits the ZooKeeper writes in flight. This leaves capacity in the metadata log for broker and admin operations, and
+ * ensures that the cache of recent calls covers every call whose outcome a failover leaves unknown.
  */
 export class WriteAdmission {
   #changes = 0;
@@ -20,22 +20,22 @@ export class WriteAdmission {
   readonly #warning: RareWarning;
 
   constructor(controller: Pick<ActingController, 'options' | 'nowMs'>) {
-    this.#warning = new RareWarning(controller, 'ZooKeeper clients wait: they change more at a time than they may');
+    this.#warning = new RareWarning(controller, 'throttling ZooKeeper clients: too many znode changes in flight');
   }
 
-  /** Calls that were refused. */
+  /** The number of calls that were throttled. */
   get refused(): number {
     return this.#refused;
   }
 
-  /** Lets a call through, or refuses it with THROTTLING_QUOTA_EXCEEDED. One that is alone always fits. */
+  /** Runs a call, or rejects it with THROTTLING_QUOTA_EXCEEDED. A call is always admitted if no other is in flight. */
   async admit<T>({ changes, bytes }: WriteSize, submit: () => Promise<Result<T>>): Promise<Result<T>> {
     const { znodeChangesMax, znodeChangeBytesMax } = CONTROLLER_LIMITS;
     const isFull = this.#changes + changes > znodeChangesMax || this.#bytes + bytes > znodeChangeBytesMax;
     if (isFull && this.#changes > 0) {
       this.#refused += 1;
       this.#warning.give({ changes: this.#changes, bytes: this.#bytes });
-      return failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes of znodes wait to be committed');
+      return failure('THROTTLING_QUOTA_EXCEEDED', 'too many znode changes are waiting to be committed');
     }
     this.#changes += changes;
     this.#bytes += bytes;

@@ -2,7 +2,7 @@ import type { ServerConfig } from '@milena/config-schema';
 import { DEFAULT_CHANGE_BYTES_MAX } from '@milena/zookeeper';
 
 const MIB = 1024 * 1024;
-/** Readers of the metadata log take a batch of more than 64 MiB for corrupt. */
+/** Upper bound of `changeBytesMax`. Readers of the metadata log treat a batch above 64 MiB as corrupt. */
 const CHANGE_BYTES_CEILING = 56 * MIB;
 /** A multi of the shortest operations takes up to this many times its size in the metadata log. */
 const EXPANSION_MAX = 4;
@@ -11,7 +11,7 @@ const EXPANSION_MAX = 4;
 export interface ZnodeWriteLimits {
   /** Largest gRPC request. A shim sends up to 2 MiB of other packets with the largest one. */
   readonly requestBytesMax: number;
-  /** Most that one WriteZnodes request may append; an operation beyond it fails with QuotaExceeded. */
+  /** Maximum bytes that one WriteZnodes request may append. An operation beyond that fails with QuotaExceeded. */
   readonly changeBytesMax: number;
   /** Largest batch of the metadata log. */
   readonly batchBytesMax: number;

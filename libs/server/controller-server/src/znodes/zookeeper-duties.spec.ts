@@ -1,7 +1,7 @@
 import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { create, ledBy101, TestClient } from '../testing/test-client';
 
-it('takes nothing of ZooKeeper clients until the cluster has the feature, and says how it gets it', async () => {
+it('rejects ZooKeeper clients until the feature is enabled, and explains how to enable it', async () => {
   const cluster = await ledBy101();
   const level = (featureLevel: number): MetadataRecord => ({
     type: 'FeatureLevelRecord',
@@ -22,7 +22,7 @@ it('takes nothing of ZooKeeper clients until the cluster has the feature, and sa
   expect(await client.write(101, create('/a'))).toEqual([0]);
 });
 
-it('answers a refused write as of the newest change, which may be that somebody else leads', async () => {
+it('returns the last zxid for a rejected write, which may be that of a leader change', async () => {
   const cluster = await ledBy101();
   const client = await TestClient.of(cluster);
   await client.write(101, create('/a'));

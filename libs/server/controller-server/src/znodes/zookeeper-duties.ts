@@ -8,16 +8,19 @@ import { SessionExpiry } from './session-expiry';
 import { WriteAdmission } from './write-admission';
 import { znodeWriteLimits } from './write-limits';
 
-/** Share of the room for znodes beyond which an operator should know. */
+/** The fraction of `zookeeper.tree.bytes.max` above which a warning is logged. */
 const FULL_SHARE = 0.9;
 
-/** What the active controller does for ZooKeeper clients beside deciding what they ask for. */
+/**
+ * The active controller's state and background tasks for ZooKeeper clients: session expiry, write admission and
+ * container cleanup.
+ */
 export class ZookeeperDuties {
   readonly sessions: SessionExpiry;
   readonly admission: WriteAdmission;
   /** `zookeeper.tree.bytes.max` */
   readonly sizeInBytesMax: number;
-  /** Most bytes that one WriteZnodes request may append to the log. */
+  /** Maximum bytes that one WriteZnodes request may append to the log. */
   readonly changeBytesMax: number;
   /** `zookeeper.enforce.quota` */
   readonly enforcesQuota: boolean;
@@ -33,10 +36,13 @@ export class ZookeeperDuties {
     this.changeBytesMax = znodeWriteLimits(server).changeBytesMax;
     this.enforcesQuota = server.boolean('zookeeper.enforce.quota');
     this.#containers = new ContainerManager(controller, server.number('zookeeper.znode.container.check.interval.ms'));
-    this.#fullWarning = new RareWarning(controller, 'znodes take nearly all the room of zookeeper.tree.bytes.max');
+    this.#fullWarning = new RareWarning(
+      controller,
+      'the znode tree is close to its size limit zookeeper.tree.bytes.max',
+    );
   }
 
-  /** `epochStart` is the offset of the record by which this controller leads. */
+  /** Starts the background tasks. `epochStart` is the offset of this controller's leader change record. */
   start(epochStart: Offset): void {
     this.#epochStart = epochStart;
     this.sessions.start();
@@ -48,20 +54,22 @@ export class ZookeeperDuties {
     this.#containers.stop();
   }
 
-  /** The zxid of the newest change up to an image: that somebody else leads is one too, and in no image. */
+  /** The last zxid as of an image. The leader change record also has a zxid, although no image contains it. */
   lastZxid({ provenance }: MetadataImage): number {
     return Math.max(provenance.offset, this.#epochStart) + 1;
   }
 
-  /** Why nothing of ZooKeeper clients may be written; undefined when it may, and on who is not the active controller. */
+  /**
+   * The error if the cluster does not support znodes yet; undefined if it does, or if this controller is not active.
+   */
   refusal(): Failure | undefined {
     const { isActive, latestImage } = this.controller;
     if (!isActive || latestImage.featureLevel(ZNODES_FEATURE) > 0) return undefined;
     const remedy = `run \`milena features upgrade ${ZNODES_FEATURE}=1\` once every node runs this version`;
-    return failure('UNSUPPORTED_VERSION', `the cluster takes no znodes yet: ${remedy}`).error;
+    return failure('UNSUPPORTED_VERSION', `znodes are not enabled in this cluster: ${remedy}`).error;
   }
 
-  /** Znodes were written: tells the operator when there is hardly room for more. */
+  /** Called after a znode write. Warns if the tree is close to its size limit. */
   written(): void {
     const { sizeInBytes, znodeCount } = this.controller.latestImage.znodes;
     if (sizeInBytes > FULL_SHARE * this.sizeInBytesMax) this.#fullWarning.give({ sizeInBytes, znodes: znodeCount });
