@@ -67,7 +67,7 @@ describe('MetadataFollower', () => {
     for (const _step of listener.onSnapshot(loaded) ?? []) expect(published.at(-1)).not.toContain('new');
   }
 
-  it('publishes what a snapshot changes against the image before it, as one delta', () => {
+  it('publishes the differences between a snapshot and the previous image as one delta', () => {
     const deltas: (readonly string[])[] = [];
     const made = follower({
       publish: (delta, image, { lastOffset, timestamp }) => {
@@ -102,7 +102,7 @@ describe('MetadataFollower', () => {
     ]);
   });
 
-  it('writes a snapshot of the image after so many record bytes, and after so long, never inside a transaction', async () => {
+  it('writes a snapshot after the configured bytes or time, never inside a transaction', async () => {
     const written: { readonly end: number; readonly records: number }[] = [];
     const createSnapshot: MetadataLog['createSnapshot'] = (id, records) => {
       written.push({ end: id.offset, records: [...records].length });
@@ -131,7 +131,7 @@ describe('MetadataFollower', () => {
     expect(written).toHaveLength(3);
   });
 
-  it('publishes every batch whole, in order', () => {
+  it('publishes every batch atomically, in order', () => {
     const made = follower();
     listener.onCommitted(batch(0, [topic('orders'), topic('clicks')]));
     listener.onCommitted(batch(2, [topic('users')]));
@@ -142,7 +142,7 @@ describe('MetadataFollower', () => {
     expect(made.image.provenance.offset).toBe(2);
   });
 
-  it('holds history back until a record says that it is over, then publishes it as one', () => {
+  it('holds records back until publishFrom matches, then publishes them as one delta', () => {
     const made = follower({ publishFrom: (record) => record.type === 'TopicRecord' && record.name === 'now' });
     listener.onCommitted(batch(0, [topic('once')]));
     listener.onCommitted(batch(1, [topic('then')]));
@@ -156,7 +156,7 @@ describe('MetadataFollower', () => {
     ]);
   });
 
-  it('lets callers wait for what they wrote, for as long as they say', async () => {
+  it('lets callers wait for an offset until their timeout', async () => {
     const made = follower();
     const reached = made.waitFor(1, 1_000);
     const tooFar = made.waitFor(5, 1_000);
@@ -168,7 +168,7 @@ describe('MetadataFollower', () => {
     expect(await tooFar).toBe(false);
   });
 
-  it('tells a reader when it has everything up to an offset, control records and open transactions included', async () => {
+  it('notifies a reader when an end offset is reached, counting control records and open transactions', async () => {
     const made = follower();
     const reads = [1, 2, 4, 5].map((end) => made.waitForEnd(end, 1_000));
     listener.onCommittedLeaderChange?.({ leaderId: 1, epoch: 1, offset: offset(0), timestamp: timestampMs(0) });
@@ -184,7 +184,7 @@ describe('MetadataFollower', () => {
     expect(await made.waitForEnd(10, 0)).toBe(false);
   });
 
-  it('has nothing for a reader before it publishes at all', async () => {
+  it('does not release a reader before the first image is published', async () => {
     const made = follower({ publishFrom: (record) => record.type === 'TopicRecord' && record.name === 'now' });
     listener.onCommitted(batch(0, [topic('once')]));
     expect(await made.waitForEnd(1, 0)).toBe(false);
@@ -192,7 +192,7 @@ describe('MetadataFollower', () => {
     expect(await made.waitForEnd(2, 0)).toBe(true);
   });
 
-  it('ends every wait and says nothing more once it is closed', async () => {
+  it('ends every wait and calls no listener once it is closed', async () => {
     const made = follower({ onLeaderChange: () => published.push(['leader']) });
     const waiting = made.waitFor(1, 60_000);
     made.close();
@@ -203,7 +203,7 @@ describe('MetadataFollower', () => {
     expect(published).toEqual([]);
   });
 
-  it('applies a traced batch under a span of its trace, and history that is read again under none', () => {
+  it('creates a span for a traced batch, but not for history that is replayed', () => {
     follower();
     listener.onCommitted(batch(0, [topic('untraced')]));
     const old = timestampMs(Math.floor(time.clock.wallMs() - 120_000));

@@ -26,23 +26,23 @@ import {
   type SnapshotTriggers,
 } from '@milena/raft-driver';
 
-/** Callers that may wait for metadata at one time. */
+/** Maximum number of callers that may wait for metadata at the same time. */
 const WAITERS_MAX = 10_000;
 
-/** Where in the log an image stands: the last record it contains, or that of the snapshot it was loaded from. */
+/** The log position of a published image: its last record, or the last record of the snapshot it was loaded from. */
 export type PublishedAt = Pick<CommittedBatch, 'lastOffset' | 'epoch' | 'timestamp'>;
 
-/** What changed: the delta, the image that came of it, and the batch or snapshot that brought it (the last of several). */
+/** Receives each metadata update: the delta, the new image, and the position of the last batch or snapshot in it. */
 export type MetadataPublisher = (delta: MetadataDelta, image: MetadataImage, at: PublishedAt) => void;
 
-/** What a follower writes snapshots with. */
+/** The settings with which a metadata follower writes snapshots. */
 export interface SnapshotSettings {
   readonly metadataLog: Pick<MetadataLog, 'createSnapshot'>;
   readonly triggers: SnapshotTriggers;
   readonly logger: Logger;
 }
 
-/** What a metadata follower is made from. */
+/** The dependencies and settings of a MetadataFollower. */
 export interface MetadataFollowerOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'tracer'>;
   readonly metadataLog: Pick<MetadataLog, 'subscribe'>;
@@ -52,11 +52,13 @@ export interface MetadataFollowerOptions {
    */
   readonly publishFrom?: (record: MetadataRecord) => boolean;
   readonly publish: MetadataPublisher;
-  /** When this node writes snapshots of what it published; without it, it never does. */
+  /** Enables writing snapshots of the published image. */
   readonly snapshots?: SnapshotSettings;
-  /** Told of every change of leader; calls to the active controller need not listen, they ask the log themselves. */
+  /**
+   * Called on every leader change. Not needed for calls to the active controller, which look up the leader themselves.
+   */
   readonly onLeaderChange?: (leader: LeaderInfo) => void;
-  /** Told of every change of leader that is in the log, in its place among what is published. */
+  /** Called for every committed leader change record, in log order with the published images. */
   readonly onCommittedLeaderChange?: (change: CommittedLeaderChange) => void;
   /** See MetadataLogListener.onLocalReplayDone. */
   readonly onLocalReplayDone?: () => void;
@@ -74,9 +76,9 @@ interface Waiter {
 }
 
 /**
- * Follows the metadata log without ever leading it: batches become deltas, deltas images, and every image is published. What
- * a metadata transaction wrote is published when it ends, as one delta, and not at all when it is aborted (KIP-868).
- * Taking in a batch that was traced makes the span `metadata apply` in the trace of the request that caused it.
+ * Follows the metadata log as an observer, like Kafka's MetadataLoader: it turns batches into deltas and images, and
+ * publishes every image. A metadata transaction is published as one delta when it ends, and not at all if it is aborted
+ * (KIP-868). Applying a traced batch creates the span `metadata apply` in the trace of the request that caused it.
  */
 export class MetadataFollower implements MetadataLogListener {
   readonly onLocalReplayDone?: () => void;
@@ -85,7 +87,7 @@ export class MetadataFollower implements MetadataLogListener {
   #backlog: MetadataDelta | undefined;
   #isCurrent: boolean;
   #isClosed = false;
-  /** Everything before it was delivered, control records and what is in an open transaction included. */
+  /** End offset (exclusive) of what the log has delivered, including control records and an open transaction. */
   #deliveredEnd = 0;
   readonly #transactions = new TransactionBuffer<DecodedBatch>();
   readonly #waiters = new Set<Waiter>();
@@ -103,7 +105,7 @@ export class MetadataFollower implements MetadataLogListener {
     });
   }
 
-  /** Starts to follow; call once. */
+  /** Subscribes to the metadata log. Call once. */
   start(): void {
     this.options.metadataLog.subscribe(this);
   }
@@ -114,8 +116,8 @@ export class MetadataFollower implements MetadataLogListener {
   }
 
   /**
-   * Offset of the log up to which the newest image tells everything: what it does not hold of that are control records, and the
-   * records of a metadata transaction that has not ended, which are of no effect yet. 0 before the first image.
+   * The end offset up to which the newest image is current. It can be beyond the image's offset, because control
+   * records and an open metadata transaction have no effect on the image. 0 before the first image is published.
    */
   get appliedEnd(): number {
     return this.#isCurrent ? this.#deliveredEnd : 0;
@@ -126,7 +128,7 @@ export class MetadataFollower implements MetadataLogListener {
     return this.#waitUntil(() => this.#image.provenance.offset >= offset, timeoutMs);
   }
 
-  /** Resolves to whether `appliedEnd` has reached `end` within `timeoutMs`: for a read behind a read index. */
+  /** Resolves to whether `appliedEnd` reached `end` within `timeoutMs`. Used to wait for a read index. */
   waitForEnd(end: number, timeoutMs: number): Promise<boolean> {
     return this.#waitUntil(() => this.appliedEnd >= end, timeoutMs);
   }
@@ -146,7 +148,9 @@ export class MetadataFollower implements MetadataLogListener {
     });
   }
 
-  /** Publishes as one delta what the snapshot changes against the image before it, having read a batch at each step. */
+  /**
+   * Loads a snapshot, yielding after each batch, and publishes its differences from the previous image as one delta.
+   */
   *onSnapshot(snapshot: MetadataSnapshot): Iterable<void> {
     if (this.#isClosed) return;
     const { clock } = this.options.platform;
@@ -164,7 +168,7 @@ export class MetadataFollower implements MetadataLogListener {
     this.onDelivered(end);
     this.#generator?.onSnapshot();
     const tookMs = Math.round(clock.monotonicMs() - beganMs);
-    this.options.snapshots?.logger.info('read a snapshot of the metadata', { offset: end, epoch, tookMs });
+    this.options.snapshots?.logger.info('loaded a metadata snapshot', { offset: end, epoch, tookMs });
   }
 
   onCommitted(batch: CommittedBatch): void {
@@ -208,7 +212,7 @@ export class MetadataFollower implements MetadataLogListener {
     if (!this.#isClosed) this.options.onLeaderChange?.(leader);
   }
 
-  /** Ends all waits; nothing is published any more. */
+  /** Stops publishing and resolves all pending waits with false. */
   close(): void {
     this.#isClosed = true;
     this.#generator?.close();
@@ -227,7 +231,7 @@ export class MetadataFollower implements MetadataLogListener {
     this.options.publish(delta, this.#image, at);
   }
 
-  /** Undefined while the published image is not all that was committed. */
+  /** A snapshot of the published image; undefined while committed records are still unpublished. */
   #newSnapshot(): NewSnapshot | undefined {
     if (this.#backlog !== undefined || this.#transactions.isOpen) return undefined;
     const { offset, epoch } = this.#image.provenance;

@@ -12,7 +12,7 @@ import { addOffset, type TimestampMs } from '@milena/model';
 import type { Disk } from '@milena/platform';
 import { storedRecords, type StoredRecord } from '@milena/raft-driver';
 
-/** One record of a metadata log as people read it. */
+/** One decoded record of a metadata log, for display by tools. */
 export interface HistoryRecord {
   readonly offset: number;
   /** First offset of its batch: the records of one batch were written together. */
@@ -20,22 +20,22 @@ export interface HistoryRecord {
   readonly epoch: number;
   readonly timestamp: number;
   readonly type: string;
-  /** What the record says, by its own fields' names. */
+  /** The fields of the record, by name. */
   readonly fields: Readonly<Record<string, unknown>>;
-  /** The metadata record itself; absent for a record of the quorum or of a type this program does not know. */
+  /** The metadata record itself; absent for a Raft control record or an unsupported record type. */
   readonly record?: MetadataRecord;
-  /** The trace that caused it. */
+  /** The W3C traceparent of the request that caused the record. */
   readonly traceparent?: string;
-  /** The snapshot that holds it, `end offset-epoch`; its offset then counts inside the file. */
+  /** The snapshot that contains the record, as `end offset-epoch`. `offset` is then relative to the snapshot file. */
   readonly snapshot?: string;
 }
 
-/** The records of a metadata log on disk from offset `from` on; see storedRecords for where and which. */
+/** The decoded records of a metadata log on disk, from offset `from`. See `storedRecords` for the valid paths. */
 export function* metadataHistory(disk: Disk, path: string, from = 0): Generator<HistoryRecord> {
   for (const stored of storedRecords(disk, path, from)) yield historyRecord(stored);
 }
 
-/** A record with its content decoded. */
+/** Decodes a stored record for display. */
 export function historyRecord(stored: StoredRecord): HistoryRecord {
   const { offset: at, batchOffset, epoch, timestamp, traceparent, snapshot } = stored;
   const { record, said } = content(stored);
@@ -65,19 +65,19 @@ function content({ content: stored }: StoredRecord): { record?: MetadataRecord; 
   }
 }
 
-/** The metadata at one moment of its history. */
+/** The cluster metadata at one point in its history. */
 export interface MetadataMoment {
   readonly image: MetadataImage;
-  /** When the last batch it holds was written; undefined when it holds none. */
+  /** Timestamp of the last batch in the image; undefined if it contains none. */
   readonly timestamp: TimestampMs | undefined;
 }
 
-/** Up to where a history is replayed: an offset, itself included, or a point in time, milliseconds since 1970 UTC. */
+/** The point up to which the metadata log is replayed: an offset (inclusive), or a time in ms since the Unix epoch. */
 export type HistoryPoint = { readonly offset: number } | { readonly timestamp: number };
 
 /**
- * The metadata as it was at a point, by replaying the log; whole batches only, so that what was written together is there
- * together. Throws UnreadableMetadataLog and UnsupportedMetadataRecord; RangeError when the log was cleaned beyond the point.
+ * Replays a metadata log on disk up to a point and returns the image. Only complete batches are replayed. Throws
+ * UnreadableMetadataLog, UnsupportedMetadataRecord, or RangeError if the log no longer reaches back to that point.
  */
 export function metadataAt(disk: Disk, path: string, point: HistoryPoint): MetadataMoment {
   let delta: MetadataDelta | undefined;
@@ -86,7 +86,7 @@ export function metadataAt(disk: Disk, path: string, point: HistoryPoint): Metad
     if (stored.snapshot === undefined ? isBeyond(stored, point) : isCleaned(stored, point)) {
       if (stored.snapshot === undefined) break;
       throw new RangeError(
-        `the log was cleaned: it begins with a snapshot of what was before offset ${stored.snapshot.offset}`,
+        `the metadata log no longer reaches back to that point: it starts with a snapshot at offset ${stored.snapshot.offset}`,
       );
     }
     delta ??= deltaFrom(stored);
@@ -100,7 +100,7 @@ export function metadataAt(disk: Disk, path: string, point: HistoryPoint): Metad
   return { image: (delta ?? createDelta(emptyImage)).apply().settled, timestamp };
 }
 
-/** What a history that begins with this record is replayed into: a cleaned log begins with a whole snapshot. */
+/** The delta to replay into, given the first record: a snapshot delta if the log starts with a snapshot. */
 function deltaFrom({ snapshot }: StoredRecord): MetadataDelta {
   if (snapshot === undefined) return createDelta(emptyImage);
   return createSnapshotDelta(emptyImage, { offset: addOffset(snapshot.offset, -1), epoch: snapshot.epoch });
@@ -110,7 +110,7 @@ function isBeyond({ batchOffset, timestamp }: StoredRecord, point: HistoryPoint)
   return 'offset' in point ? batchOffset > point.offset : timestamp > point.timestamp;
 }
 
-/** Whether a snapshot holds more than was there at the point. */
+/** Whether the snapshot contains records from after the point. */
 function isCleaned({ snapshot, content: stored }: StoredRecord, point: HistoryPoint): boolean {
   if ('offset' in point) return snapshot !== undefined && snapshot.offset - 1 > point.offset;
   const isHeader = !Buffer.isBuffer(stored) && stored.type === 'snapshot-header';

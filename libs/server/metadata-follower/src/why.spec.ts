@@ -6,7 +6,7 @@ import { why, type WhySubject } from './why';
 const OLD = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const NEW = 'AAAAAAAAAAAAAAAAAAAAAg';
 
-/** A history out of batches: each a list of records, with the trace that caused them. */
+/** Builds a history from batches, each a list of records with the trace that caused them. */
 function history(...batches: readonly { readonly records: readonly MetadataRecord[]; readonly trace?: string }[]) {
   let next = 0;
   return batches.flatMap(({ records, trace }) => {
@@ -65,7 +65,7 @@ const HISTORY = history(
 
 const chain = (subject: WhySubject) => why(subject, () => HISTORY).map(({ offset: at, role }) => `${at} ${role}`);
 
-it('tells of a partition since its topic was last created, with the brokers that made it change', () => {
+it('explains a partition since its topic was last created, with the broker changes that caused its changes', () => {
   expect(chain({ kind: 'partition', topic: 'orders', partition: 0 })).toEqual([
     '3 change',
     '4 change',
@@ -77,18 +77,18 @@ it('tells of a partition since its topic was last created, with the brokers that
   ]);
 });
 
-it('tells of a broker, and of configuration as a whole or by key', () => {
+it('explains a broker, and a configuration entirely or by key', () => {
   expect(chain({ kind: 'broker', id: 1 })).toEqual(['6 change']);
   expect(chain({ kind: 'config', resource: 'TOPIC', name: 'orders' })).toEqual(['12 change']);
   expect(chain({ kind: 'config', resource: 'TOPIC', name: 'orders', key: 'cleanup.policy' })).toEqual([]);
 });
 
-it('knows nothing of what never was', () => {
+it('returns nothing for a subject that never existed', () => {
   expect(chain({ kind: 'partition', topic: 'nothing', partition: 0 })).toEqual([]);
   expect(chain({ kind: 'partition', topic: 'orders', partition: 7 })).toEqual([]);
 });
 
-describe('why a znode is as it is', () => {
+describe('explaining a znode', () => {
   const lock = '/locks/one';
   const made = (path: string, sessionId: number): MetadataRecord => ({
     type: 'ZnodeTransactionRecord',
@@ -102,7 +102,7 @@ describe('why a znode is as it is', () => {
   };
   const end = (sessionId: number): MetadataRecord => ({ type: 'EndZookeeperSessionRecord', sessionId });
 
-  it('names the end of the session it lived with, and of no other', () => {
+  it('includes the end of the session that owned it, and of no other session', () => {
     const records = [made(lock, 7), deleted, end(7), made(lock, 8), made('/locks/two', 9), end(9), end(8)];
     const log = history(...records.map((record) => ({ records: [record] })));
     const chain = why({ kind: 'znode', path: lock }, () => log);

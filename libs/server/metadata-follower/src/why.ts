@@ -3,22 +3,22 @@ import type { Uuid } from '@milena/model';
 import type { HistoryRecord } from './metadata-history';
 import { znodeChanges } from './znode-changes';
 
-/** What somebody asks about: a partition, a broker, a znode, a resource's configuration or one key of it. */
+/** The subject to explain: a partition, a broker, a znode, or a resource's configuration or one of its keys. */
 export type WhySubject =
   | { readonly kind: 'partition'; readonly topic: string; readonly partition: number }
   | { readonly kind: 'broker'; readonly id: number }
   | { readonly kind: 'znode'; readonly path: string }
   | { readonly kind: 'config'; readonly resource: 'TOPIC' | 'BROKER'; readonly name: string; readonly key?: string };
 
-/** A link of the chain: a record that changed the subject, or one that was written together with it and explains it. */
+/** One record of an explanation: a change of the subject, or a cause that was written together with a change. */
 export interface WhyLink extends HistoryRecord {
   readonly role: 'change' | 'cause';
 }
 
 /**
- * The records that led to the present state of something, in log order. A partition's chain begins with the topic's newest
- * creation. Causes are records of the same batch, or of the same trace directly before it, that tell of the partition's
- * brokers or of configuration its elections depend on. `history` is read twice.
+ * The records that led to the current state of a subject, in log order. For a partition, they start at the latest
+ * creation of its topic. Causes are records in the same batch, or in adjacent batches of the same trace, about the
+ * partition's brokers or about configuration that its elections depend on. `history` is read twice.
  */
 export function why(subject: WhySubject, history: () => Iterable<HistoryRecord>): readonly WhyLink[] {
   const topicId = subject.kind === 'partition' ? newestTopicId(subject.topic, history()) : undefined;
@@ -40,7 +40,7 @@ export function why(subject: WhySubject, history: () => Iterable<HistoryRecord>)
   return subject.kind === 'partition' && !chain.some(namesPartition) ? [] : chain;
 }
 
-/** A topic's own records say nothing of a partition it does not have. */
+/** Whether a link changes the partition itself. Topic records alone do not show that the partition exists. */
 function namesPartition({ record, role }: WhyLink): boolean {
   return role === 'change' && record !== undefined && 'partitionId' in record;
 }
@@ -52,7 +52,7 @@ function newestTopicId(topic: string, history: Iterable<HistoryRecord>): Uuid | 
   return topicId;
 }
 
-/** Records written together: of one batch, and of the batches right behind it that the same trace caused. */
+/** Groups the records that were written together: one batch, plus directly following batches of the same trace. */
 function* groups(history: Iterable<HistoryRecord>): Generator<readonly HistoryRecord[]> {
   let group: HistoryRecord[] = [];
   let trace: string | undefined;
@@ -65,7 +65,7 @@ function* groups(history: Iterable<HistoryRecord>): Generator<readonly HistoryRe
       group = [];
     }
     if (!isSameBatch) trace = each.traceparent;
-    // In a snapshot nothing is told together: each of its records stands for itself.
+    // The records of a snapshot are unrelated to each other, so each forms its own group.
     if (each.snapshot === undefined) group.push(each);
     else yield [each];
   }

@@ -1,8 +1,8 @@
 import type { MetadataRecord } from '@milena/metadata';
 
 /**
- * Tells for each record of a history, asked in order, whether it changed a znode: made, wrote or deleted it, or ended
- * the session it lived with.
+ * Returns a stateful predicate, to be called for each record in log order: whether the record created, modified or
+ * deleted the znode, or ended the session that owned it.
  */
 export function znodeChanges(path: string): (record: MetadataRecord | undefined) => boolean {
   let ownerId: number | undefined;

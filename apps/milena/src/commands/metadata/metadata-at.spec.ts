@@ -54,7 +54,7 @@ describe('metadata at, of a log that was cleaned behind a snapshot', () => {
   });
 
   it('refuses a point before the snapshot', () => {
-    expect(() => names(50)).toThrow('the log was cleaned');
+    expect(() => names(50)).toThrow('no longer reaches back');
   });
 });
 
@@ -132,7 +132,7 @@ describe('metadata at, as a command', () => {
     expect(await at(`${FIRST - 1}`)).toEqual({
       code: 3,
       stdout: '',
-      message: 'the log was cleaned: it begins with a snapshot of what was before offset 100',
+      message: 'the metadata log no longer reaches back to that point: it starts with a snapshot at offset 100',
     });
     expect(await at(`${FIRST}`)).toEqual(told('offset 99, epoch 2, 2026-11-22T07:00:00.000Z', 'old'));
     expect(await at(`${SECOND}`)).toEqual(told('offset 100, epoch 2, 2026-11-22T07:00:10.000Z', 'new', 'old'));
