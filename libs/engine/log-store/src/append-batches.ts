@@ -7,7 +7,10 @@ import { placeFollowerBatches, placeLeaderBatches, type PlacedBatches } from './
 import { addSegment, makeFolder, rollLog } from './roll-log';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
-/** PartitionLog.appendAsLeader. */
+/**
+ * Implements `PartitionLog.appendAsLeader`: assigns offsets to the batches and appends them, unless they are
+ * duplicates.
+ */
 export function appendAsLeader(log: LogState, batches: Buffer, leaderEpoch: number): Result<LogAppend> {
   const { logEndOffset, config, producers, options } = log;
   const now = options.clock.wallMs();
@@ -18,7 +21,7 @@ export function appendAsLeader(log: LogState, batches: Buffer, leaderEpoch: numb
   return success(appended(log, { firstOffset, lastOffset, appendTimestamp: timestamp, isDuplicate: true }));
 }
 
-/** PartitionLog.appendAsFollower. */
+/** Implements `PartitionLog.appendAsFollower`: appends batches with the offsets that the leader assigned. */
 export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppend> {
   const placed = placeFollowerBatches(batches);
   if (!placed.ok) return placed;
@@ -26,15 +29,18 @@ export function appendAsFollower(log: LogState, batches: Buffer): Result<LogAppe
   if (first !== undefined && first.baseOffset < log.logEndOffset) {
     const startsInside = log.logStartOffset === log.logEndOffset && first.lastOffset >= log.logEndOffset;
     if (!startsInside) {
-      return failure('OFFSET_OUT_OF_RANGE', `batch at ${first.baseOffset} is below log end ${log.logEndOffset}`);
+      return failure(
+        'OFFSET_OUT_OF_RANGE',
+        `batch at offset ${first.baseOffset} is below the log end offset ${log.logEndOffset}`,
+      );
     }
-    // The leader's log starts inside this batch, so a new replica must begin below that start (KAFKA-6361).
+    // The leader's log start offset is inside this batch, so a new replica must start below it (KAFKA-6361).
     truncateFullyAndStartAt(log, first.baseOffset, log.logStartOffset);
   }
   return append(log, placed.value);
 }
 
-/** Writes runs of batches, each into one segment; when a run fails the ones before it are taken back. */
+/** Writes the batches in runs that each fit into one segment. If a write fails, the earlier runs are rolled back. */
 function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatches): Result<LogAppend> {
   const before = log.logEndOffset;
   try {
@@ -51,13 +57,13 @@ function append(log: LogState, { bytes, headers, appendTimestamp }: PlacedBatche
   }
   const first = headers[0];
   const last = headers.at(-1);
-  invariant(first !== undefined && last !== undefined, 'an append holds a batch');
+  invariant(first !== undefined && last !== undefined, 'an append must contain at least one batch');
   const { baseOffset: firstOffset } = first;
   const { lastOffset } = last;
   return success(appended(log, { firstOffset, lastOffset, appendTimestamp, isDuplicate: false }));
 }
 
-/** How many batches from `index` on go into one segment together; at least one. */
+/** Counts the batches from `index` on that fit into `bytesMax` together. The count is at least 1. */
 function nextRun(headers: readonly LoggedBatch[], index: number, bytesMax: number): { count: number; bytes: number } {
   const run = { count: 0, bytes: 0 };
   for (const { sizeInBytes } of headers.slice(index)) {
@@ -70,7 +76,7 @@ function nextRun(headers: readonly LoggedBatch[], index: number, bytesMax: numbe
 
 function writeRun(log: LogState, bytes: Buffer, headers: readonly LoggedBatch[]): void {
   const last = headers.at(-1);
-  invariant(last !== undefined, 'a run holds a batch');
+  invariant(last !== undefined, 'a segment write must contain at least one batch');
   let maxTimestamp: TimestampMs = NO_TIMESTAMP;
   for (const header of headers) if (header.maxTimestamp > maxTimestamp) maxTimestamp = header.maxTimestamp;
   const incoming = { bytes: bytes.length, lastOffset: last.lastOffset, maxTimestamp };
@@ -92,7 +98,9 @@ function begin(log: LogState): void {
   addSegment(log, log.logEndOffset);
 }
 
-/** Brings files and state back to the log end before a failed append; a log that cannot be brought back has failed. */
+/**
+ * Rolls the log back to its end offset before a failed append. If the rollback fails too, the log is marked as failed.
+ */
 function undo(log: LogState, to: Offset, cause: DiskError): void {
   if (log.segments.isEmpty) return;
   try {

@@ -4,7 +4,7 @@ import { readBatchHeader, verifyCrc } from '@milena/record-batch';
 import { at, batch, contents, fileBytes, fill, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
 
 describe('appending', () => {
-  it('gives a leader batch its offset and epoch in place and answers with its offsets', () => {
+  it('assigns offset and leader epoch to a batch in place and returns its offsets', () => {
     const log = open();
     fill(log, 1, { records: 3 });
     const bytes = batch(2);
@@ -24,7 +24,7 @@ describe('appending', () => {
     expect(contents(log)).toEqual(['0..1@0', '2..2@0']);
   });
 
-  it('stamps its own time on a topic with LogAppendTime', () => {
+  it("sets the broker's time on a topic with LogAppendTime", () => {
     const log = open(createMemoryDisk(), { config: { ...SMALL, timestampType: 'LogAppendTime' } });
     const bytes = batch(2, { timestamp: timestampMs(5) });
     expect(valueOf(log.appendAsLeader(bytes, 0)).appendTimestamp).toBe(NOW);
@@ -32,7 +32,7 @@ describe('appending', () => {
     expect(readBatchHeader(bytes).maxTimestamp).toBe(NOW);
   });
 
-  it('keeps the bytes of another replica as they are, gaps of compaction included', () => {
+  it('stores replicated batches unchanged, including offset gaps from compaction', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     const first = batch(2, { baseOffset: at(0), partitionLeaderEpoch: 3 });
@@ -43,7 +43,7 @@ describe('appending', () => {
     expect(log.endOffsetForEpoch(3)).toEqual({ epoch: 3, endOffset: 7 });
   });
 
-  it('refuses a follower batch that is damaged or lies below the log end, and writes nothing', () => {
+  it('rejects a follower batch that is corrupt or below the log end offset, and writes nothing', () => {
     const log = open();
     fill(log, 2);
     const damaged = batch(1, { baseOffset: at(4) });
@@ -55,7 +55,7 @@ describe('appending', () => {
     expect(log.logEndOffset).toBe(4);
   });
 
-  it('lets an empty replica begin below its log start when the first batch holds it', () => {
+  it('lets an empty replica accept a first batch that starts below its log start offset', () => {
     const log = open();
     log.truncateFullyAndStartAt(at(105));
     valueOf(log.appendAsFollower(batch(10, { baseOffset: at(100) })));
@@ -63,13 +63,13 @@ describe('appending', () => {
     expect(contents(log)).toEqual(['100..109@0']);
   });
 
-  it('refuses a batch larger than a segment', () => {
+  it('rejects a batch larger than a segment', () => {
     const log = open();
     const large = batch(1, { records: [{ value: Buffer.alloc(1000) }] });
     expect(log.appendAsLeader(large, 0)).toMatchObject({ error: { code: 'RECORD_LIST_TOO_LARGE' } });
   });
 
-  it('answers a retried batch with the offsets of its first copy, across segments', () => {
+  it('returns the original offsets for a retried batch, across segments', () => {
     const log = open();
     for (let index = 0; index < 5; index += 1) valueOf(log.appendAsLeader(idempotent(3, index * 3), 0));
     fill(log, 20);
@@ -84,7 +84,7 @@ describe('appending', () => {
 });
 
 describe('rolling', () => {
-  it('begins a new segment before one grows too large, trims the indexes and snapshots the producers', async () => {
+  it('rolls before a segment exceeds its size, trims the indexes and writes a producer snapshot', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 14, { records: 2 });
@@ -108,7 +108,7 @@ describe('rolling', () => {
     expect(log.segmentCount).toBe(2);
   });
 
-  it('rolls earlier by a share of the jitter that differs from segment to segment', () => {
+  it('rolls earlier by a jitter that differs per segment', () => {
     const config = {
       ...SMALL,
       segmentBytes: 1 << 20,
@@ -136,7 +136,7 @@ describe('rolling', () => {
     expect(log.segmentCount).toBeGreaterThan(2);
   });
 
-  it('rolls when an offset is too far from the base for an int32', () => {
+  it('rolls when a relative offset would overflow int32', () => {
     const log = open();
     fill(log, 1);
     valueOf(log.appendAsFollower(batch(1, { baseOffset: at(2 ** 31 + 10) })));
@@ -149,7 +149,7 @@ describe('reading', () => {
   const read = (log: ReturnType<typeof open>, from: number, upTo: number, maxBytes = 1 << 20, minOneBatch = true) =>
     log.read({ from: at(from), upTo: at(upTo), maxBytes, minOneBatch });
 
-  it('begins with the batch that holds the offset and never passes the upper bound', () => {
+  it('starts at the batch that contains the offset and never passes the upper bound', () => {
     const log = open();
     fill(log, 5, { records: 2 });
     const inner = valueOf(read(log, 3, 8));
@@ -160,7 +160,7 @@ describe('reading', () => {
     expect(valueOf(read(log, 10, 10)).records.length).toBe(0);
   });
 
-  it('returns whole batches within the limit, and one over it only when asked to', () => {
+  it('returns complete batches within the size limit, and an oversized one only with minOneBatch', () => {
     const log = open();
     fill(log, 5);
     const size = batch(2).length;
@@ -179,7 +179,7 @@ describe('reading', () => {
     expect(contents(log).length).toBe(60);
   });
 
-  it('refuses offsets outside the log', () => {
+  it('rejects offsets outside the log', () => {
     const log = open();
     fill(log, 2);
     valueOf(log.deleteRecordsBefore(at(2)));
@@ -187,7 +187,7 @@ describe('reading', () => {
     expect(read(log, 5, 5)).toMatchObject({ error: { code: 'OFFSET_OUT_OF_RANGE' } });
   });
 
-  it('reads into the buffer it is handed', () => {
+  it('reads into the buffer that the caller provides', () => {
     const log = open();
     fill(log, 2);
     const pooled = Buffer.alloc(4096);
@@ -198,18 +198,18 @@ describe('reading', () => {
     expect(records.length).toBe(2 * batch(2).length);
   });
 
-  it('answers a flipped bit in a cold header with an error instead of wrong bytes', () => {
+  it('returns an error instead of wrong bytes when a header in an old segment has a flipped bit', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 30);
     disk.flipBits('/data/orders-0/00000000000000000000.log', 16, 0x40);
-    const message = expect.stringMatching(/^\/data\/orders-0\/0{20}\.log is damaged: /);
+    const message = expect.stringMatching(/^\/data\/orders-0\/0{20}\.log is corrupt: /);
     expect(read(log, 0, 60)).toMatchObject({ error: { code: 'CORRUPT_MESSAGE', message } });
   });
 });
 
-describe('finding by time', () => {
-  it('finds the first record that is not older, in any segment', () => {
+describe('lookup by timestamp', () => {
+  it('finds the first record at or after the timestamp, in any segment', () => {
     const log = open();
     for (let index = 0; index < 40; index += 1) {
       valueOf(log.appendAsLeader(batch(1, { timestamp: timestampMs(NOW + index * 10) }), index < 20 ? 1 : 2));
@@ -226,7 +226,7 @@ describe('finding by time', () => {
     expect(valueOf(log.offsetOfMaxTimestamp())).toEqual({ offset: 39, timestamp: NOW + 390, leaderEpoch: 2 });
   });
 
-  it('looks inside a batch, and at no record below the log start', () => {
+  it('searches inside a batch and ignores records below the log start offset', () => {
     const log = open();
     const records = [0, 30, 20, 30].map((ms) => ({ value: null, timestamp: timestampMs(NOW + ms) }));
     valueOf(log.appendAsLeader(batch(4, { records }), 0));

@@ -5,7 +5,7 @@ import { batchesOf } from '@milena/record-batch';
 import type { PartitionLog } from './partition-log';
 import { at, batch, contents, fill, FOLDER, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 
-/** Offset behind the last batch that a power cut would leave. */
+/** Returns the log end offset that would survive a power failure. */
 function durableEnd(disk: MemoryDisk): number {
   const logs = disk.listDurable(FOLDER).filter((name) => name.endsWith('.log'));
   const ends = logs.flatMap((name) =>
@@ -15,7 +15,7 @@ function durableEnd(disk: MemoryDisk): number {
 }
 
 describe('a failing disk', () => {
-  it('leaves the log as it was when an append does not fit, and goes on when there is room again', () => {
+  it('leaves the log unchanged when an append hits a full disk, and continues once there is free space', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -28,7 +28,7 @@ describe('a failing disk', () => {
     expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0', '4..5@0', '6..7@0']);
   });
 
-  it('takes back the first part of an append whose second part failed', () => {
+  it('rolls back the first part of an append whose second part failed', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 1);
@@ -41,7 +41,7 @@ describe('a failing disk', () => {
     expect(contents(log).length).toBe(31);
   });
 
-  it.each(['.index', '.timeindex'])('takes back a batch whose entry did not fit into the %s', (index) => {
+  it.each(['.index', '.timeindex'])('rolls back a batch whose entry could not be written to the %s', (index) => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -59,7 +59,7 @@ describe('a failing disk', () => {
     expect(contents(open(disk))).toEqual(after);
   });
 
-  it('loses nothing when a roll failed half way and smaller batches still went into the old segment', () => {
+  it('loses nothing when a roll fails halfway and smaller batches still go into the old segment', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 8);
@@ -74,11 +74,11 @@ describe('a failing disk', () => {
   });
 
   it.each([
-    ['cut', 'truncate', (log: PartitionLog): void => void log.truncateTo(at(2))],
-    ['removal of what follows a cut', 'rename', (log: PartitionLog): void => void log.truncateTo(at(2))],
+    ['truncation', 'truncate', (log: PartitionLog): void => void log.truncateTo(at(2))],
+    ['segment removal during truncation', 'rename', (log: PartitionLog): void => void log.truncateTo(at(2))],
     ['deletion', 'rename', (log: PartitionLog): void => void log.deleteRecordsBefore(at(39))],
-    ['fresh start', 'open', (log: PartitionLog): void => log.truncateFullyAndStartAt(at(100))],
-  ] as const)('fails the log for good when a %s stops half way', (_, operation, change) => {
+    ['full truncation', 'open', (log: PartitionLog): void => log.truncateFullyAndStartAt(at(100))],
+  ] as const)('marks the log as failed when a %s fails halfway', (_, operation, change) => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 20);
@@ -88,7 +88,7 @@ describe('a failing disk', () => {
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
-  it('fails for good when it has rotted where it is cut', () => {
+  it('marks the log as failed when it is corrupt at the truncation point', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 4);
@@ -98,21 +98,21 @@ describe('a failing disk', () => {
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
-  it('fails where an offset has rotted, rather than cut off what stands before its end too', () => {
+  it('fails a truncation at a corrupt base offset instead of truncating earlier batches too', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: { ...SMALL, indexIntervalBytes: 4096 } });
     fill(log, 6);
     const [path] = disk.list(FOLDER).filter((name) => name.endsWith('.log'));
-    // The highest byte that a base offset may use, which no checksum covers.
+    // Flip a bit in the highest usable byte of the base offset, which the CRC does not cover.
     disk.flipBits(`${FOLDER}/${path}`, 2 * batch(2).length + 3, 8);
     expect(() => log.truncateTo(at(10))).toThrow('truncate /data/orders-0: EBADMSG');
     expect(log.failure).toMatchObject({ code: 'EBADMSG', path: FOLDER });
   });
 
   it.each([
-    ['cut', (log: PartitionLog): void => void log.truncateTo(at(2))],
+    ['truncation', (log: PartitionLog): void => void log.truncateTo(at(2))],
     ['deletion', (log: PartitionLog): void => void log.deleteRecordsBefore(at(79))],
-  ])('leaves no hole when one of many segments cannot be removed by a %s', (_, change) => {
+  ])('leaves no offset gap when a %s fails to remove one of many segments', (_, change) => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 40);
@@ -127,7 +127,7 @@ describe('a failing disk', () => {
     expect(written.join().includes(found.join())).toBe(true);
   });
 
-  it('fails the log for good when what a failed write left cannot be cut off', () => {
+  it('marks the log as failed when a partial write cannot be truncated', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 1);
@@ -139,7 +139,7 @@ describe('a failing disk', () => {
     expect(log.appendAsLeader(batch(1), 0)).toMatchObject({ error: { code: 'KAFKA_STORAGE_ERROR' } });
   });
 
-  it('believes nothing after a failed sync', async () => {
+  it('marks the log as failed permanently after a failed fsync', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -158,7 +158,7 @@ describe('a failing disk', () => {
   });
 
   it.each(['leader-epoch-checkpoint', 'partition.metadata'])(
-    'flushes all of it later when there was no room for its %s',
+    'flushes everything later if the disk was full when writing %s',
     async (name) => {
       const disk = createMemoryDisk();
       const log = open(disk, { topicId: TOPIC_ID });
@@ -175,7 +175,7 @@ describe('a failing disk', () => {
     },
   );
 
-  it('has its old beginning until it has a new one', () => {
+  it('retains the old segments if a full truncation cannot create the new one', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -187,7 +187,7 @@ describe('a failing disk', () => {
     expect(disk.list(FOLDER)).toEqual(files);
   });
 
-  it('tells its owner once when the sync of a closed segment fails, for which nobody waits', async () => {
+  it('notifies the owner once when the background fsync of a rolled segment fails', async () => {
     const disk = createMemoryDisk();
     const told: DiskError[] = [];
     const log = open(disk, { onFailed: (error) => told.push(error) });
@@ -202,7 +202,7 @@ describe('a failing disk', () => {
 });
 
 describe('flushing', () => {
-  it('says only what a power cut would leave, whoever asks in the moment one ends', async () => {
+  it('reports only durable offsets, even to a caller that flushes just as another flush ends', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 5, max: 5 } });
     const log = open(disk);
@@ -215,7 +215,7 @@ describe('flushing', () => {
     };
     fill(log, 1);
     const first = flush(() => {
-      // More than a segment holds, so that names and a flush of the log's own come along.
+      // Append more than one segment, so that directory fsyncs and the log's own background flush are involved.
       fill(log, 20);
       return Promise.all([flush(), flush()]);
     });
@@ -225,7 +225,7 @@ describe('flushing', () => {
     for (const { flushed, durable } of told) expect(durable).toBeGreaterThanOrEqual(flushed);
   });
 
-  it('shares one sync among callers that wait at the same time', async () => {
+  it('shares one fsync among concurrent callers', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 1);
@@ -236,7 +236,7 @@ describe('flushing', () => {
     expect([await first, await second]).toEqual([2, 4]);
   });
 
-  it('never reports more than what was appended before it began', async () => {
+  it('never reports more than was appended before the flush began', async () => {
     const log = open();
     fill(log, 1);
     const flushing = log.flush();

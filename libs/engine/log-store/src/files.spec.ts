@@ -12,7 +12,7 @@ import { parseSegmentFileName, segmentFileName } from './segments/segment-files'
 import { at, batch, fileBytes, NOW, open, SMALL, TOPIC_ID, valueOf } from './testing/log-fixture';
 
 describe('files', () => {
-  it('names segments by 20 digits', () => {
+  it('names segments with 20 digits', () => {
     expect(segmentFileName(at(368769), 'timeindex')).toBe('00000000000000368769.timeindex');
     expect(parseSegmentFileName('00000000000000368769.log')).toEqual({ offset: 368769, kind: 'log' });
     for (const name of ['368769.log', '00000000000000368769.log.deleted', '99999999999999999999.log', 'x']) {
@@ -33,7 +33,7 @@ describe('files', () => {
   });
 
   it.each(['', '1\n0\n', '0\n2\na 0 1\n', '0\n1\na 0\n', '0\n1\na 0 -1\n', '0\n1\na 0 99999999999999999\n'])(
-    'refuses the checkpoint %j',
+    'rejects the checkpoint %j',
     (text) => {
       expect(() => parseOffsetCheckpoint(text)).toThrow(MalformedInput);
     },
@@ -57,7 +57,7 @@ describe('files', () => {
     );
   });
 
-  it('takes only a whole partition.metadata', () => {
+  it('accepts only a complete partition.metadata', () => {
     expect(parsePartitionMetadata(`version: 0\ntopic_id: ${TOPIC_ID}`)).toBe(TOPIC_ID);
     expect(parsePartitionMetadata(`version: 0\ntopic_id: ${TOPIC_ID.slice(1)}`)).toBeUndefined();
     expect(parsePartitionMetadata(`version: 1\ntopic_id: ${TOPIC_ID}`)).toBeUndefined();
@@ -90,7 +90,7 @@ describe('files', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot([]))).toEqual([]);
   });
 
-  it('refuses a producer snapshot with any byte changed or missing', () => {
+  it('rejects a producer snapshot with any byte changed or missing', () => {
     const bytes = encodeProducerSnapshot([PRODUCER]);
     for (let position = 0; position < bytes.length; position += 1) {
       const damaged = Buffer.from(bytes);
@@ -108,7 +108,7 @@ describe('files', () => {
       valueOf(log.appendAsLeader(batch(3, { timestamp: timestampMs(NOW + ms) }), 0));
     }
     log.roll();
-    // 85 bytes each: an entry is due once more than 100 bytes follow the last one, so for the third batch only.
+    // Each batch has 85 bytes and an entry is due after more than 100 bytes, so only the third batch gets one.
     const index = fileBytes(disk, '00000000000000000000.index');
     expect(index.toString('hex')).toBe(`00000008${(2 * size).toString(16).padStart(8, '0')}`);
     const time = (ms: number) => (NOW + ms).toString(16).padStart(16, '0');

@@ -3,11 +3,11 @@ import { decodeRecords, deleteHorizonOf, type LogRecord } from '@milena/record-b
 import type { ScannedBatch } from './segments/batch-scan';
 import type { LogSegment } from './segments/log-segment';
 
-/** A record found by time. */
+/** The offset and timestamp of a record found by a timestamp lookup. */
 export interface FoundRecord {
   readonly offset: Offset;
   readonly timestamp: TimestampMs;
-  /** Set where it stands somewhere in this batch. */
+  /** Set if the record is inside this compressed batch. `offset` and `timestamp` are then approximate. */
   readonly compressedBatch?: Buffer;
 }
 
@@ -21,7 +21,7 @@ function recordsOf(segment: LogSegment, batch: ScannedBatch): readonly LogRecord
   return decodeRecords(bytesOf(segment, batch));
 }
 
-/** The first record of a segment at or above `start` that is not older than `timestamp`. */
+/** Finds the first record of a segment with an offset of at least `start` and a timestamp of at least `timestamp`. */
 export function findByTimestamp(segment: LogSegment, timestamp: TimestampMs, start: Offset): FoundRecord | undefined {
   if (segment.maxTimestamp < timestamp) return undefined;
   for (const batch of segment.headersFrom(segment.olderUntil(timestamp))) {
@@ -39,7 +39,7 @@ export function findByTimestamp(segment: LogSegment, timestamp: TimestampMs, sta
   return undefined;
 }
 
-/** The record with the largest timestamp of a segment; undefined when it holds none. */
+/** Finds the record with the largest timestamp in a segment. Returns undefined if no record has a timestamp. */
 export function findMaxTimestamp(segment: LogSegment): FoundRecord | undefined {
   if (segment.maxTimestamp < 0) return undefined;
   const batch = segment.find(segment.offsetOfMaxTimestamp);

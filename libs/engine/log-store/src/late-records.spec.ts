@@ -11,8 +11,8 @@ function filled(): PartitionLog {
   return log;
 }
 
-describe('records that stay in the log until they are needed', () => {
-  it('are those that a read gives, wherever it begins and ends', () => {
+describe('records that are read lazily', () => {
+  it('equal the result of an immediate read, for any range', () => {
     const log = filled();
     const anyOffset = fc.integer({ min: 0, max: log.logEndOffset }).map(at);
     fc.assert(
@@ -33,7 +33,7 @@ describe('records that stay in the log until they are needed', () => {
     );
   });
 
-  it('are read at once when they are few', () => {
+  it('are read immediately when they are small', () => {
     const log = filled();
     const read = { from: at(0), upTo: log.logEndOffset, ...whole };
     expect([0, 1000].map((readNowMax) => Buffer.isBuffer(valueOf(log.locate(read, readNowMax)).records))).toEqual([
@@ -42,7 +42,7 @@ describe('records that stay in the log until they are needed', () => {
     ]);
   });
 
-  it('stay whole while the log grows and rolls', () => {
+  it('remain readable while the log grows and rolls', () => {
     const log = filled();
     const read = { from: log.logStartOffset, upTo: log.logEndOffset, ...whole };
     const [located, expected] = [valueOf(log.locate(read, 0)).records, valueOf(log.read(read)).records];
@@ -54,7 +54,7 @@ describe('records that stay in the log until they are needed', () => {
     ['truncated', (log: PartitionLog) => void log.truncateTo(at(2))],
     ['deleted', (log: PartitionLog) => void log.deleteRecordsBefore(log.logEndOffset)],
     ['replaced', (log: PartitionLog) => log.truncateFullyAndStartAt(at(0))],
-  ])('are not confused with others once the log was %s', (_, change) => {
+  ])('never return other records after the log was %s', (_, change) => {
     const log = filled();
     const { records: located } = valueOf(log.locate({ from: at(0), upTo: log.logEndOffset, ...whole }, 0));
     change(log);

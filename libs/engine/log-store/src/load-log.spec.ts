@@ -19,7 +19,7 @@ const snapshotsOf = (disk: MemoryDisk) =>
     .filter((each) => each.endsWith('.snapshot'))
     .map((each) => parseInt(each));
 
-/** Segments at 0, 20 and 40, of ten batches each, in epochs 0, 1 and 2. */
+/** Writes segments at 0, 20 and 40, of ten batches each, in epochs 0, 1 and 2. */
 async function written(disk = createMemoryDisk()): Promise<MemoryDisk> {
   const log = open(disk);
   for (const epoch of [0, 1, 2]) {
@@ -37,8 +37,8 @@ function reopened(disk: MemoryDisk, options: Partial<PartitionLogOptions> = {}) 
   return { log, end: log.logEndOffset, recoveryPoint: log.recoveryPoint, isLossTold, ...log.recovery };
 }
 
-describe('a loss is told', () => {
-  it.each([8, 9])('whatever bit rots of batch %i of ten, from its length on and but for its epoch', async (index) => {
+describe('recovery reports data loss', () => {
+  it.each([8, 9])('for a bit flip in the length, magic, CRC or records of batch %i of ten', async (index) => {
     const bytes = [8, 9, 10, 11, MAGIC_AT, 20, BATCH_BYTES - 1];
     for (const [byte, bit] of bytes.flatMap((each) => [0, 1, 2, 3, 4, 5, 6, 7].map((one) => [each, one] as const))) {
       const disk = await written();
@@ -48,7 +48,7 @@ describe('a loss is told', () => {
     }
   });
 
-  it('not wherever the last append was torn', async () => {
+  it('except for a torn last append, wherever it was cut', async () => {
     for (let missing = 1; missing < BATCH_BYTES; missing += 1) {
       const disk = await written();
       damage(disk, name(40), (bytes) => bytes.subarray(0, -missing));
@@ -56,7 +56,7 @@ describe('a loss is told', () => {
     }
   });
 
-  it('of a batch without records whose length has rotted', async () => {
+  it('for an empty batch with a corrupt length', async () => {
     const [disk, empty] = [await written(), batch(1, { baseOffset: at(60), partitionLeaderEpoch: 2 }).subarray(0, 61)];
     empty.writeInt32BE(49 + 256, 8);
     empty.writeUInt32BE(crc32c(empty.subarray(21)), 17);
@@ -64,7 +64,7 @@ describe('a loss is told', () => {
     expect(reopened(disk)).toMatchObject({ end: 60, isLossTold: true });
   });
 
-  it('of a whole header that is none, and of a batch whose offset goes back', async () => {
+  it('for a complete but invalid header, and for a batch whose offset decreases', async () => {
     for (const tail of [Buffer.alloc(61), batch(2, { baseOffset: at(59), partitionLeaderEpoch: 2 })]) {
       const disk = await written();
       damage(disk, name(40), (bytes) => Buffer.concat([bytes, tail]));
@@ -75,14 +75,14 @@ describe('a loss is told', () => {
   it.each([
     [10, true],
     [0, false],
-  ])('of a segment of %i batches behind a torn one: %s', async (batches, isLossTold) => {
+  ])('for a segment of %i batches after a torn one: %s', async (batches, isLossTold) => {
     const disk = await written();
     damage(disk, name(20), (bytes) => Buffer.concat([bytes, Buffer.alloc(5)]));
     damage(disk, name(40), (bytes) => bytes.subarray(0, batches * BATCH_BYTES));
     expect(reopened(disk)).toMatchObject({ end: 40, isLossTold, truncatedBytes: 5 + batches * BATCH_BYTES });
   });
 
-  it('of all that follows a segment which begins inside the one before', async () => {
+  it('for everything after a segment that overlaps the previous one', async () => {
     const disk = await written();
     writeFile(disk, path(30), Buffer.alloc(0));
     expect(reopened(disk)).toMatchObject({ end: 40, isLossTold: true });
@@ -90,17 +90,20 @@ describe('a loss is told', () => {
 });
 
 describe('the recovery point', () => {
-  it.each([true, false])('beyond the end proves a loss only after an orderly stop: %s', async (cleanShutdown) => {
-    expect(reopened(await written(), { cleanShutdown, recoveryPoint: at(70) }).lostDurableData).toBe(cleanShutdown);
-  });
+  it.each([true, false])(
+    'above the log end offset proves data loss only after a clean shutdown: %s',
+    async (cleanShutdown) => {
+      expect(reopened(await written(), { cleanShutdown, recoveryPoint: at(70) }).lostDurableData).toBe(cleanShutdown);
+    },
+  );
 
-  it('at the beginning of a segment spares the one before, and the snapshot there; later snapshots go', async () => {
+  it("at a segment's base offset skips the previous segment, retains the snapshot there and deletes later ones", async () => {
     const [disk, logger] = [await written(), createRecordingLogger()];
     expect(reopened(disk, { recoveryPoint: at(40), logger }).scannedSegments).toBe(1);
     expect([snapshotsOf(disk), logger.lines]).toEqual([[20, 40], []]);
   });
 
-  it('on file counts for nothing after an orderly stop, unless the log had to be cut', async () => {
+  it('in the checkpoint is ignored after a clean shutdown, unless the log had to be truncated', async () => {
     const disk = await written();
     expect(reopened(disk, { cleanShutdown: true }).recoveryPoint).toBe(60);
     expect(snapshotsOf(disk)).toEqual([20, 40, 60]);
@@ -109,37 +112,37 @@ describe('the recovery point', () => {
   });
 });
 
-describe('leader epochs are those of the batches', () => {
+describe('leader epochs are rebuilt from the batches', () => {
   it.each([
     ['after a crash', {}],
-    ['where the owner has rules', { ...STOPPED, recoveryRules: { accepts: () => true, beforeCut: () => undefined } }],
-  ])('%s, whatever is on file', async (_name, options) => {
+    ['with recovery rules', { ...STOPPED, recoveryRules: { accepts: () => true, beforeCut: () => undefined } }],
+  ])('%s, whatever the checkpoint contains', async (_name, options) => {
     const disk = await written();
     writeFile(disk, EPOCHS, Buffer.from('0\n2\n0 0\n2 30\n'));
     expect(epochsOf(open(disk, options))).toEqual([0, 1, 2, 2]);
   });
 
-  it('in a checked segment, though an epoch on file begins there that wrote nothing', async () => {
+  it('in a recovered segment, even if the checkpoint has an epoch without records there', async () => {
     const disk = await written();
     writeFile(disk, EPOCHS, Buffer.from('0\n3\n0 0\n1 20\n3 50\n'));
     expect(epochsOf(open(disk, { recoveryPoint: at(40) }))).toEqual([0, 1, 2, 2]);
   });
 
-  it('when their file is gone: only a segment without its index is checked for that', async () => {
+  it('when their checkpoint is missing, and only a segment without its index is recovered', async () => {
     const disk = await written();
     for (const gone of [EPOCHS, path(20, 'index')]) disk.removeFile(gone);
     const { log, scannedSegments } = reopened(disk, STOPPED);
     expect([epochsOf(log), scannedSegments]).toEqual([[0, 1, 2, 2], 1]);
   });
 
-  it('and none for batches that have none', () => {
+  it('except for batches without an epoch', () => {
     const disk = createMemoryDisk();
     valueOf(open(disk).appendAsFollower(batch(2, { partitionLeaderEpoch: -1 })));
     expect(open(disk)).toMatchObject({ logEndOffset: 2, latestEpoch: -1 });
   });
 });
 
-describe('damage that indexes do not show is cut off when it is met after an orderly stop', () => {
+describe('after a clean shutdown, corruption that the indexes do not reveal is truncated when it is found', () => {
   async function rotten(index: number): Promise<MemoryDisk> {
     const disk = createMemoryDisk();
     const log = open(disk, {
@@ -156,14 +159,14 @@ describe('damage that indexes do not show is cut off when it is met after an ord
     expect(reopened(await rotten(5), STOPPED)).toMatchObject({ end: 5, isLossTold: true });
   });
 
-  it('on the search for epochs', async () => {
+  it('while rebuilding the leader epochs', async () => {
     const disk = await rotten(3);
     disk.removeFile(EPOCHS);
     expect(reopened(disk, STOPPED)).toMatchObject({ end: 3, isLossTold: true });
   });
 });
 
-it.each([{}, STOPPED])('a read that fails is never taken for damage: %j', async (options) => {
+it.each([{}, STOPPED])('a read error is never mistaken for corruption: %j', async (options) => {
   for (let failing = 1, hasFailed = true; hasFailed; failing += 1) {
     const disk = await written();
     disk.removeFile(EPOCHS);
@@ -186,11 +189,11 @@ it.each([{}, STOPPED])('a read that fails is never taken for damage: %j', async 
 });
 
 it.each<[string, Partial<PartitionLogOptions>, readonly string[], boolean]>([
-  ['nothing that an orderly stop left', STOPPED, [], false],
-  ['an index that was made anew', STOPPED, [path(40, 'index')], true],
-  ['epochs that were read anew', STOPPED, [EPOCHS], true],
-  ['epochs that a later start has cut', { ...STOPPED, logStartOffset: at(25) }, [], true],
-  ['whatever a crash left', { recoveryPoint: at(60) }, [], true],
+  ['nothing after a clean shutdown', STOPPED, [], false],
+  ['a rebuilt index', STOPPED, [path(40, 'index')], true],
+  ['rebuilt leader epochs', STOPPED, [EPOCHS], true],
+  ['leader epochs truncated by a higher log start offset', { ...STOPPED, logStartOffset: at(25) }, [], true],
+  ['everything after a crash', { recoveryPoint: at(60) }, [], true],
 ])('the first flush syncs %s', async (_name, options, removed, isSynced) => {
   const operations = new Set<string>();
   const disk = await written(createMemoryDisk({ onChange: (operation) => operations.add(operation) }));
@@ -200,7 +203,7 @@ it.each<[string, Partial<PartitionLogOptions>, readonly string[], boolean]>([
   expect(operations.has('fdatasync')).toBe(isSynced);
 });
 
-it('a first segment that is made anew after an orderly stop is synced by the first flush', async () => {
+it('a first segment that is re-created after a clean shutdown is fsynced by the first flush', async () => {
   const disk = createMemoryDisk();
   disk.makeFolder(FOLDER);
   await disk.fsyncDirectory('/');
@@ -209,15 +212,15 @@ it('a first segment that is made anew after an orderly stop is synced by the fir
   expect(disk.listDurable(FOLDER)).toContain(name(0));
 });
 
-it('segments are taken by offset, in whatever order their folder lists them', async () => {
+it('segments are loaded in offset order, regardless of the directory listing order', async () => {
   const disk = await written();
   const list = disk.list.bind(disk);
   disk.list = (folder) => list(folder).toReversed();
   expect(reopened(disk)).toMatchObject({ end: 60, truncatedBytes: 0 });
 });
 
-describe('a cut', () => {
-  it('keeps the snapshot of producers at the new end; starting over keeps none', async () => {
+describe('truncation', () => {
+  it('retains the producer snapshot at the new log end offset; a full truncation retains none', async () => {
     const disk = await written();
     const log = open(disk, STOPPED);
     log.truncateTo(at(40));
@@ -226,7 +229,7 @@ describe('a cut', () => {
     expect(snapshotsOf(disk)).toEqual([]);
   });
 
-  it('below the first segment begins the log anew there', () => {
+  it('below the first segment restarts the log at that offset', () => {
     const log = open(undefined, { logStartOffset: at(10) });
     fill(log, 1);
     expect(log.truncateTo(at(4))).toBe(true);
@@ -236,7 +239,7 @@ describe('a cut', () => {
     });
   });
 
-  it('into the hole behind the last batch of a segment takes nothing of it', () => {
+  it("into the offset gap after a segment's last batch removes nothing from that segment", () => {
     const log = open();
     fill(log, 1);
     valueOf(log.appendAsFollower(batch(2, { baseOffset: at(10) })));
@@ -244,7 +247,7 @@ describe('a cut', () => {
     expect([log.logEndOffset, log.sizeInBytes]).toEqual([5, BATCH_BYTES]);
   });
 
-  it('fails where the offset of the last batch has rotted, and with the error of the disk where that fails', async () => {
+  it("fails if the last batch has a corrupt offset, and with the disk's error on an I/O error", async () => {
     const [rotten, failing] = [await written(), await written()];
     const [first, second] = [open(rotten), open(failing)];
     rotten.flipBits(path(40), 9 * BATCH_BYTES + 6, 1);

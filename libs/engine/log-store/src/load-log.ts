@@ -19,25 +19,28 @@ import { SegmentList } from './segments/segment-list';
 import { unsupportedMagicAt } from './segments/unsupported-magic';
 import { readTextFile } from './checkpoints/small-file';
 
-/** A log as found on disk, ready to be appended to. */
+/** A log that has been loaded and recovered, and is ready for appends. */
 export interface LoadedLog {
   readonly segments: SegmentList;
   readonly epochs: LeaderEpochCache;
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly unsyncedMarker: UnsyncedMarker;
-  /** Closed segments whose indexes were written anew and are not synced. */
+  /** Closed segments whose indexes were rebuilt and are not yet fsynced. */
   readonly rebuilt: readonly LogSegment[];
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
-  /** Everything below is durable: what the caller knew, as far as it is still there; all of it after a clean shutdown. */
+  /**
+   * All records below this offset are durable: the given recovery point, at most the log end offset; after a clean
+   * shutdown, the log end offset.
+   */
   readonly recoveryPoint: Offset;
   readonly recovery: LogRecovery;
-  /** The folder is as an orderly stop left it: all of it is durable. */
+  /** Whether the partition directory is unchanged since a clean shutdown, so that everything in it is durable. */
   readonly isAsLeft: boolean;
 }
 
-/** Removes what unfinished work left behind; the base offsets of the segments that are there, ascending. */
+/** Deletes files left by interrupted operations and returns the base offsets of the segments, in ascending order. */
 function listSegments({ disk, folder, logger }: PartitionLogOptions): readonly Offset[] {
   for (const name of disk.list(folder)) {
     if (/\.(deleted|cleaned|tmp)$/.test(name)) disk.removeFile(`${folder}/${name}`);
@@ -49,13 +52,16 @@ function listSegments({ disk, folder, logger }: PartitionLogOptions): readonly O
   for (const { offset: at, kind } of files) {
     const isOrphan = kind !== 'snapshot' && kind !== 'unsynced' && !bases.has(at);
     if (!isOrphan) continue;
-    logger.warn('a segment has no log file: its records are gone', { folder, baseOffset: at });
+    logger.warn('deleting index file of a missing log segment: the records of the segment are lost', {
+      folder,
+      baseOffset: at,
+    });
     disk.removeFile(`${folder}/${segmentFileName(at, kind)}`);
   }
   return [...bases].sort((left, right) => left - right);
 }
 
-/** The epochs in leader-epoch-checkpoint; undefined when the file is missing or damaged. */
+/** Loads leader-epoch-checkpoint. Returns undefined if the file is missing or corrupt. */
 function loadEpochs(disk: Disk, folder: string): LeaderEpochCache | undefined {
   const text = readTextFile(disk, `${folder}/${LEADER_EPOCH_FILE}`);
   if (text === undefined) return undefined;
@@ -67,7 +73,7 @@ function loadEpochs(disk: Disk, folder: string): LeaderEpochCache | undefined {
   }
 }
 
-/** End of the last batch of a segment that is trusted; undefined when its tail turns out not to be whole. */
+/** Returns the end offset of a segment that needs no recovery, or undefined if its tail turns out to be corrupt. */
 function trustedEnd(segment: LogSegment): Offset | undefined {
   if (segment.size === 0) return segment.baseOffset;
   let end: Offset | undefined;
@@ -90,7 +96,7 @@ function rejectUnsupportedFormat(segment: LogSegment, position: number, isDurabl
   );
 }
 
-/** Loads a log, checking and repairing what cannot be trusted (storage rules of Kafka's LogLoader). */
+/** Loads a log, and validates and repairs the parts that may be corrupt, following the rules of Kafka's LogLoader. */
 class LogLoader {
   readonly #segments = new SegmentList();
   readonly #epochs: LeaderEpochCache;
@@ -99,7 +105,7 @@ class LogLoader {
   /** The checkpointed recovery point, or the marker if that is lower: a truncation may be newer than the checkpoint. */
   readonly #recoveryPoint: Offset;
   #end = ZERO_OFFSET;
-  /** Epoch of the last batch that was checked. */
+  /** Leader epoch of the last validated batch. */
   #epoch = NO_EPOCH;
   readonly #scanned: LogSegment[] = [];
   /** Last offset in the offset index of the segment scanned last, before the index was rebuilt; -1 without an entry. */
@@ -107,9 +113,9 @@ class LogLoader {
   /** End of the last accepted offset gap. The recovery point must not stay below it, or the next start rejects the gap. */
   #lastGapEnd = ZERO_OFFSET;
   #truncatedBytes = 0;
-  /** No log file is there, or nothing in any of them although their indexes have entries. */
+  /** True if there are no log files, or all are empty although their indexes have entries. */
   #wasEmptied = false;
-  /** Its first segment was made here. */
+  /** Whether the loader created the first segment of the log. */
   #isNew = false;
 
   constructor(private readonly options: PartitionLogOptions) {
@@ -140,12 +146,15 @@ class LogLoader {
       throw error;
     }
     if (this.#segments.all.length === 0) this.#createFirst(this.options.logStartOffset ?? ZERO_OFFSET);
-    // What was written after the last sync may belong to batches that a truncation removed again.
+    // Snapshots above the recovery point may describe batches that were truncated later.
     if (!cleanShutdown) snapshots.removeWhere((at) => at > this.#recoveryPoint);
     return this.#finish(snapshots);
   }
 
-  /** Takes a segment in; false when it was cut or is stale, so that nothing after it can belong to the log. */
+  /**
+   * Adds a segment to the log. Returns false if it was truncated or dropped, in which case all later segments must be
+   * dropped.
+   */
   #loadSegment(segment: LogSegment, isSuspect: boolean, isLast: boolean): boolean {
     if (this.#segments.all.length > 0 && !this.#mayFollow(segment)) {
       this.#dropFrom([segment]);
@@ -153,7 +162,7 @@ class LogLoader {
     }
     this.#segments.push(segment);
     const end = isSuspect || !segment.hasSaneIndexes() ? undefined : isLast ? trustedEnd(segment) : segment.baseOffset;
-    // Where only indexes are rebuilt, the epochs on file are right, and later segments have theirs in it.
+    // If only the indexes need rebuilding, leave the epoch cache alone: it is correct and also covers later segments.
     if (end === undefined) return this.#recover(segment, isSuspect || this.#rebuildsEpochs);
     this.#end = end;
     return !this.#rebuildsEpochs || this.#assignEpochs(segment) || this.#recover(segment, true);
@@ -184,7 +193,10 @@ class LogLoader {
     return checkpointed === 0 && isCheckpointed === true ? Infinity : checkpointed;
   }
 
-  /** Reads the epochs from the batches of a trusted segment; false when it turns out not to be whole. */
+  /**
+   * Rebuilds the leader epochs from the batch headers of a segment that needs no recovery. Returns false if it is
+   * corrupt.
+   */
   #assignEpochs(segment: LogSegment): boolean {
     try {
       for (const { header } of segment.headersFrom(segment.baseOffset)) this.#assignEpoch(header);
@@ -199,7 +211,10 @@ class LogLoader {
     if (partitionLeaderEpoch >= 0) this.#epochs.assign(partitionLeaderEpoch, baseOffset);
   }
 
-  /** Checks every batch, rebuilds indexes and epochs, cuts the file before the first batch that is not valid. */
+  /**
+   * Recovers a segment: validates every batch, rebuilds indexes and epochs, and truncates at the first invalid batch.
+   * Returns false if it truncated.
+   */
   #recover(segment: LogSegment, takesEpochs: boolean): boolean {
     const { config, cleanShutdown, recoveryPoint, recoveryRules, logger, folder } = this.options;
     this.#lastIndexedOffset = segment.offsetIndex.last?.lastOffset ?? -1;
@@ -209,7 +224,7 @@ class LogLoader {
     let validBytes = 0;
     let end = segment.baseOffset;
     for (const { header, position } of scanValidBatches(segment.file, segment.baseOffset)) {
-      // Epochs never go back: this batch was removed once, and the cut was not durable.
+      // Leader epochs never decrease, so this batch is left over from a truncation that was not durable.
       if (header.partitionLeaderEpoch < this.#epoch) break;
       if (recoveryRules?.accepts(header, { offset: end, epoch: this.#epoch }) === false) break;
       segment.note(header, position, config.indexIntervalBytes);
@@ -223,7 +238,7 @@ class LogLoader {
     if (invalidBytes === 0) return true;
     rejectUnsupportedFormat(segment, validBytes, cleanShutdown || end < this.#recoveryPoint);
     recoveryRules?.beforeCut(end, segment.path('log'));
-    logger.warn('log cut at the first invalid batch', { folder, offset: end, bytes: invalidBytes, recoveryPoint });
+    logger.warn('truncating log at first invalid batch', { folder, offset: end, bytes: invalidBytes, recoveryPoint });
     if (!isTornAppend(segment.file, validBytes)) {
       this.options.beforeLoss?.();
       quarantine(this.options, segment, validBytes);
@@ -233,14 +248,18 @@ class LogLoader {
     return false;
   }
 
-  /** Quarantines segments that follow a cut. */
+  /** Quarantines the segments that follow the point where recovery ended the log. */
   #dropFrom(dropped: readonly LogSegment[]): void {
     const { logger, folder, recoveryRules } = this.options;
     for (const segment of dropped.toReversed()) {
       recoveryRules?.beforeCut(this.#end, segment.path('log'));
       this.#truncatedBytes += segment.size;
       if (segment.size > 0) this.options.beforeLoss?.();
-      logger.warn('segment removed after a cut', { folder, baseOffset: segment.baseOffset, bytes: segment.size });
+      logger.warn('removing segment beyond the recovered log end offset', {
+        folder,
+        baseOffset: segment.baseOffset,
+        bytes: segment.size,
+      });
       quarantine(this.options, segment, 'entire-file');
       this.#remove(segment);
     }
@@ -255,14 +274,19 @@ class LogLoader {
 
   #finish(snapshots: ProducerSnapshots): LoadedLog {
     const { logStartOffset = ZERO_OFFSET, recoveryPoint, cleanShutdown, disk, folder, logger } = this.options;
-    // A recovery point on file may be older than a truncation, unless it was written by an orderly stop.
+    // The checkpointed recovery point may predate a truncation, unless a clean shutdown wrote it.
     const isLoss = this.#truncatedBytes > 0 || this.#wasEmptied || cleanShutdown;
     const isShort = maxOffset(this.#end, logStartOffset) < recoveryPoint;
     const lostDurableData = isLoss && isShort;
-    if (isShort) logger.warn('log ends below its recovery point', { folder, logEndOffset: this.#end, recoveryPoint });
+    if (isShort)
+      logger.warn('log end offset is below the checkpointed recovery point', {
+        folder,
+        logEndOffset: this.#end,
+        recoveryPoint,
+      });
     const start = maxOffset(logStartOffset, this.#segments.first.baseOffset);
     if (start > this.#end) {
-      // Everything that is left was deleted by retention or DeleteRecords before the stop.
+      // Retention or DeleteRecords had already deleted all remaining records before the broker stopped.
       for (const segment of this.#segments.takeAll()) this.#remove(segment);
       this.#createFirst(start);
     }
@@ -297,11 +321,14 @@ class LogLoader {
   #remove(segment: LogSegment): void {
     const { logger, folder } = this.options;
     segment.putAway();
-    segment.remove().catch((error: unknown) => logger.error('segment not removed', { folder, error }));
+    segment.remove().catch((error: unknown) => logger.error('failed to delete segment', { folder, error }));
   }
 }
 
-/** Opens the segments of a folder and brings indexes, epochs and producers in line with the batches in them. */
+/**
+ * Opens the segments of a partition directory and makes indexes, leader epochs and producer state consistent with their
+ * batches.
+ */
 export function loadLog(options: PartitionLogOptions): LoadedLog {
   return new LogLoader(options).load();
 }

@@ -1,31 +1,38 @@
 import type { TimestampType } from '@milena/record-batch';
 
 /**
- * The part of a topic's configuration that its logs obey; names follow Kafka's keys. `retentionMs` and `retentionBytes`
- * are undefined for no limit.
+ * The topic configs that apply to a partition log, named after Kafka's keys. `retentionMs` and `retentionBytes` are
+ * undefined for no limit.
  */
 export interface LogConfig {
-  /** `segment.bytes`: a segment is rolled before it would grow beyond this. */
+  /** `segment.bytes`: the log rolls before the active segment would exceed this size. */
   readonly segmentBytes: number;
-  /** `segment.ms`: a segment is rolled this long after its first record, by record timestamps. */
+  /**
+   * `segment.ms`: the log rolls this long after the first record of the active segment, measured by record timestamps.
+   */
   readonly segmentMs: number;
-  /** `segment.jitter.ms`: most by which `segmentMs` is shortened; each segment has its own share, so that logs do not roll together. */
+  /**
+   * `segment.jitter.ms`: the maximum jitter subtracted from `segmentMs`. It differs per segment, so that logs do not
+   * all roll at once.
+   */
   readonly segmentJitterMs: number;
-  /** `segment.index.bytes`: largest size of an index; a full one closes its segment. */
+  /** `segment.index.bytes`: the maximum size of an index file. The log rolls when an index is full. */
   readonly segmentIndexBytes: number;
-  /** `index.interval.bytes`: at least this much log lies between two index entries. */
+  /** `index.interval.bytes`: the minimum number of log bytes between two index entries. */
   readonly indexIntervalBytes: number;
-  /** `message.timestamp.type`: with LogAppendTime the leader stamps each batch. */
+  /** `message.timestamp.type`: with LogAppendTime, the leader sets the timestamp of each batch. */
   readonly timestampType: TimestampType;
-  /** `retention.ms`: a closed segment whose newest record is older is deleted. */
+  /** `retention.ms`: a segment is deleted when its newest record is older than this. */
   readonly retentionMs: number | undefined;
-  /** `retention.bytes`: oldest closed segments are deleted while the rest is at least this large. */
+  /** `retention.bytes`: the oldest segments are deleted as long as the remaining log is at least this large. */
   readonly retentionBytes: number | undefined;
-  /** `producer.id.expiration.ms`: an idempotent producer that is silent for longer is forgotten. */
+  /**
+   * `producer.id.expiration.ms`: the state of an idempotent producer expires after it has not written for this long.
+   */
   readonly producerIdExpirationMs: number;
 }
 
-/** Kafka's defaults. */
+/** The log config with Kafka's default values. */
 export const DEFAULT_LOG_CONFIG: LogConfig = {
   segmentBytes: 1024 * 1024 * 1024,
   segmentMs: 7 * 24 * 3_600_000,

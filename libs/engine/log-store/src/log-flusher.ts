@@ -8,10 +8,10 @@ import type { PartitionMetadata } from './checkpoints/partition-metadata';
 import type { SegmentList } from './segments/segment-list';
 import { replaceFile } from './checkpoints/small-file';
 
-/** Name of the file that keeps the leader epoch cache. */
+/** Name of the file that persists the leader epoch cache. */
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint';
 
-/** What a flusher works on; the log owns it. */
+/** The parts of a log that a `LogFlusher` makes durable. The log owns them. */
 export interface FlushedLog {
   readonly disk: Disk;
   readonly folder: string;
@@ -22,7 +22,10 @@ export interface FlushedLog {
   readonly onFailed?: ((error: DiskError) => void) | undefined;
 }
 
-/** What a flush has to sync besides batches. */
+/**
+ * What a flush must fsync besides segments: the partition directory, its parent directories and the leader epoch
+ * checkpoint.
+ */
 interface Marks {
   readonly names: boolean;
   readonly parents: readonly string[];
@@ -30,9 +33,9 @@ interface Marks {
 }
 
 /**
- * Makes a log durable and knows how far it is. Marks are set by the log as it changes; `flush` clears the ones it saw. At
- * most one flush runs, and all calls made meanwhile share the next one. After a failed sync nothing is believed any more:
- * `failure` is set for good. A flush that only found no room rejects too, and may be made again.
+ * Flushes a log and tracks its recovery point. The log sets dirty flags as it changes, and `flush` clears those that it
+ * covers. At most one flush runs at a time; calls made meanwhile share the next one. A failed fsync sets `failure`
+ * permanently. A flush that fails only because the disk is full also rejects, but may be retried.
  */
 export class LogFlusher {
   #recoveryPoint: Offset;
@@ -40,19 +43,21 @@ export class LogFlusher {
   #isStopped = false;
   #running: Promise<Offset> | undefined;
   #queued: Promise<Offset> | undefined;
-  /** Lowest truncation since the running flush began: what it syncs above is not what it read. */
+  /**
+   * Lowest truncation offset since the running flush began. The flush must not advance the recovery point beyond it.
+   */
   #truncatedTo: Offset | undefined;
   #dataChanged: boolean;
   #namesChanged: boolean;
   #parents: readonly string[];
   #epochsChanged: boolean;
   #hasSegmentsAsLeft: boolean;
-  /** Closed segments whose trimmed indexes are not synced yet, wherever the recovery point is. */
+  /** Closed segments whose trimmed indexes are not yet fsynced, regardless of the recovery point. */
   #rolled: LogSegment[] = [];
 
   /**
-   * `parents` are the folders above the log's whose names for it may not be durable yet. Of a log that is as an orderly stop
-   * left it everything is.
+   * `parents` are the ancestor directories whose entries may not be durable yet. `isAsLeft` means that the log is
+   * unchanged since a clean shutdown, so everything is durable.
    */
   constructor(
     private readonly log: FlushedLog,
@@ -65,7 +70,10 @@ export class LogFlusher {
     this.#hasSegmentsAsLeft = isAsLeft;
   }
 
-  /** Whether the segments are still as an orderly stop left them, so that another one has nothing to do for them. */
+  /**
+   * Whether the segments are unchanged since a clean shutdown, so that the next shutdown need not write anything for
+   * them.
+   */
   get hasSegmentsAsLeft(): boolean {
     return this.#hasSegmentsAsLeft && !this.#dataChanged && !this.#namesChanged;
   }
@@ -79,21 +87,21 @@ export class LogFlusher {
   }
 
   /**
-   * Lets a flush under way end without touching the folder again, which is about to be renamed: another partition may take
-   * its name, and must not get this one's files.
+   * Stops a flush in progress from accessing the partition directory, which is about to be renamed. A new partition may
+   * reuse the name and must not receive this log's files.
    */
   stop(): void {
     this.#isStopped = true;
   }
 
-  /** The log can no longer be trusted; `error` is what every later call gets. */
+  /** Marks the log as failed. Every later call fails with `error`. */
   fail(error: DiskError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
     this.log.onFailed?.(error);
   }
 
-  /** `segment` is closed for writing: its indexes must last from now on, because recovery will trust them. */
+  /** Reports that `segment` was rolled. The next flush fsyncs its indexes, because recovery will trust them. */
   rolled(segment: LogSegment): void {
     this.#rolled.push(segment);
     this.#namesChanged = true;
@@ -103,7 +111,7 @@ export class LogFlusher {
     this.#dataChanged = true;
   }
 
-  /** A file of the folder was created, renamed or removed. */
+  /** Reports that a file in the partition directory was created, renamed or deleted. */
   namesChanged(): void {
     this.#namesChanged = true;
   }
@@ -112,7 +120,7 @@ export class LogFlusher {
     this.#epochsChanged = true;
   }
 
-  /** Data from `end` on was removed. True when that moved the recovery point back. */
+  /** Reports that the log was truncated to `end`. Returns true if that lowered the recovery point. */
   truncated(end: Offset): boolean {
     this.#dataChanged = true;
     this.#truncatedTo = this.#truncatedTo === undefined ? end : minOffset(this.#truncatedTo, end);
@@ -121,10 +129,11 @@ export class LogFlusher {
     return true;
   }
 
-  /** `options` count for a flush that begins at once. */
+  /** Flushes the log and resolves to the new recovery point. `options` apply only if no flush is in progress. */
   flush(options?: SyncOptions): Promise<Offset> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure);
-    // It may be about to begin, with none running any more: a third beside it would find nothing left to sync.
+    // Check this first: the queued flush may be about to start, and a third flush running beside it would skip the
+    // fsyncs.
     if (this.#queued !== undefined) return this.#queued;
     if (this.#running === undefined) return this.#start(options);
     this.#queued = this.#running.then(
@@ -151,7 +160,7 @@ export class LogFlusher {
   async #syncAll(options?: SyncOptions): Promise<Offset> {
     const { segments, logEndOffset } = this.log;
     const end = logEndOffset();
-    // A log that was never written to has no folder.
+    // A log that was never written to has no directory.
     if (segments.isEmpty) return end;
     const unsynced = new Set([...this.#rolled, ...(this.#dataChanged ? segments.from(this.#recoveryPoint) : [])]);
     this.#rolled = [];
@@ -165,7 +174,7 @@ export class LogFlusher {
       if (!this.#isStopped) await this.#syncNames(marks, options);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      // The folder is gone from where the flush looked for it; there is nothing left to lose.
+      // The directory was renamed during the flush because the partition was removed, so the error does not matter.
       if (this.#isStopped) return this.#recoveryPoint;
       if (error.isForWantOfRoom) {
         this.#remember(marks);
@@ -178,7 +187,7 @@ export class LogFlusher {
     return this.#isStopped ? this.#recoveryPoint : this.#reach(end);
   }
 
-  /** A flush that found no room for a helper file: the next one does it all again. */
+  /** Restores the dirty flags after a flush ran out of disk space, so that the next flush repeats all the work. */
   #remember({ names, parents, epochs }: Marks): void {
     this.#dataChanged = true;
     this.#namesChanged ||= names;

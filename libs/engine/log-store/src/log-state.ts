@@ -9,7 +9,7 @@ import type { ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { UnsyncedMarker } from './checkpoints/unsynced-marker';
 import type { SegmentList } from './segments/segment-list';
 
-/** Everything an open log is made of, shared by the files that implement its operations. */
+/** The mutable state of an open log, shared by the modules that implement its operations. */
 export interface LogState {
   readonly options: PartitionLogOptions;
   readonly segments: SegmentList;
@@ -23,9 +23,9 @@ export interface LogState {
   config: LogConfig;
   logStartOffset: Offset;
   logEndOffset: Offset;
-  /** Where the part begins that was not compacted yet; below, each key stands once. */
+  /** The first offset that has not been compacted. Below it, each key occurs at most once. */
   firstDirtyOffset: Offset;
-  /** How often records were cut off at the end. */
+  /** Number of times the log was truncated. Compaction uses it to detect a concurrent truncation. */
   truncations: number;
   readonly superseded: SupersededSegments;
 }

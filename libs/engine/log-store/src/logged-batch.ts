@@ -3,19 +3,25 @@ import { readTransactionMarker, type BatchHeader, type TransactionMarker } from 
 import type { ProducerState } from '@milena/replication';
 import type { LogSegment } from './segments/log-segment';
 
-/** What a batch says of itself and, where it ends a producer's transaction, how. */
+/** A batch header and, if the batch ends a transaction, its transaction marker. */
 export interface LoggedBatch extends BatchHeader {
   readonly marker?: TransactionMarker;
 }
 
-/** Reads the marker where there can be one; throws MalformedInput when a control batch of a producer has none. */
+/**
+ * Adds the transaction marker to the header of a producer's control batch. Throws MalformedInput if the control record
+ * is malformed.
+ */
 export function loggedBatch(header: BatchHeader, readBatch: () => Buffer): LoggedBatch {
   if (!header.isControl || header.producerId === NO_PRODUCER_ID) return header;
   const marker = readTransactionMarker(readBatch());
   return marker === undefined ? header : { ...header, marker };
 }
 
-/** Takes a batch into the state of its producer, and an aborted transaction into the index of the segment of its marker. */
+/**
+ * Applies a batch to the producer state. If it is an abort marker, adds the transaction to the transaction index of
+ * `segment`.
+ */
 export function noteProducer(producers: ProducerState, batch: LoggedBatch, segment: LogSegment | undefined): void {
   if (!batch.isControl) return producers.update(batch);
   if (batch.marker === undefined) return;

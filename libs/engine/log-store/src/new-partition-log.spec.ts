@@ -21,8 +21,8 @@ async function created(disk: MemoryDisk): Promise<{ directory: LogDirectory; log
   return { directory, log: valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)) };
 }
 
-describe('a partition that nobody has written to', () => {
-  it('has no folder, whatever else is done with it, and no stop or start makes one', async () => {
+describe('a partition that has never been written to', () => {
+  it('has no directory after any other operation, shutdown or startup', async () => {
     const disk = createMemoryDisk();
     const { directory, log } = await created(disk);
     expect(log.truncateTo(at(0))).toBe(false);
@@ -40,7 +40,7 @@ describe('a partition that nobody has written to', () => {
     expect([reopened.wasCleanShutdown, reopened.get(ORDERS)]).toEqual([true, undefined]);
   });
 
-  it('gets its folder, its topic id and its epochs with the first records, which a power cut leaves once they are flushed', async () => {
+  it('gets its directory, topic id and epochs with the first append, and they survive a power failure once flushed', async () => {
     const disk = createMemoryDisk();
     const { log } = await created(disk);
     log.assignEpochStartOffset(3, at(0));
@@ -53,7 +53,7 @@ describe('a partition that nobody has written to', () => {
     expect([found?.topicId, found?.latestEpoch]).toEqual([TOPIC_ID, 3]);
   });
 
-  it('begins where its leader does, once there is room', async () => {
+  it("starts at the leader's offset once there is free space", async () => {
     const disk = createMemoryDisk();
     const { log } = await created(disk);
     disk.fail({ operation: 'makeFolder', code: 'ENOSPC', times: 1 });
@@ -65,7 +65,7 @@ describe('a partition that nobody has written to', () => {
   });
 
   it.each(['makeFolder', 'open', 'pwrite'] as const)(
-    'takes its first records later when there is no room (%s)',
+    'accepts its first records later if the disk is full (%s)',
     async (operation) => {
       const disk = createMemoryDisk();
       const { log } = await created(disk);
@@ -79,7 +79,7 @@ describe('a partition that nobody has written to', () => {
     },
   );
 
-  it('leaves nothing behind, and makes way for another topic of its name', async () => {
+  it('leaves no files when removed, so another topic can reuse its name', async () => {
     const disk = createMemoryDisk();
     const { directory } = await created(disk);
     expect(directory.getOrCreate(ORDERS, OTHER_ID)).toMatchObject({ error: { code: 'INCONSISTENT_TOPIC_ID' } });

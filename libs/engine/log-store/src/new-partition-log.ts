@@ -12,8 +12,8 @@ import { SegmentedLog } from './segmented-log';
 import { SegmentList } from './segments/segment-list';
 
 /**
- * The log of a partition that has no folder yet. Its first append makes one: thousands of partitions that nobody has written
- * to cost the disk nothing, neither when they are created nor when the broker stops and starts.
+ * Creates the log of a partition that has no directory yet. The first append creates the directory, so thousands of
+ * empty partitions cause no disk I/O at creation, shutdown or startup.
  */
 export function newPartitionLog(options: PartitionLogOptions & { readonly topicId: Uuid }): PartitionLog {
   const { disk, folder, logger, topicId, config, onFailed } = options;

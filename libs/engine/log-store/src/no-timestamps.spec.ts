@@ -37,7 +37,7 @@ describe('a segment whose records have no timestamp', () => {
     expect([log.logStartOffset, log.logEndOffset]).toEqual([2, 2]);
   });
 
-  it('keeps its age over a restart', () => {
+  it('keeps its age across a restart', () => {
     const { time, log, restart, expire } = scenario();
     fillSegments(log, 2);
     time.nowMs += 1000;

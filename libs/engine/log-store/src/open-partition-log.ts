@@ -9,7 +9,10 @@ import { PartitionMetadata } from './checkpoints/partition-metadata';
 import { SegmentedLog } from './segmented-log';
 import { parentFolder } from './checkpoints/small-file';
 
-/** The folders that must be synced for `folder` to be found again: its parent, and those that do not exist yet. */
+/**
+ * Returns the directories to fsync so that `folder` survives a crash: its parent, and the parent of each ancestor that
+ * does not exist yet.
+ */
 function unsyncedParents(disk: Disk, folder: string): readonly string[] {
   const parents = [parentFolder(folder)];
   for (let missing = parents[0]; missing !== undefined && missing !== '/' && !disk.exists(missing);) {
@@ -20,9 +23,9 @@ function unsyncedParents(disk: Disk, folder: string): readonly string[] {
 }
 
 /**
- * Opens the log in `options.folder`, creating it when there is none. Without a clean shutdown the segments from the
- * recovery point on are checked and cut at the first invalid batch; `recovery` of the result says what happened. Throws
- * DiskError when the disk does, and Error when recovery finds another message format than v2.
+ * Opens the log in `options.folder`, creating it if necessary. After an unclean shutdown, the segments from the
+ * recovery point on are validated and truncated at the first invalid batch; the log's `recovery` reports the outcome.
+ * Throws DiskError on I/O errors, and Error if recovery finds a message format other than v2.
  */
 export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const { disk, folder, topicId, onFailed, isRenamed = false } = options;
@@ -31,7 +34,7 @@ export function openPartitionLog(options: PartitionLogOptions): PartitionLog {
   const loaded = loadLog(options);
   const metadata = PartitionMetadata.read(disk, folder, options.cleanShutdown);
   if (topicId !== undefined && metadata.topicId === undefined) {
-    invariant(metadata.assign(topicId).ok, 'a folder without a topic id takes any', { folder });
+    invariant(metadata.assign(topicId).ok, 'a partition without a topic id must accept any topic id', { folder });
   }
   const { segments, epochs } = loaded;
   const flushed = { disk, folder, segments, epochs, metadata, onFailed, logEndOffset: () => state.logEndOffset };

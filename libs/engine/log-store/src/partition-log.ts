@@ -8,124 +8,143 @@ import type { LogConfig } from './log-config';
 import type { RecoveryRules } from './recovery-rules';
 import type { AbortedTransaction } from './segments/transaction-index';
 
-/** What `openPartitionLog` needs. */
+/** The options of `openPartitionLog`. */
 export interface PartitionLogOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Folder of this partition; created when missing. */
+  /** Path of the partition directory. It is created if missing. */
   readonly folder: string;
   readonly topicPartition: TopicPartition;
-  /** Written to partition.metadata when the folder has none. */
+  /** The topic id, which is written to partition.metadata if the partition has none. */
   readonly topicId?: Uuid;
   readonly config: LogConfig;
-  /** Everything below is known to be on stable storage (from recovery-point-offset-checkpoint); 0 when unknown. */
+  /** All records below this offset are known to be durable (from recovery-point-offset-checkpoint). 0 if unknown. */
   readonly recoveryPoint: Offset;
   /** Whether the owner checkpoints the recovery point and reports that with `recoveryPointCheckpointed` (see UnsyncedMarker). */
   readonly isCheckpointed?: boolean;
-  /** From log-start-offset-checkpoint; the log starts at this or its first segment, whichever is later. */
+  /** From log-start-offset-checkpoint. The log starts at this offset or at its first segment, whichever is higher. */
   readonly logStartOffset?: Offset;
-  /** From cleaner-offset-checkpoint: below, the log is compacted and durable; 0 when unknown. */
+  /** From cleaner-offset-checkpoint: the log is compacted and durable below this offset. 0 if unknown. */
   readonly firstDirtyOffset?: Offset;
-  /** False scans the segments from the recovery point for torn or damaged batches. */
+  /**
+   * Whether the last shutdown was clean. If not, the segments from the recovery point on are scanned for torn or
+   * corrupt batches.
+   */
   readonly cleanShutdown: boolean;
-  /** Whether its folder has just been given its name, which a power cut would take back: the first flush makes it last. */
+  /** Whether the partition directory was just renamed. The first flush then makes the rename durable. */
   readonly isRenamed?: boolean;
-  /** What the owner knows beyond what batches say of themselves; asked while segments are checked. */
+  /** Additional checks that the owner of the log applies to each batch during recovery. */
   readonly recoveryRules?: RecoveryRules;
-  /** Called when truncation moves the recovery point back, so that the checkpoint on disk can follow soon. */
+  /** Called when a truncation lowers the recovery point, so that the owner can update the checkpoint soon. */
   readonly onRecoveryPointLowered?: () => void;
-  /** Called once, at the moment the log has failed for good: in the background too, where no caller is told. */
+  /**
+   * Called once, as soon as the log is marked as failed, even if that happens in the background with no caller to see
+   * the error.
+   */
   readonly onFailed?: (error: DiskError) => void;
-  /** Called when opening is about to cut off more than the torn end of an append: something that was written is gone. */
+  /**
+   * Called before recovery discards more than the torn tail of an append, that is, before it drops data that had been
+   * written.
+   */
   readonly beforeLoss?: () => void;
 }
 
-/** What opening a log found and did. */
+/** The outcome of recovery when a log was opened. */
 export interface LogRecovery {
-  /** Segments whose batches were checked one by one. */
+  /** Number of segments that were validated batch by batch. */
   readonly scannedSegments: number;
-  /** Bytes cut off at the first batch that was not valid, in whole later segments included. */
+  /** Bytes removed from the first invalid batch on, including entire later segments. */
   readonly truncatedBytes: number;
   /**
-   * True when the log ends below the recovery point for no lawful reason: not a torn tail but damage to data that had been
-   * synced, and perhaps acknowledged. The owner must decide whether this replica may go on.
+   * True if the log ends below its recovery point and no truncation explains it: data that had been fsynced, and
+   * possibly acknowledged, is lost. The owner must decide whether the replica may continue.
    */
   readonly lostDurableData: boolean;
 }
 
-/** Outcome of an append. For a duplicate of an idempotent producer these are the offsets of the original. */
+/**
+ * The result of an append. For a duplicate batch from an idempotent producer, the offsets are those of the original.
+ */
 export interface LogAppend {
   readonly firstOffset: Offset;
   readonly lastOffset: Offset;
-  /** Time the leader stamped into the batches; -1 with CreateTime. */
+  /** The LogAppendTime that the leader set in the batches, or -1 with CreateTime. */
   readonly appendTimestamp: TimestampMs;
   readonly logStartOffset: Offset;
-  /** True when nothing was written because the producer's batch is in the log already. */
+  /** True if nothing was written because the producer's batch is already in the log. */
   readonly isDuplicate: boolean;
 }
 
-/** What to read. */
+/** The parameters of a read from a log. */
 export interface LogRead {
-  /** The batch that holds this offset, or the next one after it, comes first. */
+  /** The read starts at the batch that contains this offset, or else at the next batch. */
   readonly from: Offset;
-  /** Exclusive: no batch that reaches this offset is returned (high watermark for consumers, log end for followers). */
+  /**
+   * Exclusive upper bound for all offsets in the returned batches: the high watermark for consumers, the log end offset
+   * for followers.
+   */
   readonly upTo: Offset;
   readonly maxBytes: number;
-  /** Returns the first batch even when it alone is larger than `maxBytes`. */
+  /** Return the first batch even if it is larger than `maxBytes`. */
   readonly minOneBatch: boolean;
   /**
-   * Passes over the batches that compaction left without records, unless nothing follows them. Some clients take an answer
-   * of them alone for the end of the log. Not for followers, who must have them.
+   * Skip leading batches that compaction has emptied, unless nothing follows them. Some clients treat a response with
+   * only empty batches as the end of the log. Not for followers, which must replicate them.
    */
   readonly skipsEmpty?: boolean;
   /**
-   * Where to get the buffer for the answer, e.g. a pool. It must have at least `bytes` bytes; the answer is a view of its
-   * front. Default: a fresh buffer.
+   * Allocates the result buffer, for example from a pool. It must return at least `bytes` bytes; the result is a view
+   * of its start. Default: a new buffer.
    */
   readonly allocate?: (bytes: number) => Buffer;
 }
 
 /**
- * Whole batches, possibly none. The buffer belongs to the caller: the log never touches it again, so it may be in flight
- * as long as needed. The first batch may begin below the offset asked for.
+ * Zero or more complete batches read from a log. The caller owns the buffer and may hold it as long as needed. The
+ * first batch may start below the requested offset.
  */
 export interface LogReadResult {
   readonly records: Buffer;
-  /** Offset to read from next; the one asked for when `records` is empty. */
+  /** The offset to read next. Equals the requested offset if `records` is empty. */
   readonly nextOffset: Offset;
 }
 
-/** Records that were found, read or not. */
+/** Records located in a log, either already read or to be read later. */
 export interface LocatedRecords {
   readonly records: Buffer | LateBytes;
-  /** Exclusive: none of them reaches this offset. */
+  /** Exclusive upper bound of the offsets in `records`. */
   readonly upTo: Offset;
 }
 
-/** Answer to OffsetForLeaderEpoch: the largest known epoch at or below the one asked, and where it ends; (-1, -1) unknown. */
+/**
+ * The result for OffsetForLeaderEpoch: the largest known epoch at or below the requested one, and its end offset. (-1,
+ * -1) if unknown.
+ */
 export interface EpochEnd {
   readonly epoch: number;
-  /** An offset, or -1. */
+  /** The end offset of the epoch, or -1 if unknown. */
   readonly endOffset: number;
 }
 
-/** A record found by time. `leaderEpoch` is -1 when unknown. */
+/** The result of a timestamp lookup. `leaderEpoch` is -1 if unknown. */
 export interface TimestampedOffset {
   readonly offset: Offset;
   readonly timestamp: TimestampMs;
   readonly leaderEpoch: number;
-  /** Set where the record stands in this batch, which the log cannot open: offset and timestamp are then only the batch's. */
+  /**
+   * Set if the record is inside this compressed batch, which the log cannot decompress. Offset and timestamp are then
+   * those of the batch.
+   */
   readonly compressedBatch?: Buffer;
 }
 
 /**
- * One partition's log on disk, in Kafka's files, for data partitions and for the metadata log alike. A single owner drives
- * it; every call without a promise is complete on the page cache when it returns, and durable once a later `flush` says so.
- *
- * I/O errors are thrown as DiskError. A failed append leaves the log as it was. A failed sync, or an append that could not
- * be undone, marks the log failed for good: `failure` is set, calls that return a Result answer KAFKA_STORAGE_ERROR and the
- * others throw `failure`.
+ * The log of one partition on disk, in Kafka's file format, used for both data partitions and the metadata log. It has
+ * a single owner. A synchronous call has reached the page cache when it returns, and is durable after a later `flush`.
+ * I/O errors are thrown as DiskError. A failed append leaves the log unchanged. A failed fsync, or an append that
+ * cannot be rolled back, marks the log as failed permanently: `failure` is set, methods that return a Result return
+ * KAFKA_STORAGE_ERROR, and the others throw `failure`.
  */
 export interface PartitionLog {
   readonly topicPartition: TopicPartition;
@@ -134,102 +153,128 @@ export interface PartitionLog {
   readonly config: LogConfig;
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
-  /** Epoch of the newest entry of the leader epoch cache; -1 when there is none. */
+  /** The latest epoch in the leader epoch cache, or -1 if the cache is empty. */
   readonly latestEpoch: number;
-  /** Where the part begins that was never compacted. */
+  /** The first offset that has not been compacted. */
   readonly firstDirtyOffset: Offset;
-  /** Everything below is on stable storage. After an unclean start it is what the caller gave: flush before relying on more. */
+  /**
+   * All records below this offset are durable. After an unclean shutdown it starts from the checkpointed value; flush
+   * to advance it.
+   */
   readonly recoveryPoint: Offset;
   readonly sizeInBytes: number;
-  /** 0 as long as nothing was ever written, and there is no folder. */
+  /** Number of segments. It is 0 until the first append creates the partition directory. */
   readonly segmentCount: number;
   readonly failure: DiskError | undefined;
   readonly recovery: LogRecovery;
 
-  /** Producers the log knows (DescribeProducers), least recently active first. */
+  /** Returns the state of all known producers (DescribeProducers), least recently active first. */
   producers(): Iterable<ProducerEntry>;
   producer(producerId: ProducerId): ProducerEntry | undefined;
   /**
-   * Where readers of committed records must stop, and compaction too: the high watermark, or the first record of the oldest
-   * transaction that has not ended for certain. Never below the log start.
+   * Returns the last stable offset, which bounds read_committed consumers and compaction: the lower of the high
+   * watermark and the first offset of the oldest transaction that is open or whose marker is not yet replicated. Never
+   * below the log start offset.
    */
   lastStableOffset(highWatermark: Offset): Offset;
   /**
-   * The aborted transactions with records in [from, upTo), by the offset of their markers, which may be larger. Complete up to
-   * the last stable offset. Throws DiskError.
+   * Returns the aborted transactions with records in [from, upTo), ordered by the offset of their abort marker, which
+   * may be beyond `upTo`. The list is complete up to the last stable offset. Throws DiskError.
    */
   abortedTransactions(from: Offset, upTo: Offset): readonly AbortedTransaction[];
 
-  /** Writes partition.metadata for a log that had none; INCONSISTENT_TOPIC_ID when it holds another id. */
+  /** Writes partition.metadata if the log has no topic id. Returns INCONSISTENT_TOPIC_ID if it has a different one. */
   assignTopicId(topicId: Uuid): Result<void>;
-  /** Replaces the configuration; the next append obeys it. */
+  /** Replaces the config. It applies from the next append on. */
   reconfigure(config: LogConfig): void;
-  /** Notes that `epoch` begins at `startOffset` (a new leader does so before its first append). */
+  /** Records that leader epoch `epoch` starts at `startOffset`. A new leader calls this before its first append. */
   assignEpochStartOffset(epoch: number, startOffset: Offset): void;
 
   /**
-   * Appends one or more whole, validated batches. Offsets and epoch (and LogAppendTime) are patched into `batches` in
-   * place; records are not looked at. Failures: OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
-   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR; nothing is written then.
+   * Appends one or more complete, validated batches. Offsets, leader epoch and LogAppendTime are patched into `batches`
+   * in place; records are not inspected. Errors: OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH,
+   * RECORD_LIST_TOO_LARGE, CORRUPT_MESSAGE, KAFKA_STORAGE_ERROR. Nothing is written on error.
    */
   appendAsLeader(batches: Buffer, leaderEpoch: number): Result<LogAppend>;
   /**
-   * Appends batches as another replica (or the raft leader) made them; the bytes stay as they are. CRCs are verified and
-   * offsets must rise from the log end. Failures: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE,
-   * KAFKA_STORAGE_ERROR.
+   * Appends batches from the partition leader (or Raft leader) unchanged. CRCs are verified, and offsets must increase
+   * from the log end offset. Errors: CORRUPT_MESSAGE, OFFSET_OUT_OF_RANGE, RECORD_LIST_TOO_LARGE, KAFKA_STORAGE_ERROR.
    */
   appendAsFollower(batches: Buffer): Result<LogAppend>;
 
-  /** Reads whole batches of one segment. Failures: OFFSET_OUT_OF_RANGE outside [log start, log end], KAFKA_STORAGE_ERROR. */
+  /**
+   * Reads complete batches from one segment. Errors: OFFSET_OUT_OF_RANGE outside [log start offset, log end offset],
+   * KAFKA_STORAGE_ERROR.
+   */
   read(read: LogRead): Result<LogReadResult>;
   /**
-   * The same records; more than `readNowMax` bytes stay in the log until somebody needs them. Reading them throws DiskError
-   * when they were deleted or truncated meanwhile.
+   * Like `read`, but a result larger than `readNowMax` bytes is read from disk only when it is needed. That later read
+   * throws DiskError if the records have been deleted or truncated.
    */
   locate(read: LogRead, readNowMax: number): Result<LocatedRecords>;
-  /** Where `epoch` ends in this log (KIP-101, KIP-279); see EpochEnd. */
+  /** Returns the end offset of leader epoch `epoch` in this log (KIP-101, KIP-279). */
   endOffsetForEpoch(epoch: number): EpochEnd;
-  /** Epoch of the batch at `at` by the leader epoch cache; -1 when unknown. */
+  /** Returns the leader epoch of offset `at` according to the leader epoch cache, or -1 if unknown. */
   epochAt(at: Offset): number;
   /**
-   * The first record at or above log start and `from` whose timestamp is at least `timestamp`; success(undefined) when there
-   * is none. For a compressed batch its first offset stands, or `from`.
+   * Finds the first record at or above both the log start offset and `from` whose timestamp is at least `timestamp`;
+   * success(undefined) if there is none. For a compressed batch, the offset is its base offset or `from`, whichever is
+   * higher.
    */
   offsetForTimestamp(timestamp: TimestampMs, from?: Offset): Result<TimestampedOffset | undefined>;
-  /** The first record with the largest timestamp (ListOffsets -3); for a compressed batch its last offset. */
+  /**
+   * Finds the first record with the largest timestamp (ListOffsets -3). For a compressed batch, the offset is its last
+   * offset.
+   */
   offsetOfMaxTimestamp(): Result<TimestampedOffset | undefined>;
 
-  /** Removes everything from `to` on, whole batches; the epoch cache and producer state follow. True when data was removed. */
+  /**
+   * Removes all batches that contain offsets from `to` on, and updates the leader epoch cache and producer state.
+   * Returns true if data was removed.
+   */
   truncateTo(to: Offset): boolean;
-  /** Removes all data and starts an empty log at `startOffset` (or with `logStartOffset` below it). */
+  /**
+   * Removes all data and starts an empty log at `startOffset`. The log start offset becomes `logStartOffset`, if given.
+   */
   truncateFullyAndStartAt(startOffset: Offset, logStartOffset?: Offset): void;
-  /** Moves the log start offset forward to `before` and deletes segments that lie wholly below; OFFSET_OUT_OF_RANGE above log end. */
+  /**
+   * Advances the log start offset to `before` and deletes the segments entirely below it. Returns OFFSET_OUT_OF_RANGE
+   * above the log end offset.
+   */
   deleteRecordsBefore(before: Offset): Result<Offset>;
-  /** Deletes closed segments by retention time and size, never at or above `highWatermark`; the number deleted. */
+  /**
+   * Deletes segments by retention time and size, but no record at or above `highWatermark`. Returns the number of
+   * deleted segments.
+   */
   deleteOldSegments(now: TimestampMs, highWatermark: Offset): number;
-  /** What there is to compact. */
+  /** Returns the part of the log that is eligible for compaction. */
   cleanable(bounds: CleanableBounds): CleanablePart;
   /**
-   * Takes out, of each key, all records but the last, and tombstones whose time is over (KIP-534), from all closed segments
-   * below `request.upTo`; offsets stay. Reads and appends go on meanwhile. CORRUPT_MESSAGE when a record cannot be read;
-   * rejects with DiskError, and when only room was missing the log is as it was. Calls must not overlap.
+   * Compacts the closed segments below `request.upTo`: removes all but the latest record of each key, and expired
+   * tombstones (KIP-534). Offsets do not change, and reads and appends continue meanwhile. Returns CORRUPT_MESSAGE if a
+   * record cannot be read. Rejects with DiskError; if the disk was merely full, the log remains usable. Calls must not
+   * overlap.
    */
   compact(request: CompactionRequest): Promise<Result<Compaction>>;
-  /** Forgets idempotent producers that have been silent for `producerIdExpirationMs`. */
+  /** Removes the state of idempotent producers that have not written for `producerIdExpirationMs`. */
   expireProducers(now: TimestampMs): void;
-  /** Closes the active segment and starts a new one at the log end, e.g. before a snapshot's cut. */
+  /**
+   * Closes the active segment and starts a new one at the log end offset, for example so that a snapshot can replace
+   * the old one.
+   */
   roll(): void;
 
   /**
-   * Makes everything appended before this call durable (batches, then epochs, names); resolves to the recovery point reached.
-   * Concurrent calls share syncs; `options` count when none is under way. Rejects with DiskError: when a sync
-   * fails the log has failed, and when only room was missing (`isForWantOfRoom`) a later flush may succeed.
+   * Makes everything appended before this call durable (batches, then leader epochs and directory entries) and resolves
+   * to the new recovery point. Concurrent calls share fsyncs; `options` apply only if no flush is in progress. Rejects
+   * with DiskError: a failed fsync marks the log as failed, but after a full disk (`isForWantOfRoom`) a later flush may
+   * succeed.
    */
   flush(options?: SyncOptions): Promise<Offset>;
   /** Reports that recovery-point-offset-checkpoint now durably contains this recovery point of the log. */
   recoveryPointCheckpointed(recoveryPoint: Offset): void;
   /** Flushes, writes a producer snapshot, trims the indexes and closes all files. A failed log only closes its files. */
   close(): Promise<void>;
-  /** Closes the files without writing anything more; for a partition that is being deleted. */
+  /** Closes the files without writing anything more. Used for a partition that is being deleted. */
   abandon(): Promise<void>;
 }

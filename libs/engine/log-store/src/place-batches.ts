@@ -13,18 +13,18 @@ import type { ProducerState, ProducerVerdict } from '@milena/replication';
 import type { LogConfig } from './log-config';
 import { loggedBatch, type LoggedBatch } from './logged-batch';
 
-/** Batches that may be written: their bytes and headers with final offsets. */
+/** Batches that are ready to be written: their bytes, and their headers with final offsets. */
 export interface PlacedBatches {
   readonly kind: 'append';
   readonly bytes: Buffer;
   readonly headers: readonly LoggedBatch[];
-  /** -1 unless the leader stamped its time. */
+  /** The LogAppendTime that the leader set, or -1 with CreateTime. */
   readonly appendTimestamp: TimestampMs;
 }
 
 type DuplicateBatch = Extract<ProducerVerdict, { kind: 'duplicate' }>;
 
-/** What placing a leader's batches depends on. */
+/** The log state that the leader needs to validate batches and assign their offsets. */
 export interface LeaderPlacement {
   readonly logEndOffset: Offset;
   readonly leaderEpoch: number;
@@ -33,7 +33,7 @@ export interface LeaderPlacement {
   readonly now: TimestampMs;
 }
 
-/** Runs a decoder on bytes from outside; damage becomes CORRUPT_MESSAGE. */
+/** Runs a decoder on untrusted bytes and converts MalformedInput to CORRUPT_MESSAGE. */
 function guarded<T>(decode: () => Result<T>): Result<T> {
   try {
     return decode();
@@ -43,20 +43,24 @@ function guarded<T>(decode: () => Result<T>): Result<T> {
   }
 }
 
-/** Gives a leader's batches their offsets and epoch, in place, unless their producers have something against it. */
+/**
+ * Checks a leader's batches against the producer state, then assigns their offsets and leader epoch in place.
+ * Duplicates are returned as such.
+ */
 export function placeLeaderBatches(
   batches: Buffer,
   placement: LeaderPlacement,
 ): Result<PlacedBatches | DuplicateBatch> {
   return guarded<PlacedBatches | DuplicateBatch>(() => {
     const views = [...batchesOf(batches)];
-    if (views.length === 0) return failure('INVALID_RECORD', 'nothing to append');
+    if (views.length === 0) return failure('INVALID_RECORD', 'there are no record batches to append');
     for (const { header } of views) {
       if (header.sizeInBytes > placement.config.segmentBytes) {
-        return failure('RECORD_LIST_TOO_LARGE', `batch of ${header.sizeInBytes} bytes does not fit into a segment`);
+        return failure('RECORD_LIST_TOO_LARGE', `batch of ${header.sizeInBytes} bytes is larger than segment.bytes`);
       }
       if (header.producerId === NO_PRODUCER_ID) continue;
-      if (views.length > 1) return failure('INVALID_RECORD', 'an idempotent batch must be appended alone');
+      if (views.length > 1)
+        return failure('INVALID_RECORD', 'a batch from an idempotent producer must be the only batch in an append');
       const verdict = placement.producers.check(header);
       if (!verdict.ok) return verdict;
       if (verdict.value.kind === 'duplicate') return success(verdict.value);
@@ -75,19 +79,26 @@ export function placeLeaderBatches(
   });
 }
 
-/** Checks batches that another replica made: whole, intact, offsets rising. */
+/**
+ * Validates batches replicated from the leader: they must be complete, pass their CRC check and have increasing
+ * offsets.
+ */
 export function placeFollowerBatches(batches: Buffer): Result<PlacedBatches> {
   return guarded(() => {
     const headers: LoggedBatch[] = [];
     for (const { header, bytes } of batchesOf(batches)) {
-      if (!verifyCrc(bytes)) return failure('CORRUPT_MESSAGE', `batch at ${header.baseOffset} fails its CRC`);
+      if (!verifyCrc(bytes))
+        return failure('CORRUPT_MESSAGE', `batch at offset ${header.baseOffset} failed its CRC check`);
       const previous = headers.at(-1);
       if (previous !== undefined && header.baseOffset < previous.nextOffset) {
-        return failure('OFFSET_OUT_OF_RANGE', `batch at ${header.baseOffset} follows ${previous.lastOffset}`);
+        return failure(
+          'OFFSET_OUT_OF_RANGE',
+          `batch at offset ${header.baseOffset} is out of order: the previous batch ends at offset ${previous.lastOffset}`,
+        );
       }
       headers.push(loggedBatch(header, () => bytes));
     }
-    if (headers.length === 0) return failure('INVALID_RECORD', 'nothing to append');
+    if (headers.length === 0) return failure('INVALID_RECORD', 'there are no record batches to append');
     return success({ kind: 'append' as const, bytes: batches, headers, appendTimestamp: NO_TIMESTAMP });
   });
 }

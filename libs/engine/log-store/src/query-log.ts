@@ -9,19 +9,19 @@ import type { AbortedTransaction } from './segments/transaction-index';
 
 const EMPTY = Buffer.alloc(0);
 
-/** Bytes on disk that are not what was written: the reader gets an error, the operator a line. */
+/** Runs a read of a segment. If the segment is corrupt, logs an error and returns CORRUPT_MESSAGE. */
 function guarded<T>({ options }: LogState, segment: LogSegment, read: () => T): Result<T> {
   try {
     return success(read());
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
     const file = segment.path('log');
-    options.logger.error('log is damaged', { file, reason: error.message });
-    return failure('CORRUPT_MESSAGE', `${file} is damaged: ${error.message}`);
+    options.logger.error('log segment is corrupt', { file, reason: error.message });
+    return failure('CORRUPT_MESSAGE', `${file} is corrupt: ${error.message}`);
   }
 }
 
-/** What the first of the segments from `from` on has that has anything; undefined when none has. */
+/** Calls `read` on each segment from offset `from` on, and returns the first result that is not undefined. */
 function firstOf<T>(log: LogState, from: Offset, read: (segment: LogSegment) => T | undefined): Result<T | undefined> {
   for (const segment of log.segments.from(from)) {
     const result = guarded(log, segment, () => read(segment));
@@ -30,7 +30,9 @@ function firstOf<T>(log: LogState, from: Offset, read: (segment: LogSegment) => 
   return success(undefined);
 }
 
-/** What `look` finds in the first segment that has anything; undefined when there is nothing to read. */
+/**
+ * Checks the offset range of a read and returns the first result of `look`, or undefined if there is nothing to read.
+ */
 function readable<T>(
   log: LogState,
   read: LogRead,
@@ -38,7 +40,10 @@ function readable<T>(
 ): Result<T | undefined> {
   const { from, upTo, skipsEmpty } = read;
   if (from < log.logStartOffset || from > log.logEndOffset) {
-    return failure('OFFSET_OUT_OF_RANGE', `${from} is outside ${log.logStartOffset}..${log.logEndOffset}`);
+    return failure(
+      'OFFSET_OUT_OF_RANGE',
+      `offset ${from} is outside the log range ${log.logStartOffset}..${log.logEndOffset}`,
+    );
   }
   if (from >= upTo || from === log.logEndOffset) return success(undefined);
   const found = firstOf(log, from, (segment) => look(segment, read));
@@ -46,13 +51,13 @@ function readable<T>(
   return hasOnlyEmpty ? readable(log, { ...read, skipsEmpty: false }, look) : found;
 }
 
-/** PartitionLog.read. */
+/** Implements `PartitionLog.read`: reads complete batches from one segment. */
 export function readLog(log: LogState, read: LogRead): Result<LogReadResult> {
   const found = readable(log, read, readSegment);
   return found.ok ? success(found.value ?? { records: EMPTY, nextOffset: read.from }) : found;
 }
 
-/** PartitionLog.locate. */
+/** Implements `PartitionLog.locate`: finds batches and defers reading them if they exceed `readNowMax` bytes. */
 export function locateRecords(log: LogState, read: LogRead, readNowMax: number): Result<LocatedRecords> {
   const found = readable(log, read, (segment, wanted) => {
     const end = log.segments.endOf(log.segments.all.indexOf(segment), log.logEndOffset);
@@ -61,7 +66,7 @@ export function locateRecords(log: LogState, read: LogRead, readNowMax: number):
   return found.ok ? success(found.value ?? { records: EMPTY, upTo: read.from }) : found;
 }
 
-/** PartitionLog.abortedTransactions. */
+/** Implements `PartitionLog.abortedTransactions`: returns the aborted transactions with records in [from, upTo). */
 export function abortedTransactions({ segments }: LogState, from: Offset, upTo: Offset): readonly AbortedTransaction[] {
   const found: AbortedTransaction[] = [];
   if (from >= upTo) return found;
@@ -77,7 +82,7 @@ function located(log: LogState, found: FoundRecord): TimestampedOffset {
   return { ...found, leaderEpoch: log.epochs.epochAt(found.offset) };
 }
 
-/** PartitionLog.offsetForTimestamp. */
+/** Implements `PartitionLog.offsetForTimestamp`: finds the first record with a timestamp of at least `timestamp`. */
 export function offsetForTimestamp(
   log: LogState,
   timestamp: TimestampMs,
@@ -88,7 +93,7 @@ export function offsetForTimestamp(
   return found.ok ? success(found.value && located(log, found.value)) : found;
 }
 
-/** PartitionLog.offsetOfMaxTimestamp. */
+/** Implements `PartitionLog.offsetOfMaxTimestamp`: finds the record with the largest timestamp. */
 export function offsetOfMaxTimestamp(log: LogState): Result<TimestampedOffset | undefined> {
   const [first, ...others] = log.segments.from(log.logStartOffset);
   if (first === undefined) return success(undefined);

@@ -7,7 +7,7 @@ import { batch, FOLDER, idempotent, NOW, open, valueOf } from './testing/log-fix
 const ID = producerId(1);
 const filler = (bytes: number) => batch(1, { records: [{ value: Buffer.alloc(bytes) }] });
 
-/** What is known of the producer after an orderly stop: its epoch, and the sequences that it may send again. */
+/** Returns the producer's state after a clean shutdown: its epoch and the sequences that it may retry. */
 async function afterStop(segments: readonly (readonly Buffer[])[], meanwhile?: (disk: MemoryDisk) => void) {
   const disk = createMemoryDisk();
   const log = open(disk, { config: DEFAULT_LOG_CONFIG });
@@ -21,17 +21,17 @@ async function afterStop(segments: readonly (readonly Buffer[])[], meanwhile?: (
   return { epoch: entry?.epoch, sequences: entry?.batches.map(({ lastSequence }) => lastSequence) };
 }
 
-describe('the batches of a producer before its snapshot', () => {
+describe("a producer's batches before the snapshot", () => {
   const first = () => [idempotent(1, 0), idempotent(1, 1)];
 
-  it('are looked for in the last MiB, and no further back', async () => {
+  it('are restored from the last MiB only', async () => {
     const half = () => filler(600_000);
     expect((await afterStop([first(), [half()]])).sequences).toEqual([0, 1]);
     expect((await afterStop([first(), [half()], [half()]])).sequences).toEqual([1]);
     expect((await afterStop([[...first(), half(), half(), half()]])).sequences).toEqual([1]);
   });
 
-  it('are none of an epoch that a marker has ended', async () => {
+  it('are not restored from an epoch that a marker has ended', async () => {
     const marker = encodeTransactionMarker({
       producerId: ID,
       producerEpoch: 1,
@@ -42,7 +42,7 @@ describe('the batches of a producer before its snapshot', () => {
     expect(await afterStop([[...first(), marker]])).toEqual({ epoch: 1, sequences: [] });
   });
 
-  it('do not take the place of its last one, where rot hides that', async () => {
+  it('do not replace its last batch when corruption hides that batch', async () => {
     const before = [...first(), filler(150_000), filler(150_000)];
     const rot = (disk: MemoryDisk) =>
       disk.flipBits(`${FOLDER}/00000000000000000000.log`, Buffer.concat(before).length + 16, 0x40);

@@ -8,23 +8,23 @@ import type { LogSegment } from './segments/log-segment';
 import type { LoadedProducers, ProducerSnapshots } from './checkpoints/producer-snapshots';
 import type { SegmentList } from './segments/segment-list';
 
-/** How much log before a snapshot is looked at again to fill the windows. */
+/** Bytes of log before a producer snapshot that are re-read to restore each producer's recent batches. */
 const REFILL_BYTES_MAX = 1024 * 1024;
 
-/** Where producers are rebuilt from and into. */
+/** The inputs of a producer state rebuild, and the state to fill. */
 export interface ProducerRebuild {
   readonly producers: ProducerState;
   readonly snapshots: ProducerSnapshots;
   readonly segments: SegmentList;
   readonly logStartOffset: Offset;
-  /** Segments whose transaction index is to be written anew; ascending. */
+  /** Segments whose transaction index must be rebuilt, in ascending order. */
   readonly unindexed?: readonly LogSegment[];
 }
 
 /**
- * Replaces the state of all producers by what the log says: the newest intact snapshot, then every batch after it. The
- * snapshot format holds one batch per producer; the others of its window are read again from the last MiB before it, so
- * that a client which retries across a restart still gets the original offsets.
+ * Rebuilds the producer state from the newest valid snapshot and all batches after it. A snapshot stores only one batch
+ * per producer, so the other recent batches are re-read from the last MiB before it. A producer that retries across a
+ * restart then still gets the original offsets.
  */
 export function rebuildProducers(rebuild: ProducerRebuild): void {
   const { producers, snapshots, segments, logStartOffset, unindexed = [] } = rebuild;
@@ -44,7 +44,10 @@ export function rebuildProducers(rebuild: ProducerRebuild): void {
   }
 }
 
-/** Where a segment has rotted the rest of it tells nothing of producers; that is no reason to do without all other records. */
+/**
+ * Yields batches up to the first corrupt one. Corruption in one segment must not prevent the rest of the log from
+ * loading.
+ */
 function* untilDamaged(batches: Iterable<ScannedBatch>): Generator<ScannedBatch, void, undefined> {
   try {
     for (const batch of batches) yield batch;
@@ -64,7 +67,7 @@ function withWindows(snapshot: LoadedProducers, segments: SegmentList): readonly
   });
 }
 
-/** Headers of the last REFILL_BYTES_MAX before `end`, a batch's beginning. */
+/** Yields the batch headers in the last REFILL_BYTES_MAX bytes before `end`, which must be a batch boundary. */
 function* headersBefore(end: Offset, segments: SegmentList): Generator<BatchHeader, void, undefined> {
   const ranges: { readonly segment: LogSegment; readonly from: number; readonly to: number }[] = [];
   let left = REFILL_BYTES_MAX;

@@ -1,20 +1,25 @@
 import type { Offset } from '@milena/model';
 import type { BatchHeader } from '@milena/record-batch';
 
-/** Where a log that is being checked ends so far. */
+/** The end of the part of a log that recovery has validated so far. */
 export interface CheckedEnd {
   readonly offset: Offset;
-  /** Epoch of its last batch; -1 before the first. */
+  /** Leader epoch of the last validated batch, or -1 before the first. */
   readonly epoch: number;
 }
 
 /**
- * What the owner of a log knows of it that no batch says of itself: a batch's CRC covers neither base offset nor leader
- * epoch. With rules leader-epoch-checkpoint, which has no checksum, is not read either: the epochs are those of the batches.
+ * Additional recovery checks supplied by the owner of a log, because a batch's CRC covers neither its base offset nor
+ * its leader epoch. With these rules, leader-epoch-checkpoint, which has no checksum, is ignored and the epochs are
+ * rebuilt from the batches.
  */
 export interface RecoveryRules {
-  /** Whether an intact batch can follow what was read; false makes it the first invalid one. */
+  /**
+   * Whether a batch with a valid CRC may follow the validated log. If false, it is treated as the first invalid batch.
+   */
   accepts(batch: BatchHeader, before: CheckedEnd): boolean;
-  /** Told before anything behind `end` is removed, first of all in the segment at `path`; throws to have every batch kept. */
+  /**
+   * Called before recovery removes data after `end`, starting with the segment at `path`. Throw to prevent the removal.
+   */
   beforeCut(end: Offset, path: string): void;
 }

@@ -23,7 +23,7 @@ import {
 
 const FIRST_LOG = logName(0);
 
-/** Everything a reader could notice of a log. */
+/** Returns all log state that a reader can observe. */
 function visible(log: PartitionLog): unknown {
   return {
     start: log.logStartOffset,
@@ -35,7 +35,7 @@ function visible(log: PartitionLog): unknown {
   };
 }
 
-/** A log of several segments, epochs, times and producers. */
+/** Creates a log with several segments, epochs, timestamps and producers. */
 function variedLog(disk: MemoryDisk): PartitionLog {
   const log = open(disk, { topicId: TOPIC_ID });
   for (let index = 0; index < 40; index += 1) {
@@ -48,7 +48,7 @@ function variedLog(disk: MemoryDisk): PartitionLog {
 }
 
 describe('recovery', () => {
-  it('finds everything again after the process was killed', () => {
+  it('restores all state after the process was killed', () => {
     const disk = createMemoryDisk();
     const before = visible(variedLog(disk));
     disk.crash('keep');
@@ -60,7 +60,7 @@ describe('recovery', () => {
     expect(log.endOffsetForEpoch(4)).toEqual({ epoch: 4, endOffset: log.logEndOffset });
   });
 
-  it('ends before a hole: a power cut may keep the next segment and lose the unsynced tail before it', () => {
+  it('ends the log before an offset gap, where a power failure kept the next segment but lost the unsynced tail', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 40);
@@ -74,7 +74,7 @@ describe('recovery', () => {
     expect(contents(recovered)).toEqual(['0..1@0', '2..3@1']);
   });
 
-  it('finds everything again after a clean close, without scanning', async () => {
+  it('restores all state after a clean close, without scanning', async () => {
     const disk = createMemoryDisk();
     const log = variedLog(disk);
     const before = visible(log);
@@ -86,7 +86,7 @@ describe('recovery', () => {
     expect(reopened.recoveryPoint).toBe(reopened.logEndOffset);
   });
 
-  it('keeps the window of five batches across a clean restart', async () => {
+  it("retains a producer's last five batches across a clean restart", async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     for (let sequence = 0; sequence < 7; sequence += 1) valueOf(log.appendAsLeader(idempotent(1, sequence), 0));
@@ -109,7 +109,7 @@ describe('recovery', () => {
     expect(open(disk, { recoveryPoint: at(0) }).recovery.scannedSegments).toBe(log.segmentCount);
   });
 
-  it('cuts a torn tail and goes on from there', () => {
+  it('truncates a torn tail and continues from there', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -121,14 +121,14 @@ describe('recovery', () => {
     expect(contents(reopened)).toEqual(['0..1@0', '2..3@0', '4..5@1']);
   });
 
-  it('cuts a tail of zeros, as a file leaves that grew without its data', () => {
+  it('truncates a tail of zeros, as left by a file that grew without its data', () => {
     const disk = createMemoryDisk();
     fill(open(disk), 2);
     damage(disk, FIRST_LOG, (bytes) => Buffer.concat([bytes, Buffer.alloc(500)]));
     expect(contents(open(disk))).toEqual(['0..1@0', '2..3@0']);
   });
 
-  it('cuts where epochs go back: what was removed once may stand behind what came in its place', () => {
+  it('truncates where the leader epoch decreases, because truncated batches may reappear after their replacements', () => {
     const [former, disk] = [createMemoryDisk(), createMemoryDisk()];
     fill(open(former), 2, { epoch: 1 });
     fill(open(disk), 1, { epoch: 4 });
@@ -137,7 +137,7 @@ describe('recovery', () => {
     expect(contents(open(disk))).toEqual(['0..1@4']);
   });
 
-  it('cuts at a flipped bit in the middle, removes what follows, and says when synced data was lost', async () => {
+  it('truncates at a flipped bit in the middle, removes what follows, and reports whether durable data was lost', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 40);
@@ -151,7 +151,7 @@ describe('recovery', () => {
     expect(torn.recovery.lostDurableData).toBe(false);
   });
 
-  it('reports lost durable data when the damage lies below the recovery point', async () => {
+  it('reports lost durable data when the corruption is below the recovery point', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 3);
@@ -160,7 +160,7 @@ describe('recovery', () => {
     expect(open(disk, { recoveryPoint: at(6) }).recovery.lostDurableData).toBe(true);
   });
 
-  it.each(['index', 'timeindex'])('rebuilds a missing, a cut and a zeroed %s', async (kind) => {
+  it.each(['index', 'timeindex'])('rebuilds a missing, a truncated and a zeroed %s', async (kind) => {
     const disk = createMemoryDisk();
     const log = variedLog(disk);
     const before = visible(log);
@@ -175,7 +175,7 @@ describe('recovery', () => {
     }
   });
 
-  it('rebuilds the epochs from the batches when their file is missing or damaged', async () => {
+  it('rebuilds the leader epochs from the batches when their checkpoint is missing or corrupt', async () => {
     const disk = createMemoryDisk();
     const log = variedLog(disk);
     const before = visible(log);
@@ -186,7 +186,7 @@ describe('recovery', () => {
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
   });
 
-  it('falls back to an older producer snapshot when the newest is damaged', async () => {
+  it('falls back to an older producer snapshot when the newest is corrupt', async () => {
     const disk = createMemoryDisk();
     const log = variedLog(disk);
     const before = visible(log);
@@ -196,7 +196,7 @@ describe('recovery', () => {
     expect(visible(open(disk, { cleanShutdown: true }))).toEqual(before);
   });
 
-  it('removes files that unfinished work left behind', () => {
+  it('deletes files left by interrupted operations', () => {
     const disk = createMemoryDisk();
     fill(open(disk), 2);
     for (const name of [
@@ -211,8 +211,10 @@ describe('recovery', () => {
   });
 });
 
-describe('power cuts', () => {
-  /** Flushes now and then; everything flushed must be there afterwards, and what is there must be a prefix. */
+describe('power failures', () => {
+  /**
+   * Flushes occasionally. Afterwards, all flushed batches must exist, and the log must be a prefix of what was written.
+   */
   async function run(steps: readonly number[], mode: 'lose-unsynced' | 'tear'): Promise<void> {
     const disk = createMemoryDisk();
     const log = open(disk, { topicId: TOPIC_ID });
@@ -264,7 +266,7 @@ describe('power cuts', () => {
     expect(contents(open(disk))).toEqual(before);
   });
 
-  it('takes a segment for stale that begins below the end of the one before', () => {
+  it('drops a stale segment that starts below the end of the previous one', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 30);
@@ -276,7 +278,7 @@ describe('power cuts', () => {
   });
 });
 
-describe("the owner's rules", () => {
+describe('recovery rules', () => {
   const rules = (mustKeep: number): RecoveryRules => ({
     accepts: ({ baseOffset }, before) => baseOffset === before.offset,
     beforeCut: (end, path) => {
@@ -287,19 +289,19 @@ describe("the owner's rules", () => {
     fill(open(disk), 30);
     damage(disk, FIRST_LOG, (bytes) => {
       const [first] = [...batchesOf(bytes)].map(({ header }) => header.sizeInBytes);
-      bytes.writeUInt8(1, (first ?? 0) + 6); // a bit of the second batch's base offset, which its CRC leaves out
+      bytes.writeUInt8(1, (first ?? 0) + 6); // a bit of the second batch's base offset, which the CRC does not cover
       return bytes;
     });
   };
 
-  it('end the log before an intact batch that cannot follow', () => {
+  it('end the log before a batch with a valid CRC that they reject', () => {
     const disk = createMemoryDisk();
     withGap(disk);
     const log = open(disk, { recoveryRules: rules(0) });
     expect(contents(log)).toEqual(['0..1@0']);
   });
 
-  it('may forbid a cut: then every batch stays where it is', () => {
+  it('can forbid a truncation, which leaves every batch in place', () => {
     const disk = createMemoryDisk();
     withGap(disk);
     const files = (): readonly string[] => disk.list(FOLDER).filter((name) => name.endsWith('.log'));
@@ -308,7 +310,7 @@ describe("the owner's rules", () => {
     expect(files().map((name) => fileBytes(disk, name))).toEqual(before);
   });
 
-  it('take the epochs from the batches, whatever leader-epoch-checkpoint says', async () => {
+  it('rebuild the epochs from the batches and ignore leader-epoch-checkpoint', async () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 30);

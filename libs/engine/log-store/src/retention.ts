@@ -2,7 +2,7 @@ import type { Offset, TimestampMs } from '@milena/model';
 import type { LogConfig } from './log-config';
 import type { SegmentList } from './segments/segment-list';
 
-/** The state of a log that retention is decided on. */
+/** The log state that determines which segments retention deletes. */
 export interface RetentionInput {
   readonly segments: SegmentList;
   readonly config: Pick<LogConfig, 'retentionMs' | 'retentionBytes'>;
@@ -13,10 +13,10 @@ export interface RetentionInput {
 }
 
 /**
- * How many of the oldest segments may go: those below the log start, those whose newest record is older than
- * `retentionMs` (or last modified so long ago, when their records have no timestamp), and those without which the log still
- * has `retentionBytes`. Never one that reaches above the high watermark, never the active segment while it is empty. The
- * count may include the active one; it must be rolled first.
+ * Counts the oldest segments that may be deleted: those below the log start offset, those whose newest record (or,
+ * without timestamps, modification time) is older than `retentionMs`, and those without which the log still has
+ * `retentionBytes`. It never counts a segment that extends above the high watermark, or an empty active segment. If it
+ * counts the active segment, the caller must roll first.
  */
 export function countDeletableSegments(input: RetentionInput): number {
   const { segments, config, logStartOffset, logEndOffset, highWatermark, now } = input;

@@ -4,7 +4,7 @@ import { LogSegment } from './segments/log-segment';
 import type { LogState } from './log-state';
 import { segmentFileName } from './segments/segment-files';
 
-/** Makes the folder of a log, which has none before it is written to. */
+/** Creates the partition directory and its partition.metadata. A log has no directory before its first write. */
 export function makeFolder({ options, metadata }: LogState): void {
   options.disk.makeFolder(options.folder);
   metadata.write();
@@ -21,13 +21,13 @@ function createSegment(log: LogState, base: Offset): LogSegment {
   try {
     return new LogSegment(disk, folder, base, clock.wallMs());
   } catch (error) {
-    // Left behind, its files would split the log at `base` for whoever recovers it, though more may be appended before.
+    // Leftover files would make recovery split the log at `base`, although the previous segment may grow beyond it.
     if (error instanceof DiskError) removeFiles(log, base, error);
     throw error;
   }
 }
 
-/** Removes the files of a segment that was not taken in; while one of them is still there, the log has failed. */
+/** Deletes the files of a segment that could not be created. If that fails, the log is marked as failed. */
 function removeFiles({ options: { disk, folder }, flusher }: LogState, base: Offset, cause: DiskError): void {
   try {
     for (const kind of ['log', 'index', 'timeindex', 'txnindex'] as const) {
@@ -39,11 +39,10 @@ function removeFiles({ options: { disk, folder }, flusher }: LogState, base: Off
 }
 
 /**
- * Closes the active segment and begins a new one at the log end: producer snapshot there, old segment flushed in the
- * background. Does nothing while the active segment is empty and begins there already, or while there is none.
- *
- * `deletesAll` means that the caller deletes every closed segment next. The roll then writes no bytes unless there is producer
- * state to persist, so that it works on a full disk.
+ * Rolls the log: starts a new segment at the log end offset, writes a producer snapshot and flushes the old segment in
+ * the background. Does nothing if there is no segment, or if the active segment already starts at the log end offset.
+ * `deletesAll` means that the caller deletes every closed segment next. The roll then writes no bytes unless there is
+ * producer state to persist, so that it works on a full disk.
  */
 export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   if (log.segments.isEmpty) return;
@@ -54,8 +53,8 @@ export function rollLog(log: LogState, { deletesAll = false } = {}): void {
   log.flusher.rolled(active);
   if (!deletesAll || log.producers.size > 0) log.snapshots.write(log.logEndOffset, log.producers);
   addSegment(log, log.logEndOffset);
-  // A failure is kept by the flusher and answers every later call.
+  // Logging is enough: the flusher stores a fatal error and reports it to every later call.
   log.flusher.flush().catch((error: unknown) => {
-    log.options.logger.error('flush of a closed segment failed', { folder: log.options.folder, error });
+    log.options.logger.error('failed to flush rolled segment', { folder: log.options.folder, error });
   });
 }

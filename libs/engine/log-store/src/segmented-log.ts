@@ -33,7 +33,10 @@ import { rollLog } from './roll-log';
 import type { AbortedTransaction } from './segments/transaction-index';
 import { truncateFullyAndStartAt, truncateTo } from './truncate-log';
 
-/** The one PartitionLog there is: Kafka's segmented log on the disk port. Guards every operation against a failed log. */
+/**
+ * The only implementation of `PartitionLog`: Kafka's segmented log on top of the `Disk` port. It rejects operations
+ * once the log has failed.
+ */
 export class SegmentedLog implements PartitionLog {
   #isClosed = false;
 
@@ -109,7 +112,7 @@ export class SegmentedLog implements PartitionLog {
 
   #guarded<T>(run: () => Result<T>): Result<T> {
     if (this.failure !== undefined) return failure('KAFKA_STORAGE_ERROR', this.failure.message);
-    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `${this.folder} is closed`);
+    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `the log in ${this.folder} is closed`);
     return run();
   }
 

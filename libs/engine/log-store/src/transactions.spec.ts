@@ -4,7 +4,7 @@ import { encodeTransactionMarker, type TransactionOutcome } from '@milena/record
 import { at, batch, damage, fileBytes, NOW, open, valueOf } from './testing/log-fixture';
 import type { PartitionLog } from './partition-log';
 
-/** Appends a batch of a transaction; each producer's sequence goes on where it was. */
+/** Appends a transactional batch with the producer's next sequence number. */
 function write(log: PartitionLog, id: number, records = 2): void {
   const last = log.producer(producerId(id))?.batches.at(-1)?.lastSequence ?? -1;
   const header = { producerId: producerId(id), producerEpoch: 0, baseSequence: last + 1, isTransactional: true };
@@ -16,14 +16,14 @@ function end(log: PartitionLog, id: number, outcome: TransactionOutcome): void {
   valueOf(log.appendAsLeader(encodeTransactionMarker(marker), 0));
 }
 
-/** `producer:first..marker` of what was aborted in a range. */
+/** Returns the aborted transactions in a range as `producer:first..marker`. */
 function aborted(log: PartitionLog, from = 0, upTo: number = log.logEndOffset): readonly string[] {
   return log
     .abortedTransactions(at(from), at(upTo))
     .map(({ producerId: id, firstOffset, lastOffset }) => `${id}:${firstOffset}..${lastOffset}`);
 }
 
-/** Fills some segments with transactions of two producers that overlap; producer 1 always aborts. */
+/** Fills several segments with overlapping transactions of two producers. Producer 1 always aborts. */
 function busy(log: PartitionLog, rounds = 12): void {
   for (let round = 0; round < rounds; round += 1) {
     write(log, 1);
@@ -35,7 +35,7 @@ function busy(log: PartitionLog, rounds = 12): void {
 }
 
 describe('transactions in a log', () => {
-  it('hold the last stable offset until their markers are committed', () => {
+  it('hold back the last stable offset until their markers are committed', () => {
     const log = open();
     valueOf(log.appendAsLeader(batch(3), 0));
     write(log, 1);
@@ -48,7 +48,7 @@ describe('transactions in a log', () => {
     expect([8, 9].map((highWatermark) => log.lastStableOffset(at(highWatermark)))).toEqual([5, 9]);
   });
 
-  it('are in the index when they were aborted, by the range that a reader has', () => {
+  it('are indexed when aborted, and found by offset range', () => {
     const log = open();
     write(log, 1);
     write(log, 2);
@@ -62,7 +62,7 @@ describe('transactions in a log', () => {
     expect(aborted(log, 9)).toEqual([]);
   });
 
-  it('are found over many segments, whatever is asked for', () => {
+  it('are found across many segments, for any range', () => {
     const log = open();
     busy(log);
     expect(log.segmentCount).toBeGreaterThan(4);
@@ -76,8 +76,8 @@ describe('transactions in a log', () => {
     }
   });
 
-  it.each(['after a crash', 'after an orderly stop', 'with damaged indexes', 'with the index of a snapshot gone'])(
-    'are the same %s',
+  it.each(['after a crash', 'after a clean shutdown', 'with corrupt indexes', 'with the index of a snapshot gone'])(
+    'are restored %s',
     async (how) => {
       const disk = createMemoryDisk();
       const log = open(disk);
@@ -91,7 +91,7 @@ describe('transactions in a log', () => {
       if (how !== 'after a crash') await log.close();
       const indexes = disk.list(log.folder).filter((name) => name.endsWith('.txnindex'));
       expect(indexes.length).toBeGreaterThan(3);
-      if (how === 'with damaged indexes') {
+      if (how === 'with corrupt indexes') {
         damage(disk, indexes[0]!, (bytes) => bytes.subarray(0, bytes.length - 1));
         damage(disk, indexes[1]!, (bytes) => Buffer.alloc(bytes.length));
         damage(disk, indexes[2]!, (bytes) => Buffer.concat([bytes.subarray(34), bytes.subarray(0, 34)]));
@@ -108,7 +108,7 @@ describe('transactions in a log', () => {
     },
   );
 
-  it('are open again when a truncation took their markers, and not aborted any more', () => {
+  it('are open again, and no longer aborted, when a truncation removes their markers', () => {
     const log = open();
     write(log, 1);
     write(log, 2);
@@ -124,7 +124,7 @@ describe('transactions in a log', () => {
     expect(log.lastStableOffset(at(50))).toBe(50);
   });
 
-  it('are forgotten with the segments of their markers, and never hold the last stable offset below the log start', () => {
+  it('are dropped with the segments of their markers, and never hold the last stable offset below the log start offset', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     write(log, 1);
@@ -138,7 +138,7 @@ describe('transactions in a log', () => {
       if (name.endsWith('.txnindex')) expect(bases).toContain(name.slice(0, 20));
   });
 
-  it('have their index in the bytes of Kafka', () => {
+  it("are indexed in Kafka's .txnindex format", () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     write(log, 5);
@@ -148,7 +148,7 @@ describe('transactions in a log', () => {
     expect(fileBytes(disk, `${'0'.repeat(20)}.txnindex`).toString('hex')).toBe(entry);
   });
 
-  it('refuse a batch outside of them, and a batch of an older epoch', () => {
+  it('reject a non-transactional batch from their producer, and a batch with an older epoch', () => {
     const log = open();
     write(log, 1);
     const outside = batch(1, { producerId: producerId(1), producerEpoch: 0, baseSequence: 2 });

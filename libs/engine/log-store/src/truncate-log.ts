@@ -8,9 +8,9 @@ import { rebuildProducers } from './rebuild-producers';
 import { addSegment, makeFolder } from './roll-log';
 
 /**
- * Removes segments, in the order in which what is left stays whole if it stops half way: their names are gone when this
- * returns, their space is freed in the background. Throws DiskError, after which the log has failed: a segment whose name
- * stays would be part of it again at the next start.
+ * Removes segments in the given order, which must leave a valid log if it is interrupted. The files are renamed before
+ * this returns and deleted in the background. Throws DiskError and marks the log as failed, because a segment that was
+ * not renamed would rejoin the log at the next start.
  */
 export function removeSegments(log: LogState, removed: readonly LogSegment[]): void {
   if (removed.length === 0) return;
@@ -19,26 +19,26 @@ export function removeSegments(log: LogState, removed: readonly LogSegment[]): v
   });
   for (const segment of removed) {
     segment.remove().catch((error: unknown) => {
-      log.options.logger.error('segment files not removed', { folder: log.options.folder, error });
+      log.options.logger.error('failed to delete segment files', { folder: log.options.folder, error });
     });
   }
   log.flusher.namesChanged();
 }
 
-/** PartitionLog.truncateTo. */
+/** Implements `PartitionLog.truncateTo`: removes all batches that contain offsets from `to` on. */
 export function truncateTo(log: LogState, to: Offset): boolean {
   return whole(log, () => cut(log, to));
 }
 
-/** PartitionLog.truncateFullyAndStartAt. */
+/** Implements `PartitionLog.truncateFullyAndStartAt`: removes all data and starts an empty log at `startOffset`. */
 export function truncateFullyAndStartAt(log: LogState, startOffset: Offset, logStartOffset = startOffset): void {
   if (log.segments.isEmpty) makeFolder(log);
   whole(log, () => startOver(log, startOffset, logStartOffset));
 }
 
 /**
- * A log that was changed half way is neither the old one nor the new one: it has failed. What has rotted where it is cut is
- * an error of the disk, with the code that file systems have for it (EBADMSG).
+ * Runs a multi-step change and marks the log as failed if a step fails, because the log is then in an unknown state.
+ * Corrupt data found on the way is reported as a DiskError with EBADMSG, the code that file systems use for it.
  */
 export function whole<T>(log: LogState, change: () => T): T {
   try {
@@ -67,7 +67,7 @@ function cut(log: LogState, to: Offset): boolean {
   removeSegments(log, above.toReversed());
   const { active } = log.segments;
   const cut = batchToCut(active, to, activeEnd);
-  // A cut inside a batch takes the whole batch, since the rest of it would be no batch.
+  // Batches cannot be split, so truncating inside a batch removes all of it.
   const end = cut === undefined ? to : minOffset(to, cut.header.baseOffset);
   if (cut !== undefined) active.truncate(cut.position, end);
   settle(log, end);
@@ -78,9 +78,9 @@ function cut(log: LogState, to: Offset): boolean {
 }
 
 /**
- * The first batch that has to go; undefined when none has. Throws MalformedInput where offsets do not rise: they are not
- * covered by checksums, and one that rotted would have whole batches before `to` cut off as well. Between two batches there
- * may be a hole, where compaction took others, so that the batch behind the cut is looked at too.
+ * Finds the first batch to truncate, or undefined if there is none. Throws MalformedInput if offsets do not increase:
+ * the CRC does not cover them, and a corrupt one could cause batches below `to` to be truncated too. Compaction leaves
+ * offset gaps between batches, so the batch after the truncation point is checked as well.
  */
 function batchToCut(segment: LogSegment, to: Offset, end: Offset): ScannedBatch | undefined {
   let found: ScannedBatch | undefined;
@@ -88,13 +88,14 @@ function batchToCut(segment: LogSegment, to: Offset, end: Offset): ScannedBatch 
   for (const batch of segment.headersFrom(to)) {
     const { baseOffset, lastOffset, nextOffset } = batch.header;
     if (next !== undefined && baseOffset < next) {
-      throw new MalformedInput(`a batch begins at ${baseOffset}, not at ${next} or later`);
+      throw new MalformedInput(`batch starts at offset ${baseOffset}, expected ${next} or higher`);
     }
     if (found !== undefined) return found;
     if (lastOffset >= to) found = batch;
     next = nextOffset;
   }
-  if (next !== undefined && next > end) throw new MalformedInput(`the last batch ends at ${next}, behind ${end}`);
+  if (next !== undefined && next > end)
+    throw new MalformedInput(`last batch ends at offset ${next}, beyond the segment end offset ${end}`);
   return found;
 }
 
@@ -104,7 +105,8 @@ function startOver(log: LogState, startOffset: Offset, logStartOffset: Offset): 
   const isNamesake = ({ baseOffset }: LogSegment): boolean => baseOffset === startOffset;
   removeSegments(log, before.filter(isNamesake));
   addSegment(log, startOffset);
-  // Last, so that a crash in between leaves a log with its old beginning or its new one: none at all looks like a loss.
+  // Remove the old segments last, so that a crash leaves the old log or the new one. No segment at all would look like
+  // data loss.
   removeSegments(
     log,
     before.filter((segment) => !isNamesake(segment)),

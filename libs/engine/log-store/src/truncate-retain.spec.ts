@@ -4,7 +4,7 @@ import { readBatchHeader } from '@milena/record-batch';
 import { at, batch, contents, fill, FOLDER, idempotent, NOW, open, SMALL, valueOf } from './testing/log-fixture';
 
 describe('truncating', () => {
-  it('removes everything from an offset on, in whole batches, across segments', () => {
+  it('removes everything from an offset on, in complete batches, across segments', () => {
     const log = open();
     fill(log, 40, { records: 3 });
     const before = contents(log);
@@ -18,7 +18,7 @@ describe('truncating', () => {
     expect(open(createMemoryDisk()).logEndOffset).toBe(0);
   });
 
-  it('forgets where it read last', () => {
+  it('invalidates the cached position of the last read', () => {
     const log = open();
     const read = (from: number) => {
       const { records } = valueOf(log.read({ from: at(from), upTo: log.logEndOffset, maxBytes: 1, minOneBatch: true }));
@@ -32,7 +32,7 @@ describe('truncating', () => {
     expect([read(6), read(7), read(3), read(1)]).toEqual([2, 7, 2, 0]);
   });
 
-  it('forgets the epochs that are cut off, also those assigned beyond the data', () => {
+  it('removes the truncated leader epochs, including those assigned beyond the data', () => {
     const log = open();
     for (const epoch of [1, 2, 5]) fill(log, 2, { epoch });
     log.truncateTo(at(8));
@@ -43,7 +43,7 @@ describe('truncating', () => {
     expect(log.latestEpoch).toBe(2);
   });
 
-  it('takes back what producers wrote beyond the cut', () => {
+  it('rolls back the producer state to the truncation point', () => {
     const log = open();
     for (let sequence = 0; sequence < 12; sequence += 1) valueOf(log.appendAsLeader(idempotent(1, sequence), 0));
     log.truncateTo(at(9));
@@ -52,7 +52,7 @@ describe('truncating', () => {
     expect(valueOf(log.appendAsLeader(idempotent(1, 9), 0))).toMatchObject({ isDuplicate: false, firstOffset: 9 });
   });
 
-  it('survives a restart with the same contents, times and end', () => {
+  it('survives a restart with the same contents, timestamps and log end offset', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     for (let index = 0; index < 30; index += 1) {
@@ -67,7 +67,7 @@ describe('truncating', () => {
     expect(valueOf(reopened.offsetOfMaxTimestamp())?.offset).toBe(16);
   });
 
-  it('starts anew at an offset, below or above the old log', () => {
+  it('restarts the log at an offset below or above the old log', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     fill(log, 20, { epoch: 3 });
@@ -80,7 +80,7 @@ describe('truncating', () => {
     expect(disk.list(FOLDER).filter((name) => name.endsWith('.log'))).toEqual(['00000000000000000010.log']);
   });
 
-  it('tells when the recovery point moved back, so that the checkpoint can follow', async () => {
+  it('reports a lowered recovery point, so that the checkpoint can be updated', async () => {
     let lowered = 0;
     const log = open(createMemoryDisk(), { onRecoveryPointLowered: () => (lowered += 1) });
     fill(log, 5);
@@ -90,7 +90,7 @@ describe('truncating', () => {
     expect([log.recoveryPoint, lowered]).toEqual([4, 1]);
   });
 
-  it('does not count a truncated end as durable when a flush was under way', async () => {
+  it('does not count a truncated range as durable when a flush was in progress', async () => {
     const log = open();
     fill(log, 5);
     const flushing = log.flush();
@@ -101,8 +101,8 @@ describe('truncating', () => {
   });
 });
 
-describe('deleting the oldest', () => {
-  it('moves the log start to any offset and drops segments that lie wholly below', () => {
+describe('deleting old segments', () => {
+  it('moves the log start offset to any offset and deletes the segments entirely below it', () => {
     const disk = createMemoryDisk();
     const log = open(disk);
     for (const epoch of [0, 1, 2]) fill(log, 20, { epoch });
@@ -118,7 +118,7 @@ describe('deleting the oldest', () => {
     expect(open(disk, { logStartOffset: at(75) }).logStartOffset).toBe(75);
   });
 
-  it('starts empty at the log start when nothing above it survived', () => {
+  it('starts empty at the log start offset when no record above it survived', () => {
     const disk = createMemoryDisk();
     fill(open(disk), 2);
     const log = open(disk, { logStartOffset: at(90) });
@@ -166,7 +166,7 @@ describe('deleting the oldest', () => {
       expect(open(disk)).toMatchObject({ logStartOffset: logEndOffset, logEndOffset });
     });
 
-    it('deletes the closed segments at once, and the active one when its producer snapshot can be written', async () => {
+    it('deletes the closed segments immediately, and the active one when its producer snapshot can be written', async () => {
       const disk = createMemoryDisk();
       const log = open(disk, { config });
       fill(log, 40);
@@ -190,7 +190,7 @@ describe('deleting the oldest', () => {
     expect([log.logStartOffset, log.logEndOffset, log.sizeInBytes]).toEqual([6, 6, 0]);
   });
 
-  it('keeps the log start over a restart', () => {
+  it('retains the log start offset across a restart', () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: { ...SMALL, retentionBytes: 2500 } });
     fill(log, 100);
@@ -201,7 +201,7 @@ describe('deleting the oldest', () => {
     expect(open(disk).logStartOffset).toBe(logStartOffset);
   });
 
-  it('keeps at least the retained bytes', () => {
+  it('retains at least retention.bytes', () => {
     const log = open(createMemoryDisk(), { config: { ...SMALL, retentionBytes: 2500 } });
     fill(log, 100);
     expect(log.deleteOldSegments(NOW, at(200))).toBeGreaterThan(3);

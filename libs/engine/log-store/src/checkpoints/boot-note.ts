@@ -3,37 +3,45 @@ import type { Disk, Logger } from '@milena/platform';
 import { readTextFile } from './small-file';
 
 /**
- * Says of which lives of the broker a log directory has all they were to keep. A killed process loses nothing that it wrote,
- * because the page cache outlives it, until the machine goes down: the note names the boot, and is never synced, because it
- * means nothing after it.
+ * Name of the boot marker, which records the broker incarnations whose writes are all still in this log directory. A
+ * killed process loses no writes, because the page cache survives until the machine goes down. The marker therefore
+ * contains the boot id. It is never fsynced, because it is meaningless after a reboot.
  */
 export const BOOT_NOTE_FILE = '.milena_boot';
-/** Lives that are noted: of those only the last can be registered whose answer came to nobody. */
+/**
+ * Maximum number of incarnations in the boot marker. Only recent ones can have a registration whose response was lost.
+ */
 const LIVES_MAX = 16;
-/** Room for all of them, and less than a page: a process that is killed has written all of it or nothing. */
+/**
+ * Fixed size of the boot marker. It fits `LIVES_MAX` ids and is less than a page, so a killed process writes all or
+ * nothing.
+ */
 const NOTE_BYTES = 640;
 
-/** Former lives of a broker of which nothing is lost. */
+/** The earlier incarnations of a broker that have lost none of their writes. */
 export interface FormerLives {
-  /** Broker epoch at the last orderly stop (KIP-966); undefined when there was none, or records may be gone since. */
+  /**
+   * Broker epoch at the last clean shutdown (KIP-966). Undefined if there was none, or if records may have been lost
+   * since.
+   */
   readonly brokerEpoch: number | undefined;
-  /** Those that began since the machine went up, the newest last. */
+  /** Ids of the incarnations that started since the machine booted, newest last. */
   readonly incarnationIds: readonly Uuid[];
 }
 
-/** No life is known of which nothing is lost. */
+/** The value used when no earlier incarnation of the broker is known to be free of data loss. */
 export const NO_FORMER_LIVES: FormerLives = { brokerEpoch: undefined, incarnationIds: [] };
 
 /**
- * Writes the note over the one before, which takes no room: a broker whose disk is full is started again and again. An I/O
- * error only has the next start be distrusted.
+ * Overwrites the boot marker in place. This needs no free space, so a broker with a full disk can restart repeatedly.
+ * An I/O error is only logged: the next start then assumes that writes may have been lost.
  */
 export function writeBootNote(
   { disk, path: folder, logger }: { readonly disk: Disk; readonly path: string; readonly logger: Logger },
   { brokerEpoch = -1, incarnationIds }: FormerLives,
 ): void {
   const path = `${folder}/${BOOT_NOTE_FILE}`;
-  // The boot stands last, so that a write that fails half-way cannot give the lives of another boot to this one.
+  // The boot id comes last, so that a partial write cannot attribute another boot's incarnations to this boot.
   const note = { version: 0, brokerEpoch, incarnationIds: incarnationIds.slice(-LIVES_MAX), bootId: disk.bootId() };
   const bytes = Buffer.from(JSON.stringify(note).padEnd(NOTE_BYTES));
   try {
@@ -45,11 +53,11 @@ export function writeBootNote(
       file.close();
     }
   } catch (error) {
-    logger.warn('the life of the broker is not noted', { path, error });
+    logger.warn('failed to write boot marker', { path, error });
   }
 }
 
-/** What was noted since the machine went up. */
+/** Reads the boot marker. Returns no incarnations if the marker is missing, corrupt or from an earlier boot. */
 export function readBootNote(disk: Disk, folder: string): FormerLives {
   const text = readTextFile(disk, `${folder}/${BOOT_NOTE_FILE}`);
   const note = text === undefined ? undefined : parsed(text);

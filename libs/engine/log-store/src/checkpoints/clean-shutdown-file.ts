@@ -1,16 +1,22 @@
 import type { Disk } from '@milena/platform';
 import { parentFolder, readTextFile, replaceFile } from './small-file';
 
-/** Written last in an orderly stop: everything in the directory is complete (KAFKA-1096, KIP-966). */
+/**
+ * Name of the clean shutdown marker. It is written last and means that the log directory needs no recovery (KAFKA-1096,
+ * KIP-966).
+ */
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown';
 
-/** What the marker said. */
+/** The contents of the clean shutdown marker. */
 export interface CleanShutdown {
-  /** Broker epoch at the stop, for the next registration; undefined when the marker does not say. */
+  /** Broker epoch at shutdown, sent with the next registration. Undefined if the marker contains none. */
   readonly brokerEpoch: number | undefined;
 }
 
-/** Reads the marker and removes it durably, so that a crash from now on is seen as one. Undefined when there was none. */
+/**
+ * Reads the clean shutdown marker and deletes it durably, so that a later crash is detected. Undefined if there is no
+ * marker.
+ */
 export async function takeCleanShutdown(disk: Disk, path: string): Promise<CleanShutdown | undefined> {
   const text = readTextFile(disk, path);
   if (text === undefined) return undefined;
@@ -25,7 +31,7 @@ function brokerEpochIn(text: string): number | undefined {
   return match !== null && Number.isSafeInteger(epoch) ? epoch : undefined;
 }
 
-/** Writes the marker durably. */
+/** Writes the clean shutdown marker durably. */
 export async function writeCleanShutdown(disk: Disk, path: string, brokerEpoch: number | undefined): Promise<void> {
   await replaceFile(disk, path, JSON.stringify({ version: 0, brokerEpoch: brokerEpoch ?? -1 }));
 }

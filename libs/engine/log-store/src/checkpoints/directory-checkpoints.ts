@@ -9,10 +9,13 @@ export type CheckpointKind = 'recovery-point' | 'log-start' | 'replication' | 'c
 
 const KINDS: readonly CheckpointKind[] = ['recovery-point', 'log-start', 'replication', 'cleaner'];
 
-/** Reads and writes the offset checkpoints of a directory; writes of one file never overlap. */
+/** Reads and writes the offset checkpoint files of a log directory. Writes to the same file are serialized. */
 export class DirectoryCheckpoints {
   readonly #tails = new Map<CheckpointKind, Promise<void>>();
-  /** What is durable of the one checkpoint that is asked for every few seconds, also of a broker that is idle. */
+  /**
+   * Last persisted text of replication-offset-checkpoint. That file is due every few seconds, even on an idle broker,
+   * so unchanged text is not written again.
+   */
   #replicationText: string | undefined;
 
   constructor(
@@ -21,18 +24,21 @@ export class DirectoryCheckpoints {
     private readonly logger: Logger,
   ) {}
 
-  /** Offsets by `topic-partition`. A missing or damaged file is as good as an empty one: every offset is then 0. */
+  /**
+   * Returns the checkpointed offsets by `topic-partition`. A missing or corrupt file counts as empty: every offset is
+   * then 0.
+   */
   read(kind: CheckpointKind): ReadonlyMap<string, Offset> {
     try {
       return parseOffsetCheckpoint(readTextFile(this.disk, this.#path(kind)) ?? '0\n0\n');
     } catch (error) {
       if (!(error instanceof MalformedInput)) throw error;
-      this.logger.warn('ignored a damaged checkpoint', { path: this.#path(kind), reason: error.message });
+      this.logger.warn('ignored corrupt checkpoint file', { path: this.#path(kind), reason: error.message });
       return new Map();
     }
   }
 
-  /** Replaces a checkpoint durably by what `entries` gives once it is this write's turn. */
+  /** Replaces a checkpoint file durably. `entries` is called after earlier writes to that file have finished. */
   write(kind: CheckpointKind, entries: () => readonly CheckpointedOffset[]): Promise<void> {
     const previous = this.#tails.get(kind) ?? Promise.resolve();
     const replace = (): Promise<void> => this.#replace(kind, formatOffsetCheckpoint(entries()));
@@ -49,7 +55,7 @@ export class DirectoryCheckpoints {
     this.#replicationText = text;
   }
 
-  /** Resolves when no write is under way, whether those before succeeded or not. */
+  /** Resolves when all checkpoint writes in progress have finished, successfully or not. */
   async settled(): Promise<void> {
     for (const kind of KINDS) await this.#tails.get(kind)?.catch(() => undefined);
   }

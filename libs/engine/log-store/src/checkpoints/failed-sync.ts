@@ -1,14 +1,14 @@
 import { DiskError, type Disk, type DiskFile } from '@milena/platform';
 
 /**
- * Stands in a log's folder from a failed sync until the next start. Linux takes pages that it could not write for clean: the next
- * process reads them from the cache, and its syncs succeed without them. The file is empty and never synced: when the machine
- * goes down, so does the cache.
+ * Name of the marker that stays in a partition directory from a failed fsync until the next start. Linux marks pages
+ * that it failed to write as clean: the next process reads them from the page cache, and its fsync succeeds without
+ * writing them. The marker is empty and never fsynced, because a reboot clears the page cache too.
  */
 const FAILED_SYNC_FILE = 'sync-failed';
 const CHUNK_BYTES = 1024 * 1024;
 
-/** As far as a disk that fails still takes a name. */
+/** Creates the `sync-failed` marker. Best effort: the failing disk may reject this too. */
 export function noteFailedSync(disk: Disk, folder: string): void {
   try {
     disk.open(`${folder}/${FAILED_SYNC_FILE}`, { create: true }).close();
@@ -17,7 +17,10 @@ export function noteFailedSync(disk: Disk, folder: string): void {
   }
 }
 
-/** Where a failed sync is noted, writes the files over with what they hold, so that the next sync has it. Throws DiskError. */
+/**
+ * If the `sync-failed` marker exists, rewrites the files with their own contents, so that the next fsync writes every
+ * page, and deletes the marker. Throws DiskError.
+ */
 export function mendFailedSync(disk: Disk, folder: string, unsynced: readonly DiskFile[]): void {
   const path = `${folder}/${FAILED_SYNC_FILE}`;
   if (unsynced.length === 0 || !disk.exists(path)) return;

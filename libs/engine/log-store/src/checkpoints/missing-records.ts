@@ -1,12 +1,13 @@
 import type { Disk } from '@milena/platform';
 import { replaceFile } from './small-file';
 
-/** Name of the file that stands in a partition's folder while records are missing that were stored there. */
+/** Name of the marker file that exists in a partition directory while the replica is known to have lost records. */
 const MISSING_RECORDS_FILE = 'missing-records';
 
 /**
- * Says, over restarts too, that a partition's folder has lost records: its log must not lead as if it had never had them.
- * Whoever has them again calls `resolve`; an operator who gives them up removes the file.
+ * The marker that a replica has lost records. It survives restarts, so that the replica does not become leader as if it
+ * had never had them. Call `resolve` once the records are replicated again. An operator who accepts the loss deletes
+ * the file.
  */
 export class MissingRecords {
   constructor(
@@ -22,7 +23,7 @@ export class MissingRecords {
     return this.disk.exists(this.path);
   }
 
-  /** Resolves when the file is durable. */
+  /** Writes the marker file. Resolves when it is durable. */
   note(): Promise<void> {
     const text =
       'Records that were stored here are missing. To go on without them, remove this file, restart the broker.\n';

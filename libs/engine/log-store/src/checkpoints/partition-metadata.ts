@@ -2,27 +2,30 @@ import { failure, isUuid, success, type Result, type Uuid, ZERO_UUID } from '@mi
 import type { Disk, SyncOptions } from '@milena/platform';
 import { readTextFile, replaceFile, writeFile } from './small-file';
 
-/** Name of the file that ties a partition's folder to its topic id (KIP-516). */
+/** Name of the file that stores the topic id in a partition directory (KIP-516). */
 const PARTITION_METADATA_FILE = 'partition.metadata';
 
-/** Text of partition.metadata, version 0. */
+/** Formats a partition.metadata file, version 0. */
 function formatPartitionMetadata(topicId: Uuid): string {
   return `version: 0\ntopic_id: ${topicId}`;
 }
 
-/** The topic id in a partition.metadata; undefined when the text is damaged or of another version. */
+/** Returns the topic id in a partition.metadata file, or undefined if the file is corrupt or has another version. */
 export function parsePartitionMetadata(text: string): Uuid | undefined {
   const match = /^version: 0\ntopic_id: (\S+)\s*$/.exec(text);
   const topicId = match?.[1];
   return topicId !== undefined && isUuid(topicId) && topicId !== ZERO_UUID ? topicId : undefined;
 }
 
-/** The topic id of one partition's folder. Written at once, so that a killed process keeps it; durable with the next flush. */
+/**
+ * The partition.metadata file, which stores a partition's topic id. It is written immediately, so that it survives a
+ * process kill, and becomes durable with the next flush.
+ */
 export class PartitionMetadata {
   #topicId: Uuid | undefined;
   #isUnsynced: boolean;
 
-  /** `topicId` is what the folder says, or will say once there is one. */
+  /** `topicId` is the id in partition.metadata, or the id to write once the partition directory exists. */
   constructor(
     private readonly disk: Disk,
     private readonly folder: string,
@@ -32,7 +35,10 @@ export class PartitionMetadata {
     this.#isUnsynced = !isDurable;
   }
 
-  /** What is found is durable only after a clean shutdown; else a killed process may have left it in the page cache. */
+  /**
+   * Reads partition.metadata. The file counts as durable only after a clean shutdown; otherwise it may exist only in
+   * the page cache.
+   */
   static read(disk: Disk, folder: string, wasCleanShutdown: boolean): PartitionMetadata {
     const text = readTextFile(disk, `${folder}/${PARTITION_METADATA_FILE}`);
     const topicId = text === undefined ? undefined : parsePartitionMetadata(text);
@@ -43,11 +49,14 @@ export class PartitionMetadata {
     return this.#topicId;
   }
 
-  /** Sets the id when there was none; INCONSISTENT_TOPIC_ID when there is another. */
+  /** Sets the topic id if the partition has none. Returns INCONSISTENT_TOPIC_ID if it has a different one. */
   assign(topicId: Uuid): Result<void> {
     if (this.#topicId === topicId) return success(undefined);
     if (this.#topicId !== undefined) {
-      return failure('INCONSISTENT_TOPIC_ID', `${this.folder} holds topic id ${this.#topicId}, not ${topicId}`);
+      return failure(
+        'INCONSISTENT_TOPIC_ID',
+        `partition directory ${this.folder} has topic id ${this.#topicId}, expected ${topicId}`,
+      );
     }
     this.#topicId = topicId;
     this.#isUnsynced = true;
@@ -55,13 +64,13 @@ export class PartitionMetadata {
     return success(undefined);
   }
 
-  /** Writes the file at once, so that a killed process keeps it; durable with the next flush. */
+  /** Writes partition.metadata without fsync, so that it survives a process kill. The next flush makes it durable. */
   write(): void {
     if (this.#topicId === undefined) return;
     writeFile(this.disk, this.#path, Buffer.from(formatPartitionMetadata(this.#topicId), 'utf8'));
   }
 
-  /** Makes the file durable. */
+  /** Makes partition.metadata durable, unless it already is. */
   async save(sync?: SyncOptions): Promise<void> {
     if (!this.#isUnsynced || this.#topicId === undefined) return;
     const text = formatPartitionMetadata(this.#topicId);

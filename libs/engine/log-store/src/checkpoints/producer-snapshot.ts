@@ -9,8 +9,8 @@ const ENTRY_BYTES = 46;
 const NOTHING = -1;
 
 /**
- * Bytes of a producer snapshot file: int16 version, uint32 CRC-32C of the rest, int32 count, then an entry per producer.
- * The format holds only the newest batch of each producer.
+ * Encodes a producer snapshot file: int16 version, uint32 CRC-32C of the rest, int32 count, then one entry per
+ * producer. The format stores only the last batch of each producer.
  */
 export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer {
   const writer = new ByteWriter(1024);
@@ -36,15 +36,17 @@ export function encodeProducerSnapshot(entries: Iterable<ProducerEntry>): Buffer
   return bytes;
 }
 
-/** Decodes a producer snapshot; MalformedInput when version, CRC or length are wrong. */
+/** Decodes a producer snapshot file. Throws MalformedInput if the version, CRC or length is wrong. */
 export function decodeProducerSnapshot(bytes: Buffer): readonly ProducerEntry[] {
   const reader = new ByteReader(bytes);
   const version = reader.int16();
-  if (version !== VERSION) throw new MalformedInput(`producer snapshot of version ${version}`);
+  if (version !== VERSION) throw new MalformedInput(`unsupported producer snapshot version ${version}`);
   const crc = reader.uint32();
-  if (crc !== crc32c(bytes.subarray(ENTRIES_POSITION))) throw new MalformedInput('producer snapshot fails its CRC');
+  if (crc !== crc32c(bytes.subarray(ENTRIES_POSITION)))
+    throw new MalformedInput('producer snapshot failed its CRC check');
   const count = reader.int32();
-  if (count < 0 || count * ENTRY_BYTES !== reader.remaining) throw new MalformedInput('producer snapshot length');
+  if (count < 0 || count * ENTRY_BYTES !== reader.remaining)
+    throw new MalformedInput('producer snapshot length does not match its entry count');
   const entries: ProducerEntry[] = [];
   for (let index = 0; index < count; index += 1) {
     const producerId = reader.int64() as ProducerId;

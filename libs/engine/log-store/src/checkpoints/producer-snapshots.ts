@@ -6,13 +6,16 @@ import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snaps
 import { parseSegmentFileName, segmentFileName } from '../segments/segment-files';
 import { writeFile } from './small-file';
 
-/** Producers as they were before `offset`. */
+/** The producer state loaded from a snapshot. It covers all records below `offset`. */
 export interface LoadedProducers {
   readonly offset: Offset;
   readonly entries: readonly ProducerEntry[];
 }
 
-/** The producer snapshot files in a partition's folder. They check themselves, so none is ever synced. */
+/**
+ * The producer snapshot files in a partition directory. They are never fsynced, because their CRC detects incomplete
+ * writes.
+ */
 export class ProducerSnapshots {
   constructor(
     private readonly disk: Disk,
@@ -20,7 +23,7 @@ export class ProducerSnapshots {
     private readonly logger: Logger,
   ) {}
 
-  /** Offsets that have a snapshot, ascending. */
+  /** Returns the offsets of all producer snapshots, in ascending order. */
   offsets(): readonly Offset[] {
     const offsets: Offset[] = [];
     for (const name of this.disk.list(this.folder)) {
@@ -30,12 +33,15 @@ export class ProducerSnapshots {
     return offsets.sort((left, right) => left - right);
   }
 
-  /** Writes the state of all producers before `at`. */
+  /** Writes a snapshot of the producer state that covers all records below `at`. */
   write(at: Offset, state: ProducerState): void {
     writeFile(this.disk, this.#path(at), encodeProducerSnapshot(state.entries()));
   }
 
-  /** The newest intact snapshot, not after `latest`; damaged ones are removed. An empty state before `start` when there is none. */
+  /**
+   * Loads the newest valid snapshot between `start` and `latest`, deleting corrupt ones. Returns an empty state at
+   * `start` if there is none.
+   */
   loadNewest(start: Offset = ZERO_OFFSET, latest?: Offset): LoadedProducers {
     for (const at of this.offsets().toReversed()) {
       if (at < start) break;
@@ -44,14 +50,14 @@ export class ProducerSnapshots {
         return { offset: at, entries: this.#read(at) };
       } catch (error) {
         if (!(error instanceof MalformedInput)) throw error;
-        this.logger.warn('removed a damaged producer snapshot', { folder: this.folder, offset: at });
+        this.logger.warn('deleted corrupt producer snapshot', { folder: this.folder, offset: at });
         this.#remove(at);
       }
     }
     return { offset: start, entries: [] };
   }
 
-  /** Removes the snapshots that `isStale` says may not be used. */
+  /** Deletes the snapshots whose offset satisfies `isStale`. */
   removeWhere(isStale: (at: Offset) => boolean): void {
     for (const at of this.offsets()) if (isStale(at)) this.#remove(at);
   }

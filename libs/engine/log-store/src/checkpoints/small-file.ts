@@ -1,12 +1,12 @@
 import type { Disk, SyncOptions } from '@milena/platform';
 
-/** Folder that a path lies in. */
+/** Returns the parent directory of a path. */
 export function parentFolder(path: string): string {
   const slash = path.lastIndexOf('/');
   return slash <= 0 ? '/' : path.slice(0, slash);
 }
 
-/** The whole text of a small file; undefined when it does not exist. */
+/** Reads a small file as UTF-8 text. Returns undefined if the file does not exist. */
 export function readTextFile(disk: Disk, path: string): string | undefined {
   if (!disk.exists(path)) return undefined;
   const file = disk.open(path, { readOnly: true });
@@ -19,9 +19,10 @@ export function readTextFile(disk: Disk, path: string): string | undefined {
 }
 
 /**
- * Replaces a small file so that a crash leaves the old or the new content, never a mixture: temporary file, fdatasync,
- * rename, fsync of the folder. Resolves when the new content is durable; rejects with DiskError, after which neither content
- * may be believed to be on disk. Calls for one path and `writer` (part of the temporary file's name) must not overlap.
+ * Replaces a small file atomically, so that a crash leaves either the old or the new content: temporary file,
+ * fdatasync, rename, fsync of the directory. Resolves when the new content is durable. Rejects with DiskError, after
+ * which neither content can be assumed to be on disk. Calls with the same path and `writer` (part of the temporary file
+ * name) must not overlap.
  */
 export async function replaceFile(
   disk: Disk,
@@ -42,7 +43,7 @@ export async function replaceFile(
   await disk.fsyncDirectory(parentFolder(path), sync);
 }
 
-/** Writes a whole file on the page cache only; what checks itself when read (a CRC) needs no more. */
+/** Overwrites a file without fsync. This is enough for files that are validated on read, for example by a CRC. */
 export function writeFile(disk: Disk, path: string, content: Uint8Array): void {
   const file = disk.open(path, { create: true });
   try {

@@ -4,12 +4,12 @@ import type { LogState } from '../log-state';
 import { abortedTransactions } from '../query-log';
 import type { AbortedTransaction } from '../segments/transaction-index';
 
-/** Which records of a log producers took back: those between the first of a transaction and its abort marker. */
+/** The aborted transactions in a range of a log, used to recognize aborted batches during compaction. */
 export class AbortedRecords {
-  /** Of each producer, in the order of the log. */
+  /** Aborted transactions by producer id, in offset order. */
   readonly #transactions = new Map<number, AbortedTransaction[]>();
 
-  /** Those from `from` to `upTo`, before which every transaction must be decided. */
+  /** Collects the aborted transactions between `from` and `upTo`. No transaction below `upTo` may still be open. */
   constructor(log: LogState, from: Offset, upTo: Offset) {
     for (const transaction of abortedTransactions(log, from, upTo)) {
       const ofProducer = this.#transactions.get(transaction.producerId);
@@ -18,7 +18,7 @@ export class AbortedRecords {
     }
   }
 
-  /** Whether the records of a batch were taken back. */
+  /** Whether a batch belongs to an aborted transaction. */
   has({ isTransactional, producerId, baseOffset }: BatchHeader): boolean {
     const transactions = isTransactional ? this.#transactions.get(producerId) : undefined;
     if (transactions === undefined) return false;
@@ -34,7 +34,7 @@ export class AbortedRecords {
   }
 }
 
-/** Where the records end whose transactions are decided, as far as `upTo`. */
+/** Returns the first offset of the earliest open transaction, or `upTo` if that is lower. */
 export function decidedUpTo({ producers }: LogState, upTo: Offset): Offset {
   return minOffset(upTo, producers.transactions.firstUndecided ?? upTo);
 }

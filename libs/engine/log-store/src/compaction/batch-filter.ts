@@ -13,17 +13,22 @@ import type { LatestOffsets } from './latest-offsets';
 /** In the year 73,000. Timestamps are stored as deltas from the delete horizon, and a zig-zag delta must be a safe integer. */
 const DELETE_HORIZON_MAX = 2 ** 51;
 
-/** What decides which records stay. */
+/** The inputs from which compaction decides which records to retain. */
 export interface BatchFilterOptions {
   readonly latest: LatestOffsets;
   readonly aborted: AbortedRecords;
-  /** The last word of each producer, which must be told to who rebuilds the state of producers from the log. */
+  /**
+   * Looks up a producer's state. Its last batch is retained, so that the producer state can be rebuilt from the log.
+   */
   readonly producer: (producerId: ProducerId) => ProducerEntry | undefined;
   readonly now: TimestampMs;
   readonly deleteRetentionMs: number;
 }
 
-/** What becomes of a batch: it stays as it is, with some of its records, as an empty one, or not at all. */
+/**
+ * What compaction does with a batch: retain it unchanged, rewrite it with some records, retain only its header, or
+ * delete it.
+ */
 export type FilteredBatch =
   | { readonly kind: 'whole' }
   | { readonly kind: 'part'; readonly retained: RetainedRecords; readonly deleteHorizon: TimestampMs | undefined }
@@ -33,27 +38,29 @@ export type FilteredBatch =
 const WHOLE: FilteredBatch = { kind: 'whole' };
 
 /**
- * Decides what stays of the batches of a log, which it must see in order from the first (KIP-98, KIP-534). Of each key the
- * last record stays. A tombstone, and a marker of a transaction that has no batches left, stays until a horizon which the
- * first compaction that meets it writes into its batch: so long a reader has to get there.
- *
- * Some batches stay though all their records are gone: the last one of a producer, for its sequence number; the first one of a
- * leader epoch, since epochs are read from batches when their checkpoint is lost; and the last one of a segment, so that
- * a hole between two segments still means that something was lost.
+ * Decides which records compaction retains (KIP-98, KIP-534). It must see all batches of the log in order. The latest
+ * record of each key is retained. A tombstone, or a transaction marker whose transaction has no batches left, is
+ * retained until its delete horizon, which gives consumers time to read it. The first compaction that sees the batch
+ * writes the horizon into it. Some batches are retained even when empty: the last batch of a producer, for its sequence
+ * number; the first batch of a leader epoch, because epochs are rebuilt from batches if their checkpoint is lost; and
+ * the last batch of a segment, so that an offset gap between two segments still indicates data loss.
  */
 export class BatchFilter {
   #epoch = -1;
-  /** Producers with batches since their last marker. An empty one counts: without a marker it would open a transaction. */
+  /**
+   * Producers with batches since their last transaction marker. Empty batches count: without its marker, an empty batch
+   * would reopen a transaction.
+   */
   readonly #inTransaction = new Set<ProducerId>();
 
   constructor(private readonly options: BatchFilterOptions) {}
 
-  /** Where what is not decided yet begins: from here on everything stays. */
+  /** The first offset that the offset map does not cover. All records from this offset on are retained. */
   get end(): Offset {
     return this.options.latest.end;
   }
 
-  /** Throws MalformedInput for damaged records. */
+  /** Decides what to retain of one batch. Throws MalformedInput if its records are corrupt. */
   filter(header: BatchHeader, records: Buffer, isLastOfSegment: boolean): FilteredBatch {
     const isFirstOfEpoch = header.partitionLeaderEpoch > this.#epoch;
     if (isFirstOfEpoch) this.#epoch = header.partitionLeaderEpoch;

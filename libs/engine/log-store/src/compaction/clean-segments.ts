@@ -6,12 +6,15 @@ import { CleanedSegment } from './cleaned-segment';
 import type { CompactionRun, StoredBatch } from './compaction-run';
 
 const INT32_MAX = 0x7fffffff;
-/** By how much a delete horizon may lengthen a record: its timestamp delta, from one byte to eight, and its length. */
+/**
+ * Maximum growth of a record when a delete horizon is set: its timestamp delta grows from 1 to 8 bytes, and its length
+ * field by 1.
+ */
 const HORIZON_BYTES_MAX = 8;
 
 /**
- * Writes what stays of neighbouring segments into one. The caller swaps it in or abandons it. Throws MalformedInput,
- * DiskError and CompactionInterrupted, after which nothing is left of it.
+ * Writes the retained records of adjacent segments into one cleaned segment, which the caller swaps in or abandons.
+ * Throws MalformedInput, DiskError or CompactionInterrupted, after deleting the cleaned segment's files.
  */
 export async function cleanSegments(
   run: CompactionRun,
@@ -20,7 +23,7 @@ export async function cleanSegments(
 ): Promise<CleanedSegment> {
   const { disk } = run.log.options;
   const [first] = segments;
-  invariant(first !== undefined, 'a group has a segment');
+  invariant(first !== undefined, 'a segment group must contain at least one segment');
   const cleaned = new CleanedSegment(disk, first, run.log.config.indexIntervalBytes);
   let bytesLeft = segments.reduce((sum, { size }) => sum + size, 0);
   try {
@@ -40,7 +43,7 @@ export async function cleanSegments(
       });
     }
     run.check(segments);
-    // Of transactions that were aborted before, no record is left.
+    // Transactions aborted below `filter.end` have no records left, so their index entries are dropped.
     for (const { transactionIndex } of segments) cleaned.keepAborted(transactionIndex.endedFrom(filter.end));
     await cleaned.finish((segments.at(-1) ?? first).lastModifiedMs);
     run.check(segments);
@@ -57,7 +60,7 @@ export async function cleanSegments(
   }
 }
 
-/** The bytes of a batch after it was filtered; undefined when there are none. */
+/** Returns the bytes of a filtered batch, or undefined if the batch is deleted. */
 function rewrite(
   run: CompactionRun,
   { header, bytes, records }: StoredBatch,
@@ -68,7 +71,7 @@ function rewrite(
   if (filtered.kind === 'whole') return bytes;
   if (filtered.kind === 'empty') return emptyBatch(bytes, header);
   const { retained, deleteHorizon } = filtered;
-  // Positions in a segment are int32: where the horizon could make it too long, it waits for a later compaction.
+  // Segment positions are int32. If the delete horizon could overflow them, a later compaction sets it instead.
   const isTight = header.sizeInBytes + retained.places.length * HORIZON_BYTES_MAX > roomLeft;
   const rewritten = retainRecords(bytes, header, records, retained, isTight ? undefined : deleteHorizon);
   const { compression } = header;

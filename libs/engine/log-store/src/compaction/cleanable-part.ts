@@ -1,22 +1,25 @@
 import type { Offset, TimestampMs } from '@milena/model';
 
-/** What decides how much of a log may be compacted. */
+/** The limits that determine how much of a log may be compacted. */
 export interface CleanableBounds {
-  /** First offset that may not be: from there on records are not committed, or belong to open transactions. */
+  /** The first offset that must not be compacted, because it is uncommitted or belongs to an open transaction. */
   readonly firstUnstable: Offset;
   readonly now: TimestampMs;
-  /** `min.compaction.lag.ms` */
+  /** The topic's `min.compaction.lag.ms`. */
   readonly minLagMs: number;
-  /** `max.compaction.lag.ms` */
+  /** The topic's `max.compaction.lag.ms`. */
   readonly maxLagMs: number;
 }
 
-/** What there is to compact in a log. */
+/** The part of a log that is eligible for compaction. */
 export interface CleanablePart {
-  /** From `firstDirty` to here, whole closed segments. */
+  /**
+   * Exclusive end of the cleanable range, which starts at the first dirty offset and consists of complete closed
+   * segments.
+   */
   readonly firstUncleanable: Offset;
   readonly cleanBytes: number;
   readonly cleanableBytes: number;
-  /** By how much the oldest record to compact is older than `max.compaction.lag.ms` allows; 0 when it is not. */
+  /** How far the age of the oldest cleanable record exceeds `max.compaction.lag.ms`, or 0 if it does not. */
   readonly delayMs: number;
 }

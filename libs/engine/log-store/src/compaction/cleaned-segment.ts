@@ -4,18 +4,23 @@ import { LogSegment, type SegmentBatch } from '../segments/log-segment';
 import { segmentFileName } from '../segments/segment-files';
 import type { AbortedTransaction } from '../segments/transaction-index';
 
-/** What the files of a segment end in while it is written, as in Kafka. */
+/** File suffix of a cleaned segment while compaction writes it, as in Kafka. */
 export const CLEANED = '.cleaned';
-/** The same while it takes the place of others. */
+/** File suffix of a cleaned segment while it replaces the original segments, as in Kafka. */
 export const SWAP = '.swap';
 
-/** Files of a segment in the order in which they get another name: what the log file is called decides. */
+/**
+ * The order in which the files of a segment are renamed. The log file is last, because its rename commits the change.
+ */
 export const RENAMED_KINDS = ['index', 'timeindex', 'txnindex', 'log'] as const;
 
-/** Batches written at a time. */
+/** A cleaned segment buffers this many bytes of batches before it writes them. */
 const WRITE_BYTES = 512 * 1024;
 
-/** A segment that is written beside the ones it will replace. Its files are no part of the log before `finish` and a swap. */
+/**
+ * A segment that compaction writes next to the segments it will replace. It joins the log only after `finish` and a
+ * swap.
+ */
 export class CleanedSegment {
   readonly #segment: LogSegment;
   #waiting: Buffer[] = [];
@@ -37,7 +42,7 @@ export class CleanedSegment {
     return this.#segment.size + this.#waitingBytes;
   }
 
-  /** Takes a batch in, which is copied. */
+  /** Appends a copy of a batch. */
   append(batch: Buffer): void {
     this.#waiting.push(Buffer.from(batch));
     this.#batches.push(readBatchHeader(batch));
@@ -45,7 +50,7 @@ export class CleanedSegment {
     if (this.#waitingBytes >= WRITE_BYTES) this.#write();
   }
 
-  /** Takes in aborted transactions that still have records. */
+  /** Adds the aborted transactions that still have records to the transaction index. */
   keepAborted(transactions: readonly AbortedTransaction[]): void {
     for (const transaction of transactions) this.#segment.transactionIndex.append(transaction);
   }
@@ -71,7 +76,7 @@ export class CleanedSegment {
     await this.disk.fsyncDirectory(this.like.folder);
   }
 
-  /** Closes and removes the files, as far as there are any. */
+  /** Closes and deletes any files of the cleaned segment. */
   async abandon(): Promise<void> {
     await this.#close();
     this.#discard();

@@ -7,7 +7,7 @@ import { open, SMALL } from '../testing/log-fixture';
 
 const MINUTE = 60_000;
 
-/** What happens to a log: rows, a new leader epoch, or a compaction some time later. */
+/** One step of a generated history: an append, a new leader epoch, or a compaction after a delay. */
 type Step = Rows | 'epoch' | { readonly compactAfterMs: number; readonly mapBytes: number };
 
 const value: fc.Arbitrary<string | null> = fc.option(fc.string({ maxLength: 120 }), { freq: 3 });
@@ -33,7 +33,7 @@ const steps: fc.Arbitrary<readonly Step[]> = fc.array(
   { maxLength: 60 },
 );
 
-/** All that a compaction may not change. */
+/** Asserts everything that compaction must preserve. */
 async function expectTable(log: PartitionLog, writer: TableWriter, isExpired: boolean): Promise<void> {
   const found = await recordsOf(log);
   const table = writer.table();
@@ -66,8 +66,8 @@ function factsOf(log: PartitionLog): Facts {
   return { end: log.logEndOffset, epochEnds, producers: producers.sort((a, b) => a.producerId - b.producerId) };
 }
 
-describe('compaction of any history', () => {
-  it('leaves the last value of every key where it was, and all that the log tells besides', async () => {
+describe('compaction of a random history', () => {
+  it('preserves the latest value and offset of every key, and all other state derived from the log', async () => {
     await fc.assert(
       fc.asyncProperty(steps, fc.constantFrom<CrashMode>('keep', 'lose-unsynced'), async (history, mode) => {
         const disk = createMemoryDisk();
@@ -89,7 +89,7 @@ describe('compaction of any history', () => {
         await log.flush();
         const before = factsOf(log);
         disk.crash(mode);
-        // Everything is checked again, and rebuilt from the batches alone.
+        // Force a full recovery that rebuilds all state from the batches.
         disk.removeFile(`${log.folder}/leader-epoch-checkpoint`);
         for (const name of disk.list(log.folder))
           if (name.endsWith('.snapshot')) disk.removeFile(`${log.folder}/${name}`);
@@ -119,7 +119,7 @@ async function update(log: PartitionLog, writer: TableWriter, rounds: number): P
   await log.flush();
 }
 
-/** A table of three keys in many small segments, one of them deleted. */
+/** Creates a log with three keys, one of them deleted, in many small segments. */
 async function table(disk: MemoryDisk): Promise<{ log: PartitionLog; writer: TableWriter }> {
   const log = open(disk, { config: { ...SMALL, segmentBytes: 600 } });
   const writer = new TableWriter();
@@ -130,10 +130,10 @@ async function table(disk: MemoryDisk): Promise<{ log: PartitionLog; writer: Tab
   return { log, writer };
 }
 
-describe('a compaction that a crash interrupts', () => {
+describe('compaction interrupted by a crash', () => {
   const modes: readonly CrashMode[] = ['keep', 'lose-unsynced', 'prefix', 'tear'];
 
-  it.each(modes)('loses nothing and brings no deleted key back, at whatever step: %s', async (mode) => {
+  it.each(modes)('loses no record and resurrects no deleted key, at any step: %s', async (mode) => {
     let crashes = 0;
     for (let step = 1; ; step += 1) {
       let left = Infinity;
@@ -153,14 +153,14 @@ describe('a compaction that a crash interrupts', () => {
       await update(log, writer, 8);
       const end = log.logEndOffset;
       left = step;
-      // The second one removes the tombstone, for which the first had set the time.
+      // The second compaction removes the tombstone, whose delete horizon the first one set.
       const outcome = await Promise.race([compact(log, { now: later(MINUTE) }).catch(() => 'crashed'), isCrashed]);
       const isDone = left > 0;
       left = Infinity;
       if (!isDone) {
         expect(outcome).toBe('crashed');
         crashes += 1;
-        // With and without a checkpoint that tells what need not be checked.
+        // Recover both with and without a checkpointed recovery point.
         const again = open(disk, step % 2 === 0 ? { recoveryPoint: end } : {});
         expect(again.logEndOffset).toBe(end);
         expect(again.recovery.lostDurableData).toBe(false);
@@ -178,14 +178,14 @@ describe('a compaction that a crash interrupts', () => {
 });
 
 describe('tombstones', () => {
-  it('stay for delete.retention.ms from the first compaction that meets them', async () => {
+  it('are retained for delete.retention.ms after their first compaction', async () => {
     const { log, writer } = await table(createMemoryDisk());
     const deletions = async (ms: number): Promise<number> => {
       await update(log, writer, 4);
       await compact(log, { now: later(ms) });
       return (await recordsOf(log)).filter(({ value }) => value === null).length;
     };
-    // An hour old when they are first met.
+    // The tombstones are an hour old at their first compaction.
     expect(await deletions(60 * MINUTE)).toBe(1);
     expect(await deletions(60 * MINUTE + 999)).toBe(1);
     expect(await deletions(60 * MINUTE + 1000)).toBe(0);

@@ -13,9 +13,9 @@ import { findLatestOffsets } from './latest-offsets';
 import { swapIn } from './swap-segments';
 
 /**
- * PartitionLog.compact. First the keys of the records that were never compacted are read, then all closed segments up to
- * where that came are written anew, the oldest first, each group durable before the next: a tombstone must not go before the
- * records that it deletes.
+ * Implements `PartitionLog.compact`. It builds the offset map from the dirty records, then rewrites all closed segments
+ * up to the end of the map, oldest first. Each group of segments is durable before the next one starts, because a
+ * tombstone must not disappear before the records that it deletes.
  */
 export async function compactLog(
   log: LogState,
@@ -48,7 +48,7 @@ export async function compactLog(
       const cleaned = await cleanSegments(run, group, filter);
       progress.bytesBefore += bytesBefore;
       progress.bytesAfter += cleaned.size;
-      // Nothing was to be removed, so that the old files serve as well.
+      // Compaction removed nothing, so the original files can stay.
       if (group.length === 1 && cleaned.size === bytesBefore) await cleaned.abandon();
       else {
         swapIn(log, group);
@@ -59,16 +59,19 @@ export async function compactLog(
     log.firstDirtyOffset = latest.end;
     return outcome(true);
   } catch (error) {
-    // Whoever closed the log may have renamed or removed its folder, too.
+    // The caller that closed the log may also have renamed or deleted its directory.
     if (error instanceof CompactionInterrupted || !isOpen()) return outcome(false);
     if (error instanceof MalformedInput) {
-      return failure('CORRUPT_MESSAGE', `${log.options.folder} is damaged: ${error.message}`);
+      return failure('CORRUPT_MESSAGE', `the log in ${log.options.folder} is corrupt: ${error.message}`);
     }
     throw error;
   }
 }
 
-/** Makes a swap durable. A log whose names may be other ones than it believes has failed. */
+/**
+ * Makes a segment swap durable. If the directory fsync fails, the file names on disk are unknown and the log is marked
+ * as failed.
+ */
 async function syncNames({ options: { disk, folder }, flusher }: LogState, isOpen: () => boolean): Promise<void> {
   try {
     await disk.fsyncDirectory(folder);
@@ -82,7 +85,7 @@ function sizeOf(segments: readonly LogSegment[]): number {
   return segments.reduce((sum, { size }) => sum + size, 0);
 }
 
-/** Closed segments that begin below `end`, in groups that become one segment each. */
+/** Groups the closed segments that start below `end`. Each group is compacted into one segment. */
 function groupsBelow({ segments, config }: LogState, end: Offset): readonly (readonly LogSegment[])[] {
   const closed = segments.all.filter((segment) => segment !== segments.active && segment.baseOffset < end);
   const next = segments.all[closed.length]?.baseOffset ?? end;

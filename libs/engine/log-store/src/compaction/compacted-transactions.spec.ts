@@ -33,7 +33,7 @@ function update(log: PartitionLog, key: string): void {
   }
 }
 
-/** The newest value of each key as clients make it out who read committed transactions. */
+/** Returns the latest value of each key as a read_committed consumer sees it. */
 function committedTable(log: PartitionLog): ReadonlyMap<string, string> {
   const table = new Map<string, string>();
   const upTo = log.lastStableOffset(log.logEndOffset);
@@ -57,14 +57,14 @@ function committedTable(log: PartitionLog): ReadonlyMap<string, string> {
   return table;
 }
 
-it('a compacted log loses what was aborted at once, and markers when nothing of their transactions is left and readers had their time', async () => {
+it('compaction removes aborted records immediately, and markers once their transaction has no records left and the delete horizon has passed', async () => {
   const log = open(undefined, { config: SEGMENTS });
   valueOf(log.appendAsLeader(batch(1, { records: [{ key: Buffer.from('a'), value: Buffer.from(VALUE) }] }), 0)); // 0
   write(log, 7, 'a'); // 1
   end(log, 7, 'abort'); // 2
   write(log, 7, 'b'); // 3
   end(log, 7, 'commit'); // 4
-  write(log, 7, 'c'); // 5, not decided yet
+  write(log, 7, 'c'); // 5, still open
   update(log, 'd');
   const round = async (ms: number): Promise<readonly number[]> => {
     await compact(log, { now: later(ms) });
@@ -74,7 +74,7 @@ it('a compacted log loses what was aborted at once, and markers when nothing of 
   expect(log.firstDirtyOffset).toBe(5);
   end(log, 7, 'abort');
   update(log, 'd');
-  // The marker of 1 has no records any more, and a second to live.
+  // The transaction at offset 1 has no records left, and its marker expires in one second.
   expect(await round(10)).toEqual([0, 2, 3, 4]);
   update(log, 'b');
   expect(await round(1009)).toEqual([0, 2, 4]);
@@ -82,20 +82,20 @@ it('a compacted log loses what was aborted at once, and markers when nothing of 
   expect(await round(1010)).toEqual([0, 4]);
   update(log, 'b');
   update(log, 'b');
-  // The batch of 3 was the last one of its segment: it stays, empty, until the next segment is joined to it.
+  // The batch at offset 3 was the last of its segment, so it remains, empty, until the next segment is merged in.
   expect(await round(5000)).toEqual([0, 4]);
   update(log, 'b');
   expect(await round(6000)).toEqual([0]);
 });
 
-/** A transaction of the model. */
+/** A transaction in the reference model. */
 interface Transaction {
   readonly first: number;
   outcome?: TransactionOutcome;
 }
 
 it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  'readers of committed transactions find the same table however often it is compacted and opened again (%s)',
+  'read_committed consumers see the same table after any number of compactions and restarts (%s)',
   async (seed) => {
     const random = createSeededRandom(seed);
     const disk = createMemoryDisk();

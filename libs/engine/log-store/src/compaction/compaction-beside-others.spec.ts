@@ -23,8 +23,8 @@ async function update(
 const offsetsOf = async (log: PartitionLog): Promise<readonly number[]> =>
   (await recordsOf(log)).map(({ offset }) => offset);
 
-describe('a log that is compacted', () => {
-  it('lets who has a range of it before him read the range to its end, though it is compacted twice', async () => {
+describe('a log during compaction', () => {
+  it('lets a pending read finish even after two compactions', async () => {
     const log = open(undefined, { config: SEGMENTS, disk: limitOpenFiles(createMemoryDisk(), 1) });
     const writer = new TableWriter();
     await update(log, 20, 'a', writer);
@@ -42,7 +42,7 @@ describe('a log that is compacted', () => {
     expect((await offsetsOf(log)).length).toBeLessThan(10);
   });
 
-  it('gives clients no answer that holds batches without records alone, while others follow', async () => {
+  it('never returns only empty batches to a client while other batches follow', async () => {
     const log = open(undefined, { config: SEGMENTS });
     await update(log, 20);
     await compact(log);
@@ -57,13 +57,13 @@ describe('a log that is compacted', () => {
     }
   });
 
-  it('gives others their turn however small its segments are, and however little its records take when compressed', async () => {
+  it('yields to other work even with tiny segments or highly compressed records', async () => {
     const turnsOf = async (value: string, isCompressed: boolean): Promise<number> => {
       const log = open(undefined, { config: SEGMENTS });
       const writer = new TableWriter();
       for (let index = 0; index < 300; index += 1) await writer.append(log, { rows: [['a', value]], isCompressed });
       let turns = 0;
-      // Each batch holds ten times what it takes on disk.
+      // Each batch decompresses to ten times its size on disk.
       const content = batch(0, { records: [{ key: Buffer.from('a'), value: Buffer.alloc(10_000) }] }).subarray(
         BATCH_HEADER_BYTES,
       );
@@ -71,26 +71,26 @@ describe('a log that is compacted', () => {
       await compact(log, { compressor, pause: () => Promise.resolve((turns += 1) > 0) });
       return turns;
     };
-    // Both passes over 150 KB and 3 MB.
+    // Compaction makes two passes, over 150 KB and 3 MB respectively.
     expect(await turnsOf('v'.repeat(440), false)).toBeGreaterThanOrEqual(1);
     expect(await turnsOf('v', true)).toBeGreaterThanOrEqual(20);
   });
 
   it.each<[string, (log: PartitionLog, disk: MemoryDisk) => unknown]>([
     ['truncated', (log) => log.truncateTo(at(4))],
-    ['begun anew', (log) => log.truncateFullyAndStartAt(at(100))],
-    ['shortened at its start', (log) => valueOf(log.deleteRecordsBefore(at(7)))],
+    ['fully truncated', (log) => log.truncateFullyAndStartAt(at(100))],
+    ['trimmed by DeleteRecords', (log) => valueOf(log.deleteRecordsBefore(at(7)))],
     ['closed', (log) => log.close()],
     ['abandoned', (log) => log.abandon()],
     ['deleted', (log, disk) => (void log.abandon(), disk.rename(FOLDER, `${FOLDER}.1-delete`))],
-  ])('is left as it is when it is %s meanwhile, at any moment', async (_, change) => {
+  ])('is not modified by the compaction if it is %s at any point during it', async (_, change) => {
     let isDone = false;
     let interruptions = 0;
     for (let pauses = 1; !isDone; pauses += 1) {
       let onSynced: () => void = () => undefined;
       const disk = createMemoryDisk({ onChange: (operation) => operation === 'synced' && onSynced() });
       const otherDisk = createMemoryDisk();
-      // Files are opened again and again, under the names that they had.
+      // With a limit of one open file, files are constantly reopened under their original names.
       const log = open(disk, { config: SEGMENTS, disk: limitOpenFiles(disk, 1) });
       const other = open(otherDisk, { config: SEGMENTS });
       for (const each of [log, other]) await update(each, 12, 'a', new TableWriter(), true);
@@ -100,7 +100,7 @@ describe('a log that is compacted', () => {
         if (left === 0) await change(log, disk);
       };
       onSynced = () => void turn();
-      // Each batch is decompressed, and some are compressed again, while others have their turn.
+      // Each batch is decompressed, and some are recompressed, asynchronously, so other work runs in between.
       const compressor: Compressor = {
         ...memoryCompressor,
         decompress: (...args) => turn().then(() => memoryCompressor.decompress(...args)),
@@ -108,7 +108,7 @@ describe('a log that is compacted', () => {
       };
       const { isComplete } = await compact(log, { compressor });
       isDone = left > 0;
-      // Only segments that were still to be compacted are missed.
+      // Compaction notices a deletion only if it affects segments that it has not yet cleaned.
       const mayComplete = isDone || log.logStartOffset === 7;
       expect(isComplete && !mayComplete).toBe(false);
       if (isDone) expect(isComplete).toBe(true);
@@ -122,7 +122,7 @@ describe('a log that is compacted', () => {
     expect(interruptions).toBeGreaterThan(20);
   });
 
-  it('is whole after the disk was full, and is compacted when there is room', async () => {
+  it('remains intact when the disk is full, and is compacted once there is free space', async () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: SEGMENTS });
     await update(log, 20);
@@ -137,7 +137,7 @@ describe('a log that is compacted', () => {
     expect((await offsetsOf(log)).length).toBeLessThan(before.length);
   });
 
-  it('can be cut where compaction left holes, and is compacted from there on again', async () => {
+  it('can be truncated inside an offset gap, and is compacted again from there', async () => {
     const log = open(undefined, { config: { ...SMALL, segmentBytes: 100_000 } });
     const writer = new TableWriter();
     for (const key of 'abacadae') await writer.append(log, { rows: [[key, VALUE]] });
@@ -152,7 +152,7 @@ describe('a log that is compacted', () => {
     expect(await offsetsOf(log)).toEqual([1, 3]);
   });
 
-  it('is refused when a record of it has rotted', async () => {
+  it('fails the compaction if a record is corrupt', async () => {
     const disk = createMemoryDisk();
     const log = open(disk, { config: SEGMENTS });
     await update(log, 20);

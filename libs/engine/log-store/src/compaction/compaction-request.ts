@@ -1,38 +1,41 @@
 import type { Offset, TimestampMs } from '@milena/model';
 import type { Compressor } from '@milena/platform';
 
-/** What a compaction of a log obeys. */
+/** The parameters of one compaction of a log. */
 export interface CompactionRequest {
-  /** First offset that may not be compacted: nothing from there on is certain to stay, or old enough. */
+  /** The first offset that must not be compacted: records from there on may still be truncated, or are too recent. */
   readonly upTo: Offset;
-  /** Begin of the compaction; horizons of tombstones and markers are judged by it. */
+  /** Start time of the compaction. The delete horizons of tombstones and transaction markers are compared with it. */
   readonly now: TimestampMs;
-  /** `delete.retention.ms`: how long tombstones and markers stay after they were compacted first. */
+  /** `delete.retention.ms`: how long tombstones and transaction markers are retained after their first compaction. */
   readonly deleteRetentionMs: number;
-  /** `log.cleaner.dedupe.buffer.size` and `log.cleaner.io.buffer.load.factor`: bounds of the map of latest offsets. */
+  /** `log.cleaner.dedupe.buffer.size` and `log.cleaner.io.buffer.load.factor`, which limit the offset map. */
   readonly offsetMapBytesMax: number;
   readonly offsetMapLoadFactor: number;
-  /** A secret of this process, see OffsetMap. */
+  /** Secret per-process seed of the key hash in `OffsetMap`. */
   readonly hashSeed: number;
-  /** What the records of a compressed batch may come to. */
+  /** Maximum decompressed size of the records of one batch. */
   readonly recordsBytesMax: number;
   readonly compressor: Compressor;
   /**
-   * Called after every slice of work with the bytes read and written in it; the work goes on when the promise resolves, so
-   * that others get their turn. False ends it.
+   * Called after each slice of work with the bytes read and written in it, to let other work run. Compaction continues
+   * when the promise resolves to true and stops on false.
    */
   readonly pause: (bytes: number) => Promise<boolean>;
 }
 
-/** What a compaction did. */
+/** The result and statistics of one compaction. */
 export interface Compaction {
-  /** False when it was told to end, or the log was truncated, deleted or closed under it: it did part of the work or none. */
+  /**
+   * False if the compaction was cancelled, or the log was truncated, deleted or closed meanwhile. Part of the work may
+   * be done.
+   */
   readonly isComplete: boolean;
   readonly bytesRead: number;
   readonly bytesWritten: number;
-  /** Size of the segments that were looked at, before and after. */
+  /** Total size of the cleaned segments before compaction; `bytesAfter` is their size afterwards. */
   readonly bytesBefore: number;
   readonly bytesAfter: number;
-  /** Largest share of the offset map in use. */
+  /** Peak fraction of the offset map in use. */
   readonly offsetMapUtilization: number;
 }

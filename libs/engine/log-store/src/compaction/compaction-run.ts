@@ -6,31 +6,31 @@ import { FileWindow } from '../segments/file-window';
 import type { LogSegment } from '../segments/log-segment';
 import type { CompactionRequest } from './compaction-request';
 
-/** Bytes of batches, decompressed, between two pauses: about a millisecond or two. */
+/** Decompressed bytes that compaction processes between two pauses: about 1 to 2 ms of work. */
 const SLICE_BYTES = 256 * 1024;
 
-/** Thrown to whoever works on a log that changed meanwhile, or is to stop. */
+/** Thrown inside a compaction when it is cancelled or the log has changed meanwhile. */
 export class CompactionInterrupted extends Error {
   override readonly name = 'CompactionInterrupted';
 }
 
-/** A whole batch that passed its CRC; the bytes are good until the visit ends. */
+/** A complete batch with a valid CRC. Its buffers are valid only until the visitor returns. */
 export interface StoredBatch {
   readonly header: BatchHeader;
   readonly bytes: Buffer;
-  /** Uncompressed. */
+  /** The records of the batch, decompressed. */
   readonly records: Buffer;
 }
 
 /**
- * The work of one compaction in slices. After each pause the segments it reads must still be in the log as they were; else
- * it is interrupted before it touches them again.
+ * Runs one compaction in time slices. After each pause, it checks that the segments being read are unchanged and still
+ * in the log, and otherwise throws CompactionInterrupted before accessing them again.
  */
 export class CompactionRun {
   bytesRead = 0;
   bytesWritten = 0;
   #reported = 0;
-  /** Since the last pause; small segments share a slice. */
+  /** Bytes processed since the last pause. Small segments share a slice. */
   #sliceBytes = 0;
   readonly #truncations: number;
 
@@ -42,7 +42,7 @@ export class CompactionRun {
     this.#truncations = log.truncations;
   }
 
-  /** Counts work done on a segment; true when others must have their turn before more of it. */
+  /** Adds `bytes` to the current slice. Returns true when compaction must pause to let other work run. */
   #isSliceOver(bytes: number): boolean {
     this.#sliceBytes += bytes;
     return this.#sliceBytes >= SLICE_BYTES;
@@ -52,18 +52,21 @@ export class CompactionRun {
     const bytes = this.bytesRead + this.bytesWritten - this.#reported;
     this.#reported += bytes;
     this.#sliceBytes = 0;
-    if (!(await this.request.pause(bytes))) throw new CompactionInterrupted('told to end');
+    if (!(await this.request.pause(bytes))) throw new CompactionInterrupted('compaction was cancelled');
     this.check([segment]);
   }
 
-  /** Throws CompactionInterrupted unless all of `segments` are in the log still, and nothing was cut off it. */
+  /** Throws CompactionInterrupted if the log was truncated or closed, or no longer contains all of `segments`. */
   check(segments: readonly LogSegment[]): void {
     const { log } = this;
     const isSame = log.truncations === this.#truncations && segments.every((each) => log.segments.all.includes(each));
-    if (!isSame || !this.isOpen()) throw new CompactionInterrupted('the log changed');
+    if (!isSame || !this.isOpen()) throw new CompactionInterrupted('the log changed during compaction');
   }
 
-  /** Visits the batches of a segment from the one that holds `from` on until `visit` says false. Throws MalformedInput. */
+  /**
+   * Visits a segment's batches, starting with the one that contains `from`, until `visit` returns false. Throws
+   * MalformedInput.
+   */
   async visitBatches(
     segment: LogSegment,
     from: Offset,
@@ -77,7 +80,7 @@ export class CompactionRun {
       const header = readBatchHeader(window.bytes(position, BATCH_HEADER_BYTES));
       const bytes = window.bytes(position, header.sizeInBytes);
       if (bytes.length < header.sizeInBytes || !verifyCrc(bytes)) {
-        throw new MalformedInput(`batch at ${header.baseOffset} fails its CRC`);
+        throw new MalformedInput(`batch at offset ${header.baseOffset} failed its CRC check`);
       }
       this.bytesRead += bytes.length;
       const opened = this.#open(header, bytes);
@@ -89,7 +92,7 @@ export class CompactionRun {
     }
   }
 
-  /** Waits with a segment in hand. */
+  /** Awaits `value`, then checks that `segment` is still in the log. */
   async #awaited<T>(segment: LogSegment, value: Promise<T>): Promise<T> {
     const settled = await value;
     this.check([segment]);
@@ -103,7 +106,7 @@ export class CompactionRun {
     const opened = compressor.decompress(compression, records, recordsBytesMax);
     const checked = (found: Awaited<typeof opened>): Buffer => {
       if (Buffer.isBuffer(found)) return found;
-      throw new MalformedInput(`records of the batch at ${baseOffset} are ${found}`);
+      throw new MalformedInput(`cannot decompress the batch at offset ${baseOffset}: ${found}`);
     };
     return opened instanceof Promise ? opened.then(checked) : checked(opened);
   }

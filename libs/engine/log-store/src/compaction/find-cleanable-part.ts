@@ -2,7 +2,7 @@ import { maxOffset } from '@milena/model';
 import type { LogState } from '../log-state';
 import type { CleanableBounds, CleanablePart } from './cleanable-part';
 
-/** PartitionLog.cleanable. */
+/** Implements `PartitionLog.cleanable`: finds the closed segments that are eligible for compaction. */
 export function findCleanablePart(
   { segments, firstDirtyOffset, logStartOffset }: LogState,
   bounds: CleanableBounds,

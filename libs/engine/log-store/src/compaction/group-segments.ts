@@ -4,12 +4,12 @@ import type { LogSegment } from '../segments/log-segment';
 /** File positions and relative offsets are int32. */
 const INT32_MAX = 0x7fffffff;
 
-/** What decides which segments become one. */
+/** The segment properties that determine which segments compaction merges. */
 export type GroupedSegment = Pick<LogSegment, 'size' | 'baseOffset' | 'indexBytes'>;
 
 /**
- * Puts neighbouring segments together that, once compacted, surely make one segment that a log would have made itself: by
- * size, by entries of its index and by the range of its offsets. `end` is where the last one ends.
+ * Groups adjacent segments so that each group, once compacted, is certain to fit into one segment: by size, index size
+ * and offset range. `end` is the end offset of the last segment.
  */
 export function groupSegments<Segment extends GroupedSegment>(
   segments: readonly Segment[],

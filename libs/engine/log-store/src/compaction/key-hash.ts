@@ -7,7 +7,7 @@ function rotate(value: number, bits: number): number {
   return (value << bits) | (value >>> (32 - bits));
 }
 
-/** Spreads what two factors and a rotation do to a word of the key. */
+/** MurmurHash3's mixing step for one word of the key: multiply, rotate, multiply. */
 function mixed(word: number, first: number, bits: number, second: number): number {
   return Math.imul(rotate(Math.imul(word, first), bits), second);
 }
@@ -18,7 +18,7 @@ function finished(value: number): number {
   return hash ^ (hash >>> 16);
 }
 
-/** Up to four bytes as a little-endian word; what lies behind `end` counts as 0. */
+/** Reads up to four bytes as a little-endian word. Bytes from `end` on count as 0. */
 function wordAt(bytes: Buffer, at: number, end: number): number {
   if (at + 4 <= end) {
     return (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8) | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24);
@@ -28,7 +28,10 @@ function wordAt(bytes: Buffer, at: number, end: number): number {
   return word;
 }
 
-/** MurmurHash3 of 128 bits in four words (the x86 variant). One object for all keys, since a hash is needed for each record. */
+/**
+ * 128-bit MurmurHash3 (x86 variant) in four words. One instance is reused for all keys, to avoid an allocation per
+ * record.
+ */
 export class KeyHash {
   h1 = 0;
   h2 = 0;
@@ -37,7 +40,7 @@ export class KeyHash {
 
   constructor(private readonly seed: number) {}
 
-  /** Hashes the bytes from `start` to `end`; the words are good until the next call. */
+  /** Hashes the bytes from `start` to `end` into `h1` to `h4`, which are valid until the next call. */
   of(bytes: Buffer, start: number, end: number): void {
     let h1 = this.seed | 0;
     let h2 = h1;

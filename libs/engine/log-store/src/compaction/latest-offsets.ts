@@ -7,21 +7,21 @@ import { OFFSET_MAP_ENTRY_BYTES, OffsetMap } from './offset-map';
 /** Kafka's limit for one cleaner thread, whatever `log.cleaner.dedupe.buffer.size` allows. */
 const OFFSET_MAP_BYTES_MAX = 2 ** 31 - 1;
 
-/** Where each key stands last among the records up to `end`. */
+/** The latest offset of each key among the dirty records below `end`. */
 export interface LatestOffsets {
   readonly map: OffsetMap;
-  /** Exclusive. */
+  /** The first offset that the map does not cover. */
   readonly end: Offset;
 }
 
-/** Reads the keys of the records from `from` on, up to `upTo` or as many as the map can hold. */
+/** Builds the offset map from the records between `from` and `upTo`. Stops early if the map is full. */
 export async function findLatestOffsets(
   run: CompactionRun,
   aborted: AbortedRecords,
   { from, upTo }: { readonly from: Offset; readonly upTo: Offset },
 ): Promise<LatestOffsets> {
   const { offsetMapBytesMax, offsetMapLoadFactor, hashSeed } = run.request;
-  // There are no more keys than offsets; a map for all of them would be a waste for small logs.
+  // There cannot be more keys than offsets, so a small log does not need a map of the maximum size.
   const needed = Math.ceil((upTo - from + 1) / offsetMapLoadFactor + 1) * OFFSET_MAP_ENTRY_BYTES;
   const bytesMax = Math.min(offsetMapBytesMax, needed, OFFSET_MAP_BYTES_MAX);
   const map = new OffsetMap({ bytesMax, loadFactor: offsetMapLoadFactor, seed: hashSeed });
@@ -42,7 +42,10 @@ export async function findLatestOffsets(
   return { map, end };
 }
 
-/** Puts in the keys of a batch from `from` on; the offset of the first for which there was no room. */
+/**
+ * Adds the keys of a batch from offset `from` on to the map. If the map fills up, returns the first offset that was not
+ * added.
+ */
 function putKeys(map: OffsetMap, header: BatchHeader, records: Buffer, from: Offset): Offset | undefined {
   let left: Offset | undefined;
   walkRecords(records, header, ({ offsetDelta, hasKey, keyStart, keyEnd }) => {

@@ -5,7 +5,7 @@ import { OFFSET_MAP_ENTRY_BYTES, OffsetMap } from './offset-map';
 
 describe('KeyHash', () => {
   /** SMHasher's check value: the hash of the hashes of 256 keys, of all lengths below 256. */
-  it('is MurmurHash3 x86 128', () => {
+  it('matches MurmurHash3 x86 128', () => {
     const hashOf = (bytes: Buffer, seed: number): Buffer => {
       const hash = new KeyHash(seed);
       hash.of(bytes, 0, bytes.length);
@@ -19,7 +19,7 @@ describe('KeyHash', () => {
 });
 
 describe('OffsetMap', () => {
-  it('answers as a Map does until it is full, and keeps what it has then', () => {
+  it('behaves like a Map until it is full, and then retains its entries', () => {
     const keys = fc.array(fc.uint8Array({ maxLength: 2 }), { maxLength: 60 });
     fc.assert(
       fc.property(keys, fc.integer({ min: 1, max: 40 }), fc.integer(), (puts, slots, seed) => {
@@ -41,7 +41,7 @@ describe('OffsetMap', () => {
     );
   });
 
-  it('takes a key at least, however small it is to be', () => {
+  it('holds at least one key, however small its size limit', () => {
     const map = new OffsetMap({ bytesMax: 0, loadFactor: 0.1, seed: 0 });
     expect(map.put(Buffer.from('a'), 0, 1, offset(0))).toBe(true);
     expect(map.put(Buffer.from('b'), 0, 1, offset(1))).toBe(false);

@@ -1,26 +1,27 @@
 import { NO_OFFSET, type Offset } from '@milena/model';
 import { KeyHash } from './key-hash';
 
-/** Bytes of one entry: a hash of 16 bytes and an offset, as in Kafka. */
+/** Size of one offset map entry: a 16-byte hash and an 8-byte offset, as in Kafka. */
 export const OFFSET_MAP_ENTRY_BYTES = 24;
 
-/** How large a map may be. */
+/** The size limits and hash seed of an offset map. */
 export interface OffsetMapOptions {
   readonly bytesMax: number;
-  /** Share of the entries that may be in use; fuller maps are slow. */
+  /** Maximum fraction of the slots in use. Lookups in a fuller map are slow. */
   readonly loadFactor: number;
-  /** A secret, so that nobody can choose keys that all belong into one place. */
+  /** Secret hash seed, so that a producer cannot choose keys that collide. */
   readonly seed: number;
 }
 
 /**
- * The latest offset of each key, in a fixed amount of memory. Of a key only a hash of 128 bits is kept: that two keys share
- * one is less likely than a disk that lies.
+ * Maps each key to its latest offset in a fixed amount of memory. Only a 128-bit hash of the key is stored: a collision
+ * is less likely than undetected disk corruption.
  */
 export class OffsetMap {
   /**
-   * Entries, seen as six words and as three numbers: the number is one more than the offset, 0 where there is no entry, and the
-   * hash is in the four words behind it. Together, for each look costs a miss of the processor's cache.
+   * The entries, viewed both as six int32 words and as three float64 numbers each. The first number is the offset plus
+   * 1 (0 for an empty slot), and the four words after it are the hash. They are adjacent so that a lookup costs one CPU
+   * cache miss.
    */
   readonly #words: Int32Array;
   readonly #numbers: Float64Array;
@@ -38,17 +39,20 @@ export class OffsetMap {
     this.#hash = new KeyHash(seed);
   }
 
-  /** Keys in it. */
+  /** Number of keys in the map. */
   get size(): number {
     return this.#size;
   }
 
-  /** Share of the memory in use. */
+  /** Fraction of the slots in use. */
   get utilization(): number {
     return this.#size / this.#slots;
   }
 
-  /** Notes that the key in `bytes` from `start` to `end` stands at `at`. False, and nothing noted, when there is no room. */
+  /**
+   * Sets the offset of the key in `bytes` from `start` to `end` to `at`. Returns false, changing nothing, if the key is
+   * new and the map is full.
+   */
   put(bytes: Buffer, start: number, end: number, at: Offset): boolean {
     const slot = this.#find(bytes, start, end);
     if (this.#numbers[slot * 3] === 0) {
@@ -66,13 +70,13 @@ export class OffsetMap {
     return true;
   }
 
-  /** Where the key stands last; -1 when it was not put in. */
+  /** Returns the latest offset of a key, or -1 if the key is not in the map. */
   latest(bytes: Buffer, start: number, end: number): Offset {
     const found = this.#numbers[this.#find(bytes, start, end) * 3] ?? 0;
     return found === 0 ? NO_OFFSET : ((found - 1) as Offset);
   }
 
-  /** The place of a key, or the free one where it belongs. There always is one. */
+  /** Returns the slot of a key, or the empty slot where it belongs. The map always has an empty slot. */
   #find(bytes: Buffer, start: number, end: number): number {
     const hash = this.#hash;
     hash.of(bytes, start, end);

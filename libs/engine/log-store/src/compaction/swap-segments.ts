@@ -8,9 +8,9 @@ import { whole } from '../truncate-log';
 import { CLEANED, RENAMED_KINDS, SWAP } from './cleaned-segment';
 
 /**
- * Puts the cleaned files in the place of the segments they were made from, in one go. Once the log file ends in `.swap` the
- * change is decided: a start after a crash finishes it. Before, the old segments are the log. Readers who have a range of the
- * old segments before them can read it to the end. Throws DiskError, after which the log has failed.
+ * Synchronously replaces segments with their cleaned segment. Renaming the log file to `.swap` commits the change:
+ * recovery completes it after a crash. Until then, the old segments are the log. Reads in progress on the old segments
+ * can finish. Throws DiskError, after which the log is marked as failed.
  */
 export function swapIn(log: LogState, replaced: readonly LogSegment[]): void {
   const { disk, folder } = log.options;
@@ -33,7 +33,9 @@ function renameFiles(disk: Disk, folder: string, base: Offset, from: string, to:
   }
 }
 
-/** Finishes the swaps that a crash interrupted, and removes the files of those that were not decided. */
+/**
+ * Completes the committed segment swaps that a crash interrupted, and deletes the `.swap` files of uncommitted ones.
+ */
 export function finishSwaps(disk: Disk, folder: string, logger: Logger): void {
   const swapped = disk.list(folder).filter((name) => name.endsWith(SWAP));
   for (const name of swapped) {
@@ -46,17 +48,20 @@ export function finishSwaps(disk: Disk, folder: string, logger: Logger): void {
       if (isReplaced) removeFiles(disk, folder, at.offset);
     }
     renameFiles(disk, folder, file.offset, SWAP, '');
-    logger.info('finished an interrupted compaction', { folder, baseOffset: file.offset });
+    logger.info('completed interrupted compaction segment swap', { folder, baseOffset: file.offset });
   }
   for (const name of disk.list(folder)) if (name.endsWith(SWAP)) disk.removeFile(`${folder}/${name}`);
 }
 
-/** The log file last: without it the indexes would be taken for what is left of lost records. */
+/**
+ * Deletes a segment's files, the log file last: recovery would treat indexes without a log file as a sign of lost
+ * records.
+ */
 function removeFiles(disk: Disk, folder: string, base: Offset): void {
   for (const kind of RENAMED_KINDS) disk.removeFile(`${folder}/${segmentFileName(base, kind)}`);
 }
 
-/** Where the records of a log file end. */
+/** Returns the offset after the last batch of a log file. */
 function endOf(disk: Disk, path: string): number {
   const file = disk.open(path, { readOnly: true });
   try {

@@ -14,7 +14,7 @@ import { openLogDirectory } from './open-log-directory';
 const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const random = createSeededRandom(22);
 
-/** What can befall a file. Noise keeps the length, so that nothing but the content tells. */
+/** The ways to corrupt a file. Random bytes preserve its length, so that only the content reveals the corruption. */
 const DAMAGES = {
   removed: () => undefined,
   emptied: () => Buffer.alloc(0),
@@ -35,7 +35,7 @@ async function openDirectory(
   return valueOf(await openLogDirectory(options));
 }
 
-/** A stopped or killed broker's folder: several segments, epochs and producers. */
+/** Creates the log directory of a stopped or killed broker, with several segments, epochs and producers. */
 async function leaveFolder(how: 'stopped' | 'killed'): Promise<MemoryDisk> {
   const disk = createMemoryDisk();
   const directory = await openDirectory(disk);
@@ -73,7 +73,7 @@ function damageFile(disk: MemoryDisk, path: string, change: (bytes: Buffer) => B
   file.close();
 }
 
-/** All that a client can learn from a log. */
+/** Returns all log state that a client can observe. */
 function visible(directory: LogDirectory): unknown {
   const log = directory.get(ORDERS);
   if (log === undefined) return undefined;
@@ -87,7 +87,7 @@ function visible(directory: LogDirectory): unknown {
 
 const HOLDS_RECORDS = (path: string): boolean => path.endsWith('.log');
 
-/** What is read before a reader is told that the log is damaged. */
+/** Returns the batches that can be read before the log reports corruption. */
 function readable(log: PartitionLog): readonly string[] {
   try {
     return contents(log);
@@ -97,16 +97,16 @@ function readable(log: PartitionLog): readonly string[] {
   }
 }
 
-/** How a broker begins after a start: with the topic ids that the cluster knows. */
+/** Reopens the log directory as a starting broker does, with the topic ids from the cluster metadata. */
 async function startAgain(disk: MemoryDisk, logger = createRecordingLogger()): Promise<LogDirectory> {
   const directory = await openDirectory(disk, logger);
   valueOf(directory.getOrCreate(ORDERS, TOPIC_ID));
   return directory;
 }
 
-describe.each(['stopped', 'killed'] as const)('the folder of a %s broker', (how) => {
+describe.each(['stopped', 'killed'] as const)('the log directory of a %s broker', (how) => {
   it.each(Object.entries(DAMAGES))(
-    'gives all its records when any file but those of records is %s',
+    "serves all records when any file other than a segment's log file is %s",
     async (_, change) => {
       const intact = visible(await openDirectory(await leaveFolder(how)));
       const files = filesOf(await leaveFolder(how)).filter((path) => !HOLDS_RECORDS(path));
@@ -119,7 +119,7 @@ describe.each(['stopped', 'killed'] as const)('the folder of a %s broker', (how)
     },
   );
 
-  it.each(Object.entries(DAMAGES))('says so when records are gone because their file is %s', async (_, change) => {
+  it.each(Object.entries(DAMAGES))("reports lost records when a segment's log file is %s", async (_, change) => {
     const intact = contents((await openDirectory(await leaveFolder(how))).get(ORDERS)!);
     const files = filesOf(await leaveFolder(how)).filter(HOLDS_RECORDS);
     expect(files.length).toBeGreaterThan(3);
@@ -136,7 +136,7 @@ describe.each(['stopped', 'killed'] as const)('the folder of a %s broker', (how)
     }
   });
 
-  it('notes, over restarts too, that the records of a folder are gone, until they are back', async () => {
+  it('keeps the missing-records marker across restarts until it is resolved', async () => {
     const disk = await leaveFolder(how);
     disk.removeFolder('/data/orders-0');
     for (let start = 0; start < 2; start += 1) {
@@ -151,9 +151,9 @@ describe.each(['stopped', 'killed'] as const)('the folder of a %s broker', (how)
   });
 });
 
-describe('what stands in a log directory', () => {
+describe('loading a log directory', () => {
   it.each(['stopped', 'killed'] as const)(
-    'under the name of a retired partition says that its folder was not lost (%s)',
+    'does not report a partition as lost if its directory was renamed for deletion (%s)',
     async (how) => {
       const disk = await leaveFolder(how);
       disk.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
@@ -165,7 +165,7 @@ describe('what stands in a log directory', () => {
     ['stopped', 180],
     ['killed', undefined],
   ] as const)(
-    'beside a retired namesake, of a broker that was %s, has the high watermark %s',
+    'with a deleted partition of the same name, after the broker was %s, yields high watermark %s',
     async (how, highWatermark) => {
       const disk = await leaveFolder(how);
       disk.makeFolder(`/data/orders-0.${'0'.repeat(32)}-delete`);
@@ -173,7 +173,7 @@ describe('what stands in a log directory', () => {
     },
   );
 
-  it('as a file is no partition, whatever it is called; a copy that was on its way tells of its move, and goes', async () => {
+  it('ignores a file named like a partition, and reports and deletes an interrupted future log', async () => {
     const [disk, time] = [await leaveFolder('stopped'), createVirtualTime()];
     const future = `/data/moved-3.${'0'.repeat(32)}-future`;
     disk.open('/data/notes-1', { create: true }).close();
@@ -186,16 +186,16 @@ describe('what stands in a log directory', () => {
   it.each([
     ['stopped', 0],
     ['killed', 1],
-  ] as const)('of a broker that was %s is told as recovered %i times', async (how, times) => {
+  ] as const)('after the broker was %s logs a recovery %i times', async (how, times) => {
     const logger = createRecordingLogger();
     await openDirectory(await leaveFolder(how), logger);
-    expect(logger.lines.filter(({ message }) => message === 'log recovered')).toHaveLength(times);
+    expect(logger.lines.filter(({ message }) => message === 'recovered log')).toHaveLength(times);
   });
 
   it.each([
     ['stopped', true],
     ['killed', false],
-  ] as const)('of a broker that was %s proves by a short log that records are missing: %s', async (how, isMissing) => {
+  ] as const)('after the broker was %s treats a short log as missing records: %s', async (how, isMissing) => {
     const disk = await leaveFolder(how);
     damageFile(
       disk,
@@ -208,7 +208,7 @@ describe('what stands in a log directory', () => {
   it.each([
     ['stopped', 2],
     ['killed', 1],
-  ] as const)('of a broker that was %s is %i logs, with one that has no topic id and no record', async (how, size) => {
+  ] as const)('after the broker was %s opens %i logs if one has no topic id and no records', async (how, size) => {
     const disk = await leaveFolder(how);
     disk.makeFolder('/data/empty-0');
     expect((await openDirectory(disk)).size).toBe(size);
@@ -216,10 +216,12 @@ describe('what stands in a log directory', () => {
 });
 
 describe.each([ORDERS, { topic: 'o'.repeat(249), partition: 0 }])(
-  'a partition that has the name of a deleted one',
+  'a partition with the same name as a deleted one',
   (name) => {
-    /** The first has begun at 30 and was put away while no checkpoint could be written; the second has 20 records. */
-    async function makeAnew() {
+    /**
+     * Deletes a partition with log start offset 30 while checkpoint writes fail, then re-creates it with 20 records.
+     */
+    async function recreatePartition() {
       const [disk, time] = [createMemoryDisk(), createVirtualTime()];
       const directory = await openDirectory(disk, createRecordingLogger(), time);
       const first = valueOf(directory.getOrCreate(name, TOPIC_ID));
@@ -243,24 +245,27 @@ describe.each([ORDERS, { topic: 'o'.repeat(249), partition: 0 }])(
       return { disk, time, directory, second };
     }
 
-    it.each(['keep', 'lose-unsynced'] as const)('inherits none of its offsets in a crash (%s)', async (mode) => {
-      const { disk } = await makeAnew();
-      disk.crash(mode);
-      const directory = await openDirectory(disk);
-      expect(directory.get(name)).toMatchObject({ logStartOffset: 0, logEndOffset: 20, recoveryPoint: 0 });
-      expect(directory.checkpointedHighWatermark(name)).toBeUndefined();
-    });
+    it.each(['keep', 'lose-unsynced'] as const)(
+      'inherits no checkpointed offsets of the deleted one after a crash (%s)',
+      async (mode) => {
+        const { disk } = await recreatePartition();
+        disk.crash(mode);
+        const directory = await openDirectory(disk);
+        expect(directory.get(name)).toMatchObject({ logStartOffset: 0, logEndOffset: 20, recoveryPoint: 0 });
+        expect(directory.checkpointedHighWatermark(name)).toBeUndefined();
+      },
+    );
 
-    it('keeps its own, once they are written', async () => {
-      const { disk, directory, second } = await makeAnew();
+    it('retains its own offsets once they are checkpointed', async () => {
+      const { disk, directory, second } = await recreatePartition();
       valueOf(second.deleteRecordsBefore(offset(5)));
       await directory.checkpoint();
       disk.crash('lose-unsynced');
       expect((await openDirectory(disk)).get(name)).toMatchObject({ logStartOffset: 5, recoveryPoint: 20 });
     });
 
-    it('has the room of the other at once, whose folder goes when the checkpoints are written', async () => {
-      const { disk, time } = await makeAnew();
+    it("frees the deleted one's disk space immediately, and removes its directory once the checkpoints are written", async () => {
+      const { disk, time } = await recreatePartition();
       const deleted = () => disk.list('/data').filter((each) => each.endsWith('-delete'));
       expect(deleted().map((each) => disk.list(`/data/${each}`))).toEqual([[]]);
       await time.advance(3_000);

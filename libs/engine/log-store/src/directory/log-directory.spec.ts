@@ -11,7 +11,7 @@ const ORDERS: TopicPartition = { topic: 'orders', partition: 0 };
 const DASHED: TopicPartition = { topic: 'a-b', partition: 12 };
 
 describe('log directory', () => {
-  it('finds its partitions again after a clean stop, with the broker epoch of that stop', async () => {
+  it('reloads its partitions and the broker epoch after a clean shutdown', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -37,7 +37,7 @@ describe('log directory', () => {
     expect(reopened.checkpointedHighWatermark(ORDERS)).toBe(40);
   });
 
-  it('tells a partition nothing of the high watermark of one that had its name before, though it crashes', async () => {
+  it('does not give a partition the high watermark of a deleted one of the same name, even after a crash', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const first = await openDirectory(disk, time);
@@ -54,7 +54,7 @@ describe('log directory', () => {
     expect((await openDirectory(disk, time)).checkpointedHighWatermark(ORDERS)).toBeUndefined();
   });
 
-  it('has what was flushed to a partition that came from another directory, though the power goes', async () => {
+  it('retains the flushed records of a partition moved from another log directory across a power failure', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -62,7 +62,7 @@ describe('log directory', () => {
     const future = directory.openFuture(coming);
     fill(future, 3);
     await future.close();
-    // Checkpoints sync the same folder, in their own time.
+    // Block the checkpoints, because they would fsync the same directory in the background.
     disk.fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '-offset-checkpoint' });
     const log = directory.adopt(future, coming);
     fill(log, 1);
@@ -72,7 +72,7 @@ describe('log directory', () => {
     expect((await openDirectory(disk, time)).get(ORDERS)?.logEndOffset).toBe(8);
   });
 
-  it('stops on a full disk too: the next start has everything, and looks at it', async () => {
+  it('shuts down on a full disk, and the next start recovers all records', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -84,7 +84,7 @@ describe('log directory', () => {
     expect([reopened.wasCleanShutdown, reopened.get(ORDERS)?.logEndOffset]).toEqual([false, 6]);
   });
 
-  it('does not take a broken disk for a full one when it stops', async () => {
+  it('does not mistake an I/O error for a full disk at shutdown', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());
     for (const [partition, id] of [[ORDERS, TOPIC_ID] as const, [DASHED, OTHER_ID] as const]) {
@@ -96,7 +96,7 @@ describe('log directory', () => {
     await expect(directory.close(77)).rejects.toMatchObject({ code: 'EIO' });
   });
 
-  it('knows a crash, also one right after a clean start', async () => {
+  it('detects a crash, even right after a clean start', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     await (await openDirectory(disk, time)).close(1);
@@ -112,7 +112,7 @@ describe('log directory', () => {
     expect(reopened.get(ORDERS)?.topicId).toBe(TOPIC_ID);
   });
 
-  it('keeps acknowledged data of a partition that was never flushed when only the process dies', async () => {
+  it('retains acknowledged but unflushed records when only the process dies', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -123,8 +123,8 @@ describe('log directory', () => {
     expect(log.topicId).toBe(TOPIC_ID);
   });
 
-  describe('whose process is killed', () => {
-    /** The directory of a broker in its life `first`, with two batches that were never synced. */
+  describe('after the process is killed', () => {
+    /** Sets up the log directory of broker incarnation `first`, with two batches that were never fsynced. */
     async function killed(change: (disk: MemoryDisk, directory: LogDirectory) => void = () => {}) {
       const disk = createMemoryDisk();
       const time = createVirtualTime();
@@ -141,7 +141,7 @@ describe('log directory', () => {
     }
     const segment = '/data/orders-0/00000000000000000000.log';
 
-    it('has everything as long as the machine stays up, however often that happens', async () => {
+    it('reports no data loss as long as the machine stays up, however often the process is killed', async () => {
       const { disk, next } = await killed();
       disk.crash('keep');
       expect(await next('second')).toEqual(['first', true]);
@@ -151,7 +151,7 @@ describe('log directory', () => {
       expect(await next()).toEqual([false]);
     });
 
-    it('has everything though its disk is full at every start', async () => {
+    it('reports no data loss even if the disk is full at every start', async () => {
       const { disk, next } = await killed((before) => before.setCapacity(0));
       const lives = Array.from({ length: 20 }, (_, index) => `${index}`.padStart(22, 'A'));
       for (const life of lives) {
@@ -162,7 +162,7 @@ describe('log directory', () => {
       expect(await next()).toEqual([...lives.slice(-16), true]);
     });
 
-    it('is distrusted only once for a note that is noise', async () => {
+    it('assumes data loss only once for a corrupt boot marker', async () => {
       const { disk, next } = await killed((before) =>
         before.open('/data/.milena_boot').pwrite(Buffer.alloc(5_000, 'x'), 0),
       );
@@ -172,7 +172,7 @@ describe('log directory', () => {
       expect(await next()).toEqual(['second', true]);
     });
 
-    it('has everything but the append that was under way', async () => {
+    it('retains everything except the append that was in progress', async () => {
       const { disk, next } = await killed((before) => {
         const file = before.open(segment);
         file.truncate(file.size() - 1);
@@ -181,7 +181,7 @@ describe('log directory', () => {
       expect(await next()).toEqual(['first', true]);
     });
 
-    it('is not believed to when a batch is damaged, or a write had failed', async () => {
+    it('assumes data loss if a batch is corrupt or a write had failed', async () => {
       const damaged = await killed((disk) => disk.flipBits(segment, 70, 1));
       damaged.disk.crash('keep');
       expect(await damaged.next()).toEqual([false]);
@@ -190,7 +190,7 @@ describe('log directory', () => {
       expect(await failed.next()).toEqual([false]);
     });
 
-    it('still has all of a life that ended in good order before the machine went down', async () => {
+    it('reports no data loss for an incarnation that shut down cleanly before the reboot', async () => {
       const { disk, time } = await killed();
       disk.crash('keep');
       await (await openDirectory(disk, time)).close(8);
@@ -201,7 +201,7 @@ describe('log directory', () => {
     });
   });
 
-  it.each([1, 2])('syncs after a later start what %i failed syncs left in the cache', async (times) => {
+  it.each([1, 2])('fsyncs after a restart the data that %i failed fsyncs left in the page cache', async (times) => {
     const disk = createMemoryDisk();
     const open = () => openDirectory(disk, createVirtualTime());
     fill(valueOf((await open()).getOrCreate(ORDERS, TOPIC_ID)), 2);
@@ -217,7 +217,7 @@ describe('log directory', () => {
     expect(contents((await open()).get(ORDERS)!)).toEqual(['0..1@0', '2..3@0']);
   });
 
-  it('keeps what was flushed after a killed process over a power cut that follows', async () => {
+  it('retains data flushed after a process kill across a later power failure', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     fill(valueOf((await openDirectory(disk, time)).getOrCreate(ORDERS, TOPIC_ID)), 1);
@@ -230,7 +230,7 @@ describe('log directory', () => {
     expect(reopened && contents(reopened)).toEqual(['0..1@0', '2..3@0']);
   });
 
-  it('sets aside a folder without a readable topic id after a crash when it has no records', async () => {
+  it('renames an empty partition without a readable topic id as stray after a crash', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     disk.makeFolder('/data/orders-0');
@@ -239,7 +239,7 @@ describe('log directory', () => {
     expect(disk.list('/data').filter((name) => /^orders-0\.[0-9a-f]{32}-stray$/.test(name)).length).toBe(1);
   });
 
-  it('leaves folders alone that are not of partitions, after a crash too', async () => {
+  it('ignores directories that are not partitions, even after a crash', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     await openDirectory(disk, time);
@@ -256,7 +256,7 @@ describe('log directory', () => {
     }
   });
 
-  it('is opened by one process at a time', async () => {
+  it('can be opened by only one process at a time', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const { clock, timers } = time;
@@ -275,7 +275,7 @@ describe('log directory', () => {
     expect((await openLogDirectory(options)).ok).toBe(true);
   });
 
-  it('touches nothing when meta.properties are refused', async () => {
+  it('modifies nothing when meta.properties fails validation', async () => {
     const disk = createMemoryDisk();
     const { clock, timers } = createVirtualTime();
     const random = createSeededRandom(1);
@@ -285,7 +285,7 @@ describe('log directory', () => {
     expect(disk.lock('/data/.lock')).toBeDefined();
   });
 
-  it('does not open a partition for another topic of the same name, until the old one is set aside', async () => {
+  it('does not open a partition for another topic of the same name until the old one is renamed as stray', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());
     fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 3);
@@ -295,7 +295,7 @@ describe('log directory', () => {
     expect([log.logEndOffset, log.topicId]).toEqual([0, OTHER_ID]);
   });
 
-  it('renames a deleted partition at once and removes its files later', async () => {
+  it('renames a deleted partition immediately and deletes its files later', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -309,7 +309,7 @@ describe('log directory', () => {
     expect(deleted()).toEqual([]);
   });
 
-  it('retires a topic with the longest legal name into a folder whose name a file system takes', async () => {
+  it('shortens the directory name when a topic with the longest legal name is deleted', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());
     for (const how of ['delete', 'isolateStray'] as const) {
@@ -321,7 +321,7 @@ describe('log directory', () => {
     expect(retired.map((name) => name.length)).toEqual([255, 255]);
   });
 
-  it('does not give a folder that could not be retired to the topic that takes the name', async () => {
+  it('does not give a directory that could not be renamed to a new topic of the same name', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());
     fill(valueOf(directory.getOrCreate(ORDERS, TOPIC_ID)), 3);
@@ -332,7 +332,7 @@ describe('log directory', () => {
     expect(valueOf(directory.getOrCreate(ORDERS, OTHER_ID)).logEndOffset).toBe(0);
   });
 
-  it('keeps a flush of a deleted partition away from the one that takes its name', async () => {
+  it("keeps a deleted partition's flush from writing into a new partition of the same name", async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 3 } });
     const directory = await time.resolve(openDirectory(disk, time));
@@ -349,7 +349,7 @@ describe('log directory', () => {
     expect(readTextFile(disk, '/data/orders-0/leader-epoch-checkpoint')).toBe('0\n1\n2 0\n');
   });
 
-  it('lets a flush end well whose partition is deleted meanwhile', async () => {
+  it('resolves a flush whose partition is deleted meanwhile', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 3 } });
     const directory = await time.resolve(openDirectory(disk, time));
@@ -363,7 +363,7 @@ describe('log directory', () => {
     }
   });
 
-  it('does not apply the offsets of a deleted partition to the one that takes its name', async () => {
+  it('does not apply the offsets of a deleted partition to a new one of the same name', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);
@@ -381,7 +381,7 @@ describe('log directory', () => {
     expect(log.recoveryPoint).toBe(0);
   });
 
-  it('leaves the files of a deletion that ends after it was closed to the next life', async () => {
+  it('leaves the files to the next start if a deletion finishes after close', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 3 } });
     const directory = await time.resolve(openDirectory(disk, time));
@@ -392,7 +392,7 @@ describe('log directory', () => {
     expect(disk.list('/data').filter((name) => name.endsWith('-delete')).length).toBe(1);
   });
 
-  it('removes deleted partitions of an earlier life', async () => {
+  it('removes partitions that were deleted before the restart', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     disk.makeFolder('/data/orders-0.00-delete');
@@ -417,7 +417,7 @@ describe('log directory', () => {
     expect(readTextFile(disk, '/data/recovery-point-offset-checkpoint')).toBe('0\n1\norders 0 2\n');
   });
 
-  it('leaves no clean marker behind a log that failed', async () => {
+  it('writes no clean shutdown marker if a log has failed', async () => {
     const disk = createMemoryDisk();
     const directory = await openDirectory(disk, createVirtualTime());
     const log = valueOf(directory.getOrCreate(ORDERS, TOPIC_ID));
@@ -428,7 +428,7 @@ describe('log directory', () => {
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(false);
   });
 
-  it('syncs nothing of a partition that nobody wrote to since the last orderly stop', async () => {
+  it('fsyncs nothing for a partition without writes since the last clean shutdown', async () => {
     const synced: string[] = [];
     const onChange = (operation: string, path: string): void => {
       if (operation === 'fdatasync') synced.push(path);
@@ -449,7 +449,7 @@ describe('log directory', () => {
     expect([third.get(ORDERS)?.logEndOffset, third.get(DASHED)?.logEndOffset]).toEqual([60, 62]);
   });
 
-  it('closes many logs at a time, and no more than a bounded number', async () => {
+  it('closes logs concurrently, up to a limit', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 10, max: 10 } });
     const directory = await time.resolve(openDirectory(disk, time));
@@ -464,7 +464,7 @@ describe('log directory', () => {
     expect(disk.exists('/data/.kafka_cleanshutdown')).toBe(true);
   });
 
-  it('treats a damaged checkpoint as an empty one', async () => {
+  it('treats a corrupt checkpoint as empty', async () => {
     const disk = createMemoryDisk();
     const time = createVirtualTime();
     const directory = await openDirectory(disk, time);

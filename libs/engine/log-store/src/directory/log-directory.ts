@@ -33,12 +33,12 @@ import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
 import { retiredName, type RetiredFolders } from './retired-folders';
 
-/** Logs that are synced at the same time by `flushAll` and `close`. */
+/** Maximum number of logs that `flushAll` and `close` fsync concurrently. */
 const FLUSHES_MAX = 16;
-/** Until a folder that had to stay for the checkpoints is looked at again. */
+/** Delay before retrying the removal of a deleted partition's directory that a checkpoint may still refer to. */
 const REMOVE_AGAIN_MS = 1_000;
 
-/** What a log directory works with. */
+/** The dependencies and settings of a log directory. */
 export interface LogDirectoryOptions {
   readonly disk: Disk;
   readonly clock: Clock;
@@ -46,24 +46,30 @@ export interface LogDirectoryOptions {
   readonly random: Random;
   readonly logger: Logger;
   readonly path: string;
-  /** For partitions found on disk, until `reconfigure` gives them their topic's own. */
+  /** Config for the logs found on disk, until `reconfigure` applies their topic's config. */
   readonly config: LogConfig;
-  /** Checks meta.properties (node, cluster and directory id) before anything else is touched; a failure refuses the start. */
+  /**
+   * Validates meta.properties (node, cluster and directory id) before anything else is modified. A failure aborts
+   * startup.
+   */
   readonly verify?: (path: string) => Result<void>;
-  /** How often recovery points and log starts are written; Kafka's `log.flush.offset.checkpoint.interval.ms`, 60 s; 0 for never. */
+  /**
+   * Interval between checkpoints of recovery points and log start offsets (`log.flush.offset.checkpoint.interval.ms`).
+   * Default 60 s; 0 disables it.
+   */
   readonly checkpointIntervalMs?: number;
-  /** How long a deleted partition's files stay, renamed, unless `delete` is told otherwise; 60 s. */
+  /** How long the renamed directory of a deleted partition remains, unless `delete` is given a delay. Default 60 s. */
   readonly deleteDelayMs?: number;
 }
 
-/** Whose log is to be opened. */
+/** The partition, topic id and config of a log to open. */
 export interface NewLog {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
   readonly config: LogConfig;
 }
 
-/** What was found when the directory was opened; built by `openLogDirectory`. */
+/** The contents of a log directory as `openLogDirectory` loaded them. */
 export interface LoadedDirectory {
   readonly lock: DiskLock;
   readonly checkpoints: DirectoryCheckpoints;
@@ -72,23 +78,23 @@ export interface LoadedDirectory {
   readonly highWatermarks: ReadonlyMap<string, Offset>;
   readonly wasCleanShutdown: boolean;
   readonly formerLives: FormerLives;
-  /** Folders of deleted partitions that still have to be removed. */
+  /** Directories of deleted partitions and of interrupted moves that still have to be removed. */
   readonly deletedFolders: readonly string[];
-  /** Partitions whose way into this directory was interrupted. */
+  /** Partitions whose move into this log directory was interrupted. */
   readonly interruptedMoves: readonly TopicPartition[];
 }
 
 /**
- * All partition logs under one `log.dirs` entry: creates, deletes, checkpoints and closes them. Opened by
- * `openLogDirectory`, owned by one broker, which holds its `.lock`.
+ * One entry of `log.dirs`: creates, deletes, checkpoints and closes the partition logs in it. `openLogDirectory` opens
+ * it. It is owned by one broker, which holds its `.lock` file.
  */
 export class LogDirectory {
   readonly #logs: Map<string, PartitionLog>;
   readonly #removals = new Map<string, Timer>();
   readonly #timer: { current?: Timer } = {};
-  /** What replication-offset-checkpoint says, but for partitions that are gone. */
+  /** The entries of replication-offset-checkpoint, except those of removed partitions. */
   readonly #highWatermarks = new Map<string, CheckpointedOffset>();
-  /** Whether there is a checkpoint of compactions to keep true. */
+  /** Whether cleaner-offset-checkpoint is in use and must therefore be kept up to date. */
   #hasCompacted = false;
   #lastCheckpoint = Promise.resolve();
   #isCheckpointDue = false;
@@ -105,7 +111,7 @@ export class LogDirectory {
       if (topicPartition !== undefined) this.#highWatermarks.set(name, { topicPartition, offset });
     }
     this.#hasCompacted = loaded.checkpoints.read('cleaner').size > 0;
-    // Room for the copy that takes the place of an interrupted one.
+    // Delete interrupted future logs immediately, to free space for the copy that replaces them.
     for (const folder of loaded.deletedFolders) this.#removeLater(folder, folder.endsWith('-future') ? 0 : undefined);
     this.#checkpointLater();
   }
@@ -114,38 +120,46 @@ export class LogDirectory {
     return this.options.path;
   }
 
-  /** False when the last stop was a crash, so that logs were checked. */
+  /** Whether the last shutdown was clean. If not, the logs were recovered when the directory was opened. */
   get wasCleanShutdown(): boolean {
     return this.loaded.wasCleanShutdown;
   }
 
-  /** Lives of the broker of which this directory has everything they were to keep. */
+  /** The earlier broker incarnations whose writes are all still in this log directory. */
   get formerLives(): FormerLives {
     return this.loaded.formerLives;
   }
 
-  /** Whether it is known to have had everything, when it was opened, that a former life had written. */
+  /**
+   * Whether the log directory was known, when it was opened, to contain all writes of an earlier broker incarnation.
+   */
   get lostNothing(): boolean {
     const { brokerEpoch, incarnationIds } = this.formerLives;
     return brokerEpoch !== undefined || incarnationIds.length > 0;
   }
 
   /**
-   * A life of the broker begins; to be called before it registers. If its process is killed while the machine stays up, the
-   * next one knows that nothing of it is lost.
+   * Records a new broker incarnation in the boot marker. Call it before the broker registers. If the process is killed
+   * while the machine stays up, the next incarnation then knows that no write was lost.
    */
   beginLife(incarnationId: Uuid): void {
     const { brokerEpoch, incarnationIds } = this.formerLives;
     writeBootNote(this.options, { brokerEpoch, incarnationIds: [...incarnationIds, incarnationId] });
   }
 
-  /** A write or sync failed: what the page cache has of it may be gone, though the machine stays up. */
+  /**
+   * Deletes the boot marker after a failed write or fsync, because the page cache may have dropped data even without a
+   * reboot.
+   */
   distrust(): void {
     const { disk, logger, path } = this.options;
     try {
       disk.removeFile(`${path}/${BOOT_NOTE_FILE}`);
     } catch (error) {
-      logger.error('the next start will take this log directory for whole, which it may not be', { path, error });
+      logger.error(
+        'failed to delete boot marker: the next start may wrongly assume that this log directory lost no writes',
+        { path, error },
+      );
     }
   }
 
@@ -153,17 +167,20 @@ export class LogDirectory {
     return this.#logs.get(topicPartitionName(topicPartition));
   }
 
-  /** How many partitions are in it. */
+  /** Number of partitions in this log directory. */
   get size(): number {
     return this.#logs.size;
   }
 
-  /** Every partition log, in the order opened. */
+  /** Returns all partition logs, in the order in which they were opened. */
   logs(): Iterable<PartitionLog> {
     return this.#logs.values();
   }
 
-  /** Set while records are missing that the partition's folder held; `resolve` when they are there again. */
+  /**
+   * Returns the partition's `missing-records` marker, if it has one. Call its `resolve` once the records are replicated
+   * again.
+   */
   missingRecords(topicPartition: TopicPartition): MissingRecords | undefined {
     const log = this.get(topicPartition);
     if (log === undefined || log.segmentCount === 0) return undefined;
@@ -171,29 +188,32 @@ export class LogDirectory {
     return missing.isNoted ? missing : undefined;
   }
 
-  /** High watermark in replication-offset-checkpoint; undefined when it has none of this partition. */
+  /** Returns a partition's high watermark from replication-offset-checkpoint, or undefined if it has no entry. */
   checkpointedHighWatermark(topicPartition: TopicPartition): Offset | undefined {
     return this.#highWatermarks.get(topicPartitionName(topicPartition))?.offset;
   }
 
   /**
-   * The log of a partition, created when missing. Records in a folder without a readable topic id count as those of the topic
-   * that has its name. INCONSISTENT_TOPIC_ID when the folder belongs to another topic of that
-   * name: the caller decides, and calls `isolateStray` first if the old one is gone.
+   * Returns the log of a partition, creating it if necessary. An existing log without a readable topic id is assigned
+   * `topicId`. Returns INCONSISTENT_TOPIC_ID if the partition directory belongs to another topic of the same name; if
+   * that topic was deleted, the caller must call `isolateStray` first.
    */
   getOrCreate(topicPartition: TopicPartition, topicId: Uuid, config = this.options.config): Result<PartitionLog> {
     const existing = this.get(topicPartition);
     if (existing !== undefined) {
       const { folder, logEndOffset } = existing;
       if (existing.topicId === undefined && logEndOffset > 0) {
-        this.options.logger.warn('partition.metadata is made anew for the topic of that name', { folder, topicId });
+        this.options.logger.warn(
+          'partition has records but no topic id: re-creating partition.metadata with the id of the topic of the same name',
+          { folder, topicId },
+        );
       }
       const assigned = existing.assignTopicId(topicId);
       return assigned.ok ? success(existing) : assigned;
     }
-    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `${this.path} is closed`);
+    if (this.#isClosed) return failure('KAFKA_STORAGE_ERROR', `log directory ${this.path} is closed`);
     const name = topicPartitionName(topicPartition);
-    // A folder that could not be retired is found here again.
+    // If renaming a deleted partition's directory failed earlier, this reopens that directory.
     const log = this.#open(`${this.path}/${name}`, { topicPartition, topicId, config });
     this.#logs.set(name, log);
     const assigned = log.assignTopicId(topicId);
@@ -211,20 +231,29 @@ export class LogDirectory {
     });
   }
 
-  /** Partitions that were on their way into this directory when the last life of the broker ended; their copies are gone. */
+  /**
+   * Partitions that were being moved into this log directory when the broker last stopped. Their future logs are
+   * discarded.
+   */
   get interruptedMoves(): readonly TopicPartition[] {
     return this.loaded.interruptedMoves;
   }
 
-  /** An empty log for a partition that comes from another directory, in a folder of its own (`-future`) until `adopt`. */
+  /**
+   * Creates an empty future log for a partition that is moving here from another log directory. It uses a `-future`
+   * directory until `adopt`.
+   */
   openFuture(log: NewLog): PartitionLog {
     const folder = `${this.path}/${this.#retiredName(log.topicPartition, 'future')}`;
-    // Even without a record it tells the next start that the partition was to come here.
+    // Even an empty directory lets the next start detect the interrupted move.
     this.options.disk.makeFolder(folder);
     return this.#open(folder, log);
   }
 
-  /** Makes a future log, which its caller has closed, the log of its partition here; a power cut takes that back before its first flush. */
+  /**
+   * Promotes a future log, which the caller has closed, to the current log of its partition. A power failure before the
+   * first flush can undo the rename.
+   */
   adopt(future: PartitionLog, log: NewLog): PartitionLog {
     const name = topicPartitionName(log.topicPartition);
     const folder = `${this.path}/${name}`;
@@ -236,19 +265,23 @@ export class LogDirectory {
     return adopted;
   }
 
-  /** Throws a future log away. */
+  /** Closes a future log and deletes its directory. */
   async dropFuture(future: PartitionLog): Promise<void> {
     await future.abandon();
     this.#removeLater(future.folder, 0);
   }
 
-  /** Takes a partition out of use and renames its folder to `.<id>-delete`; the files go after `delayMs`. */
+  /**
+   * Takes a partition out of use and renames its directory to `.<id>-delete`. The files are deleted after `delayMs`.
+   */
   async delete(topicPartition: TopicPartition, delayMs?: number): Promise<void> {
     const folder = await this.#retire(topicPartition, 'delete');
     if (folder !== undefined) this.#removeLater(folder, delayMs);
   }
 
-  /** Takes a partition out of use that no longer belongs here and keeps its files under `.<id>-stray` for an operator. */
+  /**
+   * Takes a stray partition out of use and renames its directory to `.<id>-stray`, leaving the files for an operator.
+   */
   async isolateStray(topicPartition: TopicPartition): Promise<void> {
     await this.#retire(topicPartition, 'stray');
   }
@@ -262,13 +295,13 @@ export class LogDirectory {
     this.#highWatermarks.delete(name);
     const retiredAs = this.#retiredName(topicPartition, suffix);
     const folder = `${this.path}/${retiredAs}`;
-    // At once, so that a partition of the same name can be created while the files are being closed.
+    // Rename without waiting for the files to close, so that a partition of the same name can be created meanwhile.
     const closed = log.abandon();
     if (!disk.exists(log.folder)) return undefined;
     disk.rename(log.folder, folder);
     this.loaded.retired.add(retiredAs);
     this.checkpointSoon();
-    logger.info('partition folder retired', { folder });
+    logger.info('renamed directory of deleted or stray partition', { folder });
     await closed;
     await disk.fsyncDirectory(this.path);
     return folder;
@@ -287,7 +320,7 @@ export class LogDirectory {
       try {
         this.#remove(folder);
       } catch (error) {
-        logger.warn('deleted partition not removed', { folder, error });
+        logger.warn('failed to remove directory of deleted partition', { folder, error });
       }
     };
     this.#removals.set(folder, timers.after(delayMs, remove));
@@ -301,19 +334,22 @@ export class LogDirectory {
       disk.removeFolder(folder);
       return retired.delete(name);
     }
-    // The checkpoints may be waiting for this very room.
+    // Delete the files now: the checkpoints may need the disk space.
     for (const file of disk.list(folder)) disk.removeFile(`${folder}/${file}`);
     this.checkpointSoon();
     this.#removeLater(folder, REMOVE_AGAIN_MS);
   }
 
-  /** Makes everything appended so far durable, a bounded number of logs at a time. Rejects when a log fails. */
+  /** Flushes all logs, a limited number at a time. Rejects if a flush fails. */
   async flushAll(): Promise<void> {
     const pending = [...this.#logs.values()].filter((log) => log.recoveryPoint < log.logEndOffset);
     while (pending.length > 0) await Promise.all(pending.splice(0, FLUSHES_MAX).map((log) => log.flush()));
   }
 
-  /** Writes the recovery points and log starts durably, and whatever else speaks of partitions that are gone. */
+  /**
+   * Durably writes the recovery point, log start offset and cleaner checkpoints, and the high watermark checkpoint if
+   * partitions were removed.
+   */
   checkpoint(): Promise<void> {
     const write = (): Promise<void> => this.#writeCheckpoints();
     this.#lastCheckpoint = this.#lastCheckpoint.then(write, write);
@@ -352,7 +388,7 @@ export class LogDirectory {
     }
   }
 
-  /** Where the logs that were ever compacted have to be next. */
+  /** Returns the entries of cleaner-offset-checkpoint: the first dirty offset of each log that has been compacted. */
   #compacted(): readonly CheckpointedOffset[] {
     return [...this.#logs.values()]
       .filter(({ firstDirtyOffset }) => firstDirtyOffset > 0)
@@ -374,7 +410,7 @@ export class LogDirectory {
     return this.loaded.checkpoints.write('replication', () => [...this.#highWatermarks.values()]);
   }
 
-  /** Starts a checkpoint without waiting for it; calls made while one runs share the next. A failure is logged. */
+  /** Starts a checkpoint in the background. Calls made during a checkpoint share the next one. A failure is logged. */
   checkpointSoon(): void {
     this.#isCheckpointDue = true;
     if (!this.#isCheckpointing) void this.#checkpointWhileDue();
@@ -387,7 +423,7 @@ export class LogDirectory {
       try {
         await this.checkpoint();
       } catch (error) {
-        this.options.logger.error('checkpoint not written', { path: this.path, error });
+        this.options.logger.error('failed to write checkpoint files', { path: this.path, error });
       }
     }
     this.#isCheckpointing = false;
@@ -402,7 +438,10 @@ export class LogDirectory {
     });
   }
 
-  /** Closes every log, whether or not others fail to; then throws what one of those threw. False when one had failed. */
+  /**
+   * Closes all logs, even if some fail to close, then throws one of the errors. Returns false if a log had failed
+   * earlier.
+   */
   async #closeLogs(): Promise<boolean> {
     const logs = [...this.#logs.values()];
     const outcomes: PromiseSettledResult<void>[] = [];
@@ -411,14 +450,14 @@ export class LogDirectory {
       outcomes.push(...(await Promise.allSettled(closing)));
     }
     const reasons = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as unknown] : []));
-    // What is worse than a full disk must not hide behind one.
+    // Prefer any other error to "disk full", so that a more serious failure is not hidden.
     if (reasons.length > 0) throw reasons.find((reason) => !isForWantOfRoom(reason)) ?? reasons[0];
     return logs.every((log) => log.failure === undefined);
   }
 
   /**
-   * Closes every log, writes the checkpoints and, when all of that worked, the clean shutdown marker with the broker's
-   * epoch; then gives up the lock. A log that failed keeps the marker away, so the next start checks all; so does a full disk.
+   * Closes all logs, writes the checkpoints and the clean shutdown marker with the broker epoch, and releases the lock.
+   * If a log has failed or the disk is full, the marker is not written, so the next start recovers all logs.
    */
   async close(brokerEpoch?: number): Promise<void> {
     if (this.#isClosed) return;
@@ -431,8 +470,9 @@ export class LogDirectory {
       await this.checkpoint();
       if (allSound) await writeCleanShutdown(disk, `${this.path}/${CLEAN_SHUTDOWN_FILE}`, brokerEpoch);
     } catch (error) {
-      logger.error('log directory not closed cleanly', { path: this.path, error });
-      // The records are on disk; without the marker the next start looks at them all.
+      logger.error('failed to close log directory cleanly', { path: this.path, error });
+      // A full disk is not fatal here: the records are on disk, and without the marker the next start recovers the
+      // logs.
       if (!isForWantOfRoom(error)) throw error;
     } finally {
       await this.#lastCheckpoint.catch(() => undefined);

@@ -20,27 +20,27 @@ import { RetiredFolders } from './retired-folders';
 
 const LOCK_FILE = '.lock';
 
-/** What opening the logs of a directory gave. */
+/** The logs and leftover directories found in a log directory. */
 interface FoundFolders {
   readonly logs: Map<string, PartitionLog>;
   readonly deletedFolders: string[];
   readonly interruptedMoves: TopicPartition[];
 }
 
-/** Kafka's name for the folder of a partition that is on its way here from another directory. */
+/** Matches Kafka's directory name for a future log: a partition that is being moved here from another log directory. */
 const FUTURE_FOLDER = /^(.+-\d+)\.[0-9a-f]{32}-future$/;
 
 /**
- * Locks a log directory and opens every partition in it. KAFKA_STORAGE_ERROR when another process holds the lock; what
- * `verify` answers when it refuses. A partition without a readable topic id after a crash is set aside as stray when it has no
- * records (KAFKA-16814). One that lost durable records is noted as such. I/O errors are thrown as DiskError.
+ * Locks a log directory and opens all partitions in it. Returns KAFKA_STORAGE_ERROR if another process holds the lock,
+ * or the error from `verify`. After a crash, an empty partition without a readable topic id is renamed as stray
+ * (KAFKA-16814). A partition that lost durable records gets a `missing-records` marker. Throws DiskError on I/O errors.
  */
 export async function openLogDirectory(options: LogDirectoryOptions): Promise<Result<LogDirectory>> {
   const { disk, logger, path, verify } = options;
   disk.makeFolder(path);
   await disk.fsyncDirectory(parentFolder(path));
   const lock = disk.lock(`${path}/${LOCK_FILE}`);
-  if (lock === undefined) return failure('KAFKA_STORAGE_ERROR', `${path} is in use by another process`);
+  if (lock === undefined) return failure('KAFKA_STORAGE_ERROR', `log directory ${path} is in use by another process`);
   try {
     const verified = verify?.(path) ?? success(undefined);
     if (!verified.ok) {
@@ -57,20 +57,21 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
     let formerLives = readBootNote(disk, path);
     if (shutdown !== undefined) {
       formerLives = { ...formerLives, brokerEpoch: shutdown.brokerEpoch };
-      // The marker is gone; a process that is killed before it says anything has lost nothing either.
+      // The clean shutdown marker is deleted now. Copy its epoch to the boot marker in case the process is killed
+      // before it registers.
       writeBootNote(options, formerLives);
     }
-    // A broker that lost records must not be taken for one that has them all.
+    // A broker that lost records must not register as one that has them all.
     const beforeLoss = (): void => {
       formerLives = NO_FORMER_LIVES;
-      // At once: a process that is killed now would find a sound log next time, and the note.
+      // Delete the boot marker first: after a kill, the next start would find a valid log and trust the marker.
       disk.removeFile(`${path}/${BOOT_NOTE_FILE}`);
     };
     const onRecoveryPointLowered = (): void => holder.directory?.checkpointSoon();
     const found = openFolders(options, read, wasCleanShutdown, { onRecoveryPointLowered, beforeLoss });
     const losses = [...found.logs.values()].filter((log) => log.recovery.lostDurableData);
     if (losses.length > 0) beforeLoss();
-    // After a crash a log that still has records may be short of those that a truncation took.
+    // After a crash, a non-empty log may end below its checkpointed recovery point merely because it was truncated.
     const isCertain = (log: PartitionLog): boolean => wasCleanShutdown || log.logEndOffset === log.logStartOffset;
     for (const log of losses.filter(isCertain)) await noteLoss(options, log);
     const directory = new LogDirectory(options, {
@@ -95,14 +96,11 @@ export async function openLogDirectory(options: LogDirectoryOptions): Promise<Re
 async function noteLoss({ disk, logger }: LogDirectoryOptions, { folder, logEndOffset }: PartitionLog): Promise<void> {
   const missing = new MissingRecords(disk, folder);
   await missing.note();
-  logger.error(
-    'records that were stored here are missing: they are fetched from other replicas; until then this one leads nothing',
-    {
-      folder,
-      logEndOffset,
-      otherwise: `put the folder back, or go on without them: rm ${missing.path}; then restart the broker`,
-    },
-  );
+  logger.error('replica has lost records: it cannot become leader until it has fetched them from other replicas', {
+    folder,
+    logEndOffset,
+    otherwise: `restore the partition directory, or accept the loss: rm ${missing.path}; then restart the broker`,
+  });
 }
 
 function isStray(
@@ -113,7 +111,10 @@ function isStray(
   return topicId === undefined && isEmpty;
 }
 
-/** Partitions that had durable records by the checkpoint and have no folder, though none was put away under their name. */
+/**
+ * Returns the partitions that have durable records according to the checkpoint but no directory, not even a renamed
+ * one.
+ */
 function lostFolders(names: readonly string[], recoveryPoints: ReadonlyMap<string, Offset>): readonly string[] {
   const present = new Set(names);
   return [...recoveryPoints]
@@ -141,7 +142,7 @@ function openFolders(
     if (moving !== undefined) found.interruptedMoves.push(moving);
     if (moving !== undefined || name.endsWith('-delete')) found.deletedFolders.push(folder);
     const topicPartition = parseTopicPartition(name);
-    // Other folders are not ours: strays of an earlier start, the metadata log, lost+found.
+    // Skip other directories: strays from an earlier start, the metadata log, lost+found.
     if (topicPartition === undefined || topicPartition.topic === '__cluster_metadata') continue;
     const log = openPartitionLog({
       disk,
@@ -159,7 +160,7 @@ function openFolders(
     });
     found.logs.set(topicPartitionName(topicPartition), log);
     const { scannedSegments, truncatedBytes, lostDurableData } = log.recovery;
-    if (scannedSegments > 0) logger.info('log recovered', { folder, scannedSegments, truncatedBytes, lostDurableData });
+    if (scannedSegments > 0) logger.info('recovered log', { folder, scannedSegments, truncatedBytes, lostDurableData });
   }
   return found;
 }

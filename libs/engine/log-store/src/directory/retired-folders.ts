@@ -2,23 +2,30 @@ import { parseTopicPartition, type Offset, type TopicPartition } from '@milena/m
 import type { Disk } from '@milena/platform';
 import { readTextFile, replaceFile } from '../checkpoints/small-file';
 
-/** Lists the retired folders that no checkpoint speaks of any more, a name a line. */
+/**
+ * Name of the file that lists, one per line, the `-delete` and `-stray` directories that no checkpoint refers to any
+ * more.
+ */
 const FORGOTTEN_FILE = 'forgotten-folders';
 const RETIRED = /^(.+-\d+)\.[0-9a-f]{32}-(delete|stray)$/;
-/** Longest name of a folder that file systems take. */
+/** Maximum length of a directory name on common file systems. */
 const FOLDER_NAME_MAX = 255;
 const ANY_ID = '0'.repeat(32);
 
-/** Name of a folder that is not in use; like Kafka it shortens topics that would make it too long. `id` is 32 hex digits. */
+/**
+ * Returns the name for a `-delete`, `-stray` or `-future` directory. Like Kafka, it shortens a topic name that is too
+ * long. `id` is 32 hex digits.
+ */
 export function retiredName({ topic, partition }: TopicPartition, id: string, suffix: string): string {
   const tail = `-${partition}.${id}-${suffix}`;
   return `${topic.slice(0, FOLDER_NAME_MAX - tail.length)}${tail}`;
 }
 
 /**
- * The folders of partitions that were put away. Checkpoints go by names and are written later: until they are, an entry may be of
- * such a partition and not of the one that has its name now, whose records a foreign log start would delete. The folder is the
- * witness of that over a crash, so that it has to stay until it is forgotten.
+ * Tracks the directories of deleted and stray partitions. Checkpoints are keyed by partition name and written later, so
+ * an entry may belong to a removed partition instead of the current one of that name, and its log start offset would
+ * delete the wrong records. After a crash, the renamed directory is the only evidence of this, so it must remain until
+ * `forget`.
  */
 export class RetiredFolders {
   readonly #forgotten = new Set<string>();
@@ -33,7 +40,7 @@ export class RetiredFolders {
     for (const name of names) (listed.has(name) ? this.#forgotten : this.#remembered).add(name);
   }
 
-  /** Names of those that a checkpoint may speak of. */
+  /** Names of the renamed directories whose partitions may still have checkpoint entries. */
   get remembered(): ReadonlySet<string> {
     return this.#remembered;
   }
@@ -42,12 +49,14 @@ export class RetiredFolders {
     this.#remembered.add(name);
   }
 
-  /** A forgotten folder was removed. */
+  /** Stops tracking a directory that was passed to `forget` and has now been removed. */
   delete(name: string): void {
     this.#forgotten.delete(name);
   }
 
-  /** Every checkpoint was written after these were put away. Calls must not overlap. */
+  /**
+   * Records durably that all checkpoints were rewritten after these directories were renamed. Calls must not overlap.
+   */
   async forget(names: readonly string[]): Promise<void> {
     if (names.length === 0) return;
     await replaceFile(this.disk, `${this.path}/${FORGOTTEN_FILE}`, [...this.#forgotten, ...names].join('\n'));
@@ -57,7 +66,9 @@ export class RetiredFolders {
     }
   }
 
-  /** The entries of a checkpoint, by `topic-partition`, that cannot be of a partition that was put away. */
+  /**
+   * Filters checkpoint entries (by `topic-partition`), dropping those that may belong to a deleted or stray partition.
+   */
   believed(offsets: ReadonlyMap<string, Offset>): ReadonlyMap<string, Offset> {
     const doubted = new Set([...this.#remembered].map((name) => name.replace(RETIRED, `$1.${ANY_ID}-$2`)));
     const isDoubted = (partition: TopicPartition | undefined): boolean =>

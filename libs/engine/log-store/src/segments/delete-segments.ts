@@ -5,10 +5,10 @@ import { countDeletableSegments } from '../retention';
 import { rollLog } from '../roll-log';
 import { removeSegments } from '../truncate-log';
 
-/** PartitionLog.deleteRecordsBefore. */
+/** Implements `PartitionLog.deleteRecordsBefore`: advances the log start offset and deletes the segments below it. */
 export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offset> {
   if (before > log.logEndOffset) {
-    return failure('OFFSET_OUT_OF_RANGE', `offset ${before} is above log end ${log.logEndOffset}`);
+    return failure('OFFSET_OUT_OF_RANGE', `offset ${before} is above the log end offset ${log.logEndOffset}`);
   }
   moveLogStart(log, before);
   let below = 0;
@@ -17,7 +17,10 @@ export function deleteRecordsBefore(log: LogState, before: Offset): Result<Offse
   return success(log.logStartOffset);
 }
 
-/** PartitionLog.deleteOldSegments. */
+/**
+ * Implements `PartitionLog.deleteOldSegments`: applies time and size retention and returns the number of deleted
+ * segments.
+ */
 export function deleteOldSegments(log: LogState, now: TimestampMs, highWatermark: Offset): number {
   const { segments, config, logStartOffset, logEndOffset } = log;
   let count = countDeletableSegments({ segments, config, logStartOffset, logEndOffset, highWatermark, now });

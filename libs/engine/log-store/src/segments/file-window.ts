@@ -2,7 +2,7 @@ import type { DiskFile } from '@milena/platform';
 
 const WINDOW_BYTES = 1024 * 1024;
 
-/** Bytes of a file by position, read in large windows; a view is good until the next call. */
+/** Reads a file by position through a large read-ahead buffer. A returned view is valid only until the next call. */
 export class FileWindow {
   #window = Buffer.alloc(0);
   #start = 0;

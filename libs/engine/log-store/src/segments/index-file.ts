@@ -1,20 +1,26 @@
 import type { Disk, DiskFile } from '@milena/platform';
 
-/** Most readers are at the end of a log, so a search looks first whether it is among so many. */
+/**
+ * Most reads are near the log end, so an index search first checks whether its target is among this many newest
+ * entries.
+ */
 const NEWEST_ENTRIES = 4;
 
 /**
- * Fixed-size entries in a file, appended in order and searched in place; the part that both indexes share. The file is made
- * with its first entry or by `finish`, so that a partition nobody writes to has none.
+ * A file of fixed-size entries that are appended in order and searched on disk; the base of all segment indexes. The
+ * file is created by the first entry or by `finish`, so an empty partition has none.
  */
 export class IndexFile {
-  /** Whether there was a file when this was made. */
+  /** Whether the file already existed when this object was created. */
   readonly wasFound: boolean;
   readonly #entry: Buffer;
   #file: DiskFile | undefined;
   #entryCount = 0;
 
-  /** Whole entries of an existing file count as such, so what an unclean stop left must be `truncateEntries(0)`. */
+  /**
+   * Opens the index and trusts all complete entries. After an unclean shutdown, the caller must call
+   * `truncateEntries(0)`.
+   */
   constructor(
     private readonly disk: Disk,
     readonly path: string,
@@ -34,12 +40,12 @@ export class IndexFile {
     return this.#entryCount;
   }
 
-  /** False when the file does not end at an entry's end. */
+  /** Whether the file size is exactly that of its entries, with no partial entry at the end. */
   isWholeEntries(): boolean {
     return this.#file === undefined || this.#file.size() === this.#entryCount * this.entryBytes;
   }
 
-  /** The entry at `index`, in a buffer that the next call overwrites. */
+  /** Reads the entry at `index` into a buffer that the next call overwrites. */
   read(index: number): Buffer {
     this.#opened().pread(this.#entry, index * this.entryBytes);
     return this.#entry;
@@ -50,7 +56,7 @@ export class IndexFile {
     this.#entryCount += 1;
   }
 
-  /** Index of the last entry for which `isAtMost` holds, by binary search; -1 when it holds for none. */
+  /** Binary search for the last entry that satisfies `isAtMost`. Returns its index, or -1 if there is none. */
   lastWhere(isAtMost: (entry: Buffer) => boolean): number {
     let low = 0;
     let high = this.#entryCount;
@@ -61,13 +67,13 @@ export class IndexFile {
     return low - 1;
   }
 
-  /** Keeps the first `count` entries. */
+  /** Truncates the index to its first `count` entries. */
   truncateEntries(count: number): void {
     this.#entryCount = Math.min(count, this.#entryCount);
     this.#file?.truncate(this.#entryCount * this.entryBytes);
   }
 
-  /** Makes sure that there is a file, with nothing behind its entries: a start takes a missing one for a loss. */
+  /** Creates the file if necessary and trims it to its entries. Startup would treat a missing index file as lost. */
   finish(): void {
     this.#opened().truncate(this.#entryCount * this.entryBytes);
   }

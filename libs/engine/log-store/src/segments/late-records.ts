@@ -2,7 +2,10 @@ import type { LateBytes } from '@milena/bytes';
 import { DiskError } from '@milena/platform';
 import type { LogSegment } from './log-segment';
 
-/** Records that stay in their segment until they are needed. Once they were cut off or deleted, reading throws DiskError. */
+/**
+ * Records that are read from their segment only when needed. Reading throws DiskError if they have been truncated or
+ * deleted.
+ */
 export class LateRecords implements LateBytes {
   readonly #cuts: number;
 

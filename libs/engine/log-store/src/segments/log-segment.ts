@@ -13,30 +13,33 @@ import { TransactionIndex, type AbortedTransaction } from './transaction-index';
 /** The file positions and relative offsets of a segment are int32. */
 const INT32_MAX = 0x7fffffff;
 
-/** What a segment must know of a batch that it takes in. */
+/** The batch header fields that a segment needs to append and index a batch. */
 export type SegmentBatch = Pick<BatchHeader, 'sizeInBytes' | 'lastOffset' | 'maxTimestamp' | 'recordCount'>;
 
-/** What is about to be appended, as far as rolling depends on it. */
+/** The properties of a pending append that determine whether the log must roll. */
 export interface Incoming {
   readonly bytes: number;
   readonly lastOffset: Offset;
   readonly maxTimestamp: TimestampMs;
 }
 
-/** Log between two entries of indexes that are made anew while the segment is in use; Kafka's default. */
+/** Index interval used when the indexes of a segment in use are rebuilt: Kafka's default for `index.interval.bytes`. */
 const REBUILT_INTERVAL_BYTES = 4096;
-/** How much log is searched for newer records than a time index knows of: where times are in no order, all would be. */
+/**
+ * Limits the search for records newer than the last time index entry. With unordered timestamps it could cover the
+ * entire segment.
+ */
 const SEARCHED_BYTES_MAX = 1024 * 1024;
 
 /**
- * Largest timestamp of the records in a batch; -1 when compaction took them all. What the header says is then only when its
- * producer was last heard of.
+ * Returns the largest record timestamp of a batch, or -1 if compaction removed all records. The header's timestamp then
+ * only shows when the producer last wrote.
  */
 function newestRecordIn({ recordCount, maxTimestamp }: SegmentBatch): TimestampMs {
   return recordCount === 0 ? NO_TIMESTAMP : maxTimestamp;
 }
 
-/** What a look at the log says; false where it meets no batch. */
+/** Runs a check that reads the log, and returns false if it hits malformed data. */
 function readsAs(look: () => boolean): boolean {
   try {
     return look();
@@ -47,9 +50,9 @@ function readsAs(look: () => boolean): boolean {
 }
 
 /**
- * One segment: a log file and its indexes. Positions in the file are found through the offset index and a short walk
- * over batch headers. An entry is believed only when it leads to the batch that it speaks of; else the indexes, which have
- * no checksums, are damaged and made anew. The log decides when to roll and keeps segments in order.
+ * One log segment: a log file and its indexes. A file position is found through the offset index and a short scan of
+ * batch headers. Indexes have no checksums, so each entry used is verified against its batch, and a mismatch rebuilds
+ * the indexes. The log, not the segment, decides when to roll and orders the segments.
  */
 export class LogSegment {
   readonly #disk: Disk;
@@ -64,14 +67,14 @@ export class LogSegment {
   #rollTimestamp: TimestampMs | undefined;
   #pendingSync: Promise<void> = Promise.resolve();
   #isRemoved = false;
-  /** What the names of the files end in since they were put away. */
+  /** The suffix added to the file names when the segment was removed from the log; empty until then. */
   #ending = '';
-  /** The log file under the name that it had before it was superseded. */
+  /** The handle of the log file under its original name, after compaction has replaced the segment. */
   #formerFile: DiskFile | undefined;
   #cuts = 0;
-  /** What `find` found last. */
+  /** Cache of the last result of `find`. */
   #lastFound: ScannedBatch | undefined;
-  /** Position that an entry of the offset index led to last, rightly. */
+  /** Position of the offset index entry that was verified most recently. */
   #lastIndexed = 0;
 
   /** Opens the files of the segment, or creates them. */
@@ -81,7 +84,7 @@ export class LogSegment {
     readonly baseOffset: Offset,
     /** When the files were created or, after a restart, opened. A segment without timestamps rolls by this time, as in Kafka. */
     readonly createdAt: TimestampMs,
-    /** Behind the names of files that are not part of the log yet. */
+    /** File name suffix for a segment that is not part of the log yet, such as `.cleaned`. */
     private readonly suffix = '',
   ) {
     this.#disk = disk;
@@ -102,7 +105,10 @@ export class LogSegment {
     return this.#file;
   }
 
-  /** Grows when bytes that were in the log file may no longer be there. */
+  /**
+   * A counter that increases when the segment is truncated, closed or deleted. Deferred reads use it to detect stale
+   * positions.
+   */
   get cuts(): number {
     return this.#cuts;
   }
@@ -111,13 +117,13 @@ export class LogSegment {
     return this.#size;
   }
 
-  /** Bytes of the entries in its offset index. */
+  /** Size of the entries in the offset index, in bytes. */
   get indexBytes(): number {
     const { entryCount, entryBytes } = this.offsetIndex.file;
     return entryCount * entryBytes;
   }
 
-  /** Largest record timestamp with the last offset of the batch that holds it; -1 when empty. */
+  /** The largest record timestamp in the segment, or -1 if it is empty. */
   get maxTimestamp(): TimestampMs {
     return this.#maxTimestamp;
   }
@@ -139,12 +145,15 @@ export class LogSegment {
     return this.#offsetOfMaxTimestamp;
   }
 
-  /** Whether there is nothing in the log file although an index has entries: whoever cuts a log cuts them too. */
+  /**
+   * Whether the log file is empty although an index has entries. That means data loss: a truncation also truncates the
+   * indexes.
+   */
   get wasEmptied(): boolean {
     return this.#size === 0 && (this.offsetIndex.file.entryCount > 0 || this.timeIndex.file.entryCount > 0);
   }
 
-  /** Whether the indexes are whole and end with what the log says. */
+  /** Sanity check: whether the index files are complete and their last entries match the log file. */
   hasSaneIndexes(): boolean {
     const { offsetIndex, timeIndex, transactionIndex } = this;
     const hasAborted = transactionIndex.file.entryCount > 0;
@@ -155,7 +164,10 @@ export class LogSegment {
     return transactionIndex.isSane() && this.#isTrueAbort(transactionIndex.last);
   }
 
-  /** Whether nothing soon after the batch of a time index' last entry is newer, as it is when the index was cut. */
+  /**
+   * Whether no batch shortly after the last time index entry has a larger timestamp. One that has indicates a truncated
+   * index.
+   */
   #isNewest({ timestamp, offset }: TimeIndexEntry): boolean {
     const from = this.find(offset)?.position ?? 0;
     for (const { header, position } of scanHeaders(this.#file, from, this.#size)) {
@@ -165,7 +177,7 @@ export class LogSegment {
     return true;
   }
 
-  /** Whether an entry of the offset index leads to its batch. */
+  /** Whether an offset index entry points to a batch with the indexed last offset. */
   #isTrue(entry: IndexedBatch | undefined): boolean {
     if (entry === undefined || entry.position === this.#lastIndexed) return true;
     if (entry.position < 0 || entry.position >= this.#size) return false;
@@ -177,7 +189,7 @@ export class LogSegment {
     return isTrue;
   }
 
-  /** Whether an entry of the time index has the timestamp of its batch. */
+  /** Whether a time index entry matches the timestamp of its batch. */
   #isTrueTime({ timestamp, offset }: TimeIndexEntry): boolean {
     if (timestamp === NO_TIMESTAMP && offset === this.baseOffset) return true;
     return readsAs(() => {
@@ -186,7 +198,7 @@ export class LogSegment {
     });
   }
 
-  /** Whether an entry of the transaction index has the marker of its producer. */
+  /** Whether a transaction index entry points to a control batch of the same producer. */
   #isTrueAbort(entry: AbortedTransaction | undefined): boolean {
     if (entry === undefined) return true;
     return readsAs(() => {
@@ -195,7 +207,7 @@ export class LogSegment {
     });
   }
 
-  /** What an index says, or would say if it were not damaged. */
+  /** Looks up an index entry. If the entry fails verification, rebuilds the indexes and looks it up again. */
   #indexed<T>(lookup: () => T, isTrue: (entry: T) => boolean): T {
     const entry = lookup();
     if (isTrue(entry)) return entry;
@@ -210,13 +222,13 @@ export class LogSegment {
         this.note(header, position, REBUILT_INTERVAL_BYTES);
       }
     } catch (error) {
-      // The log is damaged too, from here on: whoever reads that far is told.
+      // The log file is corrupt from here on too. A read that gets this far returns the error.
       if (!(error instanceof MalformedInput)) throw error;
     }
     this.deactivate();
   }
 
-  /** Writes the closing time index entry and completes the indexes, for a segment that is written to no longer. */
+  /** Writes the final time index entry and trims the indexes. Called when the segment stops being the active one. */
   deactivate(): void {
     if (this.#size === 0) return;
     this.timeIndex.append({ timestamp: this.#maxTimestamp, offset: this.#offsetOfMaxTimestamp });
@@ -225,8 +237,8 @@ export class LogSegment {
   }
 
   /**
-   * Whether appending `bytes` more with this last offset and timestamp must go to a new segment: size, time since the first
-   * record by record timestamps (by the wall clock when records carry none), a full index, or an offset too far away.
+   * Whether the log must roll before this append: because of the segment size, the time since the first record (by
+   * record timestamps, or by the wall clock if records have none), a full index, or a relative offset beyond int32.
    */
   mustRoll(config: LogConfig, incoming: Incoming, now: TimestampMs): boolean {
     if (incoming.lastOffset - this.baseOffset > INT32_MAX) return true;
@@ -239,13 +251,16 @@ export class LogSegment {
     return waitedMs > config.segmentMs - this.#jitterMs(config);
   }
 
-  /** A share of the jitter that differs from segment to segment, and is the same one after a restart. */
+  /**
+   * The roll jitter of this segment. It is derived from the path, so it differs per segment and is stable across
+   * restarts.
+   */
   #jitterMs({ segmentMs, segmentJitterMs }: LogConfig): number {
     if (segmentJitterMs === 0) return 0;
     return (crc32c(Buffer.from(this.path('log'))) / 2 ** 32) * Math.min(segmentJitterMs, segmentMs);
   }
 
-  /** Of its first batch, the largest; -1 when it has none. */
+  /** The largest timestamp of the segment's first batch, or -1 if the segment is empty. */
   get firstTimestamp(): TimestampMs {
     if (this.#rollTimestamp !== undefined) return this.#rollTimestamp;
     for (const { header } of scanHeaders(this.#file, 0, this.#size)) return (this.#rollTimestamp = header.maxTimestamp);
@@ -253,8 +268,8 @@ export class LogSegment {
   }
 
   /**
-   * Appends batches, given as one run of bytes and what each of them is, in one write. When it throws, `discardUnwritten`
-   * must follow.
+   * Appends contiguous batches, described by `batches`, in one write. If it throws, the caller must call
+   * `discardUnwritten`.
    */
   append(bytes: Buffer, batches: readonly SegmentBatch[], indexIntervalBytes: number): void {
     let position = this.#size;
@@ -264,17 +279,19 @@ export class LogSegment {
       this.note(batch, position, indexIntervalBytes);
       position += batch.sizeInBytes;
     }
-    invariant(position === end, 'batches fill the bytes appended', { position, end });
-    // Last, so that batches whose index entries could not be written are not part of the segment either.
+    invariant(position === end, 'batch sizes must add up to the number of bytes appended', { position, end });
+    // Update the size last, so that batches whose index entries could not be written are not part of the segment.
     this.#size = end;
   }
 
-  /** Cuts off what a failed append left behind the last batch, in the indexes too; `end` is the log end before it. */
+  /**
+   * Truncates what a failed append left in the log file and indexes. `end` is the log end offset before that append.
+   */
   discardUnwritten(end: Offset): void {
     if (this.#file.size() > this.#size) this.truncate(this.#size, end);
   }
 
-  /** Takes the batch at `position` into the indexes and the largest timestamp; used when appending and when rebuilding. */
+  /** Updates the indexes and the largest timestamp for the batch at `position`. Used for appends and index rebuilds. */
   note(batch: SegmentBatch, position: number, indexIntervalBytes: number): void {
     const newest = newestRecordIn(batch);
     if (newest > this.#maxTimestamp) {
@@ -290,7 +307,7 @@ export class LogSegment {
     this.#bytesSinceIndexEntry += batch.sizeInBytes;
   }
 
-  /** The first batch whose last offset is at least `at`; undefined when the segment ends before. */
+  /** Finds the first batch whose last offset is at least `at`. Returns undefined if the segment ends before `at`. */
   find(at: Offset): ScannedBatch | undefined {
     for (const batch of scanHeaders(this.#file, this.#positionBefore(at), this.#size)) {
       if (batch.header.lastOffset < at) continue;
@@ -300,21 +317,25 @@ export class LogSegment {
     return undefined;
   }
 
-  /** Where to look for an offset: whoever reads on from where it was is spared the index, and the walk from its entry. */
+  /**
+   * Returns the position from which to scan for an offset. Sequential reads reuse the last result and skip the index
+   * lookup.
+   */
   #positionBefore(at: Offset): number {
     if (this.#lastFound === undefined || at < this.#lastFound.header.baseOffset) return this.#indexedPosition(at);
     const { header, position } = this.#lastFound;
     const known = at < header.nextOffset ? position : position + header.sizeInBytes;
-    // Not for what it says lies between: its end may be damaged, and only the index leads past it then.
+    // For any other offset, also consult the index: the cached batch's length may be corrupt, and only the index leads
+    // past it.
     return at === header.baseOffset || at === header.nextOffset ? known : Math.max(this.#indexedPosition(at), known);
   }
 
-  /** Headers from the last indexed batch at or below `at` to the end of the segment. */
+  /** Iterates over the batch headers from the last indexed batch at or below `at` to the end of the segment. */
   headersFrom(at: Offset): Generator<ScannedBatch, void, undefined> {
     return scanHeaders(this.#file, this.#indexedPosition(at), this.#size);
   }
 
-  /** The whole batch. */
+  /** Reads all bytes of a batch. */
   bytesOf({ header, position }: ScannedBatch): Buffer {
     const bytes = Buffer.allocUnsafe(header.sizeInBytes);
     return bytes.subarray(0, this.#file.pread(bytes, position));
@@ -328,7 +349,7 @@ export class LogSegment {
     return entry?.position ?? 0;
   }
 
-  /** Where a batch begins at or before `position`, not far from it. */
+  /** Returns the position of the last indexed batch that starts at or before `position`, or 0. */
   batchStartBefore(position: number): number {
     const entry = this.#indexed(
       () => this.offsetIndex.lookupPosition(position),
@@ -337,7 +358,10 @@ export class LogSegment {
     return entry?.position ?? 0;
   }
 
-  /** Offset up to which every record is older than `timestamp`, as far as the time index knows; the base offset at worst. */
+  /**
+   * Returns an offset up to which, according to the time index, all records are older than `timestamp`; at least the
+   * base offset.
+   */
   olderUntil(timestamp: TimestampMs): Offset {
     return this.#indexed(
       () => this.timeIndex.lookup(timestamp),
@@ -345,7 +369,7 @@ export class LogSegment {
     ).offset;
   }
 
-  /** Forgets both indexes and the largest timestamp; the caller rebuilds them with `note`. */
+  /** Clears the offset index, the time index and the largest timestamp. The caller rebuilds them with `note`. */
   resetIndexes(): void {
     this.#lastIndexed = 0;
     this.offsetIndex.clear();
@@ -360,7 +384,10 @@ export class LogSegment {
     if (this.#size === 0) this.#rollTimestamp = undefined;
   }
 
-  /** Cuts the log file at a batch's `position`, the first offset gone being `end`; indexes and largest timestamp follow. */
+  /**
+   * Truncates the log file at the batch boundary `position`, and the indexes and largest timestamp with it. `end` is
+   * the first offset removed.
+   */
   truncate(position: number, end: Offset): void {
     this.#lastFound = undefined;
     this.#lastIndexed = 0;
@@ -372,7 +399,7 @@ export class LogSegment {
     this.transactionIndex.truncateToOffset(end);
     if (!this.#isTrueTime(this.timeIndex.last)) this.resetIndexes();
     this.#resetTimestamps();
-    // The index may lag behind the largest timestamp of what is left.
+    // The remaining batches may have a larger timestamp than the last time index entry.
     for (const { header } of this.headersFrom(this.timeIndex.last.offset)) {
       const newest = newestRecordIn(header);
       if (newest <= this.#maxTimestamp) continue;
@@ -381,7 +408,10 @@ export class LogSegment {
     }
   }
 
-  /** Makes the batches durable; with `indexes` also those, which matter only for a segment that recovery will not scan. A removed segment has nothing to sync. */
+  /**
+   * Fsyncs the log file and, with `indexes`, the index files, which is needed only for a segment that recovery will not
+   * scan. Does nothing for a removed segment.
+   */
   sync(indexes: boolean, options?: SyncOptions): Promise<void> {
     if (this.#isRemoved) return Promise.resolve();
     const syncs = [this.#file.fdatasync(options)];
@@ -391,7 +421,7 @@ export class LogSegment {
     return all;
   }
 
-  /** Closes the files once no sync is running on them. */
+  /** Closes the files after any fsync in progress has finished. */
   async close(): Promise<void> {
     this.#cuts += 1;
     await this.#pendingSync;
@@ -400,14 +430,19 @@ export class LogSegment {
     for (const file of this.#indexFiles()) file.close();
   }
 
-  /** Takes the files out of the log: they have names that no start looks for. Throws DiskError. */
+  /**
+   * Removes the segment from the log by renaming its files to `.deleted`, which startup does not load. Throws
+   * DiskError.
+   */
   putAway(): void {
     this.#isRemoved = true;
     this.#cuts += 1;
     this.#renameTo('.deleted');
   }
 
-  /** The same for a segment whose place another one takes: who was about to read its records still can, until `remove`. */
+  /**
+   * Renames the files of a segment that compaction replaces. Pending reads of its records still work until `remove`.
+   */
   supersede(ending: string): void {
     this.#isRemoved = true;
     this.#renameTo(ending);
@@ -415,13 +450,13 @@ export class LogSegment {
     this.#file = this.#disk.open(`${this.path('log')}${ending}`, { readOnly: true, onDemand: true });
   }
 
-  /** The log file last: indexes without one look like the rest of lost records. */
+  /** Renames the log file last, because recovery treats indexes without a log file as a sign of lost records. */
   #renameTo(ending: string): void {
     this.#ending = ending;
     for (const path of this.#paths()) if (this.#disk.exists(path)) this.#disk.rename(path, `${path}${ending}`);
   }
 
-  /** Closes and removes the files that were put away, once no sync is running. */
+  /** Closes and deletes the renamed files, after any fsync in progress has finished. */
   async remove(): Promise<void> {
     await this.close();
     for (const path of this.#paths()) this.#disk.removeFile(`${path}${this.#ending}`);

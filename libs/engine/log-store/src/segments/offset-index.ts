@@ -4,7 +4,7 @@ import { IndexFile } from './index-file';
 
 const ENTRY_BYTES = 8;
 
-/** A batch that an index leads to. */
+/** An offset index entry: the last offset of a batch and its file position. */
 export interface IndexedBatch {
   readonly lastOffset: Offset;
   readonly position: number;
@@ -40,7 +40,9 @@ export class OffsetIndex {
     return this.file.entryCount >= Math.floor(bytesMax / ENTRY_BYTES);
   }
 
-  /** Whether the entries can be true for a log file of `logBytes`; a preallocated tail left by a crash is not. */
+  /**
+   * Whether the index is plausible for a log file of `logBytes`. A preallocated tail left by a crash fails this check.
+   */
   isSane(logBytes: number): boolean {
     if (!this.file.isWholeEntries()) return false;
     return (
@@ -48,7 +50,7 @@ export class OffsetIndex {
     );
   }
 
-  /** Adds an entry; offsets rise strictly. */
+  /** Appends an entry, unless its offset is not above that of the last entry. */
   append(lastOffset: Offset, position: number): void {
     const relative = lastOffset - this.baseOffset;
     if (relative <= this.#lastRelative && this.file.entryCount > 0) return;
@@ -59,15 +61,15 @@ export class OffsetIndex {
     this.#lastPosition = position;
   }
 
-  /** The last indexed batch whose last offset is at most `target`; undefined when there is none. */
+  /** Returns the last entry whose offset is at most `target`, or undefined if there is none. */
   lookup(target: Offset): IndexedBatch | undefined {
     const relative = target - this.baseOffset;
-    // Most reads follow the tail: the last entry is known without touching the file.
+    // Most reads are at the log end, and the last entry is cached in memory.
     if (relative >= this.#lastRelative) return this.last;
     return this.#batchAt(this.file.lastWhere((entry) => entry.readInt32BE(0) <= relative));
   }
 
-  /** The last indexed batch that begins at or before `position`; undefined when there is none. */
+  /** Returns the last entry whose position is at most `position`, or undefined if there is none. */
   lookupPosition(position: number): IndexedBatch | undefined {
     return this.#batchAt(this.file.lastWhere((entry) => entry.readInt32BE(4) <= position));
   }
@@ -81,7 +83,7 @@ export class OffsetIndex {
     };
   }
 
-  /** The last batch that is indexed; undefined when none is. */
+  /** The last entry, or undefined if the index is empty. */
   get last(): IndexedBatch | undefined {
     if (this.file.entryCount === 0) return undefined;
     return { lastOffset: this.lastOffset, position: this.#lastPosition };
@@ -98,7 +100,7 @@ export class OffsetIndex {
     this.#loadLast();
   }
 
-  /** Last offset that is indexed; the base offset when none is. */
+  /** The offset of the last entry, or the base offset if the index is empty. */
   get lastOffset(): Offset {
     return addOffset(this.baseOffset, Math.max(0, this.#lastRelative));
   }

@@ -8,8 +8,8 @@ import type { LocatedRecords, LogRead, LogReadResult } from '../partition-log';
 const EMPTY = Buffer.alloc(0);
 
 /**
- * Reads whole batches of one segment. Undefined when the segment ends before `from`, so that the next one must be asked.
- * The bytes are read once, at most `maxBytes` of them, and cut back to the last batch that is whole and below `upTo`.
+ * Reads complete batches from one segment. Returns undefined if the segment ends before `from`; the caller then tries
+ * the next one. A single read of up to `maxBytes` is trimmed to the last complete batch below `upTo`.
  */
 export function readSegment(segment: LogSegment, read: LogRead): LogReadResult | undefined {
   const first = firstBatch(segment, read);
@@ -17,7 +17,9 @@ export function readSegment(segment: LogSegment, read: LogRead): LogReadResult |
   return isWanted(first, read) ? readFrom(segment, first, read) : { records: EMPTY, nextOffset: read.from };
 }
 
-/** The same, but of more than `readNowMax` bytes only the place is found. */
+/**
+ * Like `readSegment`, but if the result may exceed `readNowMax` bytes, it only locates the batches and defers the read.
+ */
 export function locateInSegment(segment: LogSegment, read: LogRead, readNowMax: number): LocatedRecords | undefined {
   const first = firstBatch(segment, read);
   if (first === undefined) return undefined;
@@ -40,7 +42,7 @@ function isWanted({ header }: ScannedBatch, { upTo, maxBytes, minOneBatch }: Log
   return header.nextOffset <= upTo && (header.sizeInBytes <= maxBytes || minOneBatch);
 }
 
-/** How many bytes from the first batch on may belong to the answer. */
+/** Returns the maximum number of bytes that the read may return, starting at its first batch. */
 function reachOf(segment: LogSegment, { header, position }: ScannedBatch, { maxBytes }: LogRead): number {
   return Math.max(header.sizeInBytes, Math.min(maxBytes, segment.size - position));
 }
@@ -53,7 +55,10 @@ function readFrom(segment: LogSegment, first: ScannedBatch, read: LogRead): LogR
   return { records: buffer.subarray(0, end), nextOffset };
 }
 
-/** Looks at three fields of each batch only: a fetch walks over every batch that it sends. */
+/**
+ * Finds the end of the last complete batch below `upTo`. It reads only three fields per batch, because it runs for
+ * every fetched batch.
+ */
 function wholeBatches(bytes: Buffer, { from, upTo }: LogRead): { readonly end: number; readonly nextOffset: Offset } {
   let end = 0;
   let nextOffset = from;
@@ -66,7 +71,10 @@ function wholeBatches(bytes: Buffer, { from, upTo }: LogRead): { readonly end: n
   return { end, nextOffset };
 }
 
-/** Where the last batch ends that is whole within reach and below `upTo`, found without a look at those between. */
+/**
+ * Finds the end of the last complete batch within `maxBytes` and below `upTo`, using the index to skip the batches in
+ * between.
+ */
 function endOfBatches(
   segment: LogSegment,
   first: ScannedBatch,

@@ -21,8 +21,8 @@ function headerAt(window: FileWindow, position: number): BatchHeader | undefined
 }
 
 /**
- * Whether a file ends at `position` but for the beginning of one batch: what a process leaves that is killed while it
- * appends. Anything else that is not valid was written whole once.
+ * Whether the bytes from `position` on are only the start of one batch, as left by a process killed during an append.
+ * Any other invalid data had once been written completely.
  */
 export function isTornAppend(file: DiskFile, position: number): boolean {
   const left = file.size() - position;
@@ -30,7 +30,8 @@ export function isTornAppend(file: DiskFile, position: number): boolean {
   const window = new FileWindow(file, file.size());
   const header = headerAt(window, position);
   if (header === undefined || header.sizeInBytes <= left) return false;
-  // No CRC covers the length: a whole batch in whose length a bit has rotted seems to reach beyond the file too.
+  // The CRC does not cover the length field, so a complete batch with a flipped length bit can also seem to extend
+  // beyond the file.
   const sizes = sizesButForOneBit(header).filter((size) => size >= BATCH_HEADER_BYTES && size <= left);
   return !sizes.some((size) => verifyCrc(window.bytes(position, size)));
 }
@@ -41,8 +42,8 @@ function sizesButForOneBit({ sizeInBytes }: BatchHeader): readonly number[] {
 }
 
 /**
- * Walks the batches of a log file after an unclean stop, checking each whole: header, length, CRC, and offsets that rise
- * from `expected`. Ends at the end of the file or before the first batch that is not valid; what was yielded last tells where.
+ * Iterates over the batches of a log file during recovery, validating header, length, CRC, and that offsets increase
+ * from `expected`. Stops at the end of the file or before the first invalid batch.
  */
 export function* scanValidBatches(file: DiskFile, expected: Offset): Generator<ScannedBatch, void, undefined> {
   const size = file.size();

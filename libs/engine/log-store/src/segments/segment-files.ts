@@ -1,14 +1,14 @@
 import { offset, type Offset } from '@milena/model';
 
-/** Kinds of files that a segment, or a place in a log, has. */
+/** The extensions of the files in a partition directory that are named after an offset. */
 export type SegmentFileKind = 'log' | 'index' | 'timeindex' | 'txnindex' | 'snapshot' | 'unsynced';
 
-/** Name of a file that belongs to an offset: the offset in 20 digits and the kind. */
+/** Returns the name of a segment, snapshot or marker file: the offset in 20 digits, then the extension. */
 export function segmentFileName(at: Offset, kind: SegmentFileKind): string {
   return `${String(at).padStart(20, '0')}.${kind}`;
 }
 
-/** Splits such a name; undefined when it is another file. */
+/** Parses a file name made by `segmentFileName`. Returns undefined for any other name. */
 export function parseSegmentFileName(
   name: string,
 ): { readonly offset: Offset; readonly kind: SegmentFileKind } | undefined {

@@ -1,7 +1,10 @@
 import { invariant, type Offset } from '@milena/model';
 import type { LogSegment } from './log-segment';
 
-/** The segments of a log by base offset, ascending; the last one is active. There is none before the first append. */
+/**
+ * The segments of a log in ascending order of base offset. The last one is active. The list is empty before the first
+ * append.
+ */
 export class SegmentList {
   #segments: LogSegment[] = [];
 
@@ -32,32 +35,35 @@ export class SegmentList {
 
   push(segment: LogSegment): void {
     const last = this.#segments.at(-1);
-    invariant(last === undefined || last.baseOffset < segment.baseOffset, 'segments rise', {
+    invariant(last === undefined || last.baseOffset < segment.baseOffset, 'segment base offsets must increase', {
       last: last?.baseOffset,
       next: segment.baseOffset,
     });
     this.#segments.push(segment);
   }
 
-  /** The segments from the one that may hold `at` on; all of them when `at` lies before the first. */
+  /** Returns the segment that may contain offset `at` and all later ones; all segments if `at` is below the first. */
   from(at: Offset): readonly LogSegment[] {
     return this.#segments.slice(Math.max(0, this.#floorIndex(at)));
   }
 
-  /** Takes out the segments whose base offset is above `at`. */
+  /** Removes and returns the segments whose base offset is above `at`. */
   takeAbove(at: Offset): readonly LogSegment[] {
     return this.#segments.splice(this.#floorIndex(at) + 1);
   }
 
-  /** Takes out the first `count` segments. */
+  /** Removes and returns the first `count` segments. */
   takeFirst(count: number): readonly LogSegment[] {
     return this.#segments.splice(0, count);
   }
 
-  /** Puts one segment where several neighbours were, the first of which had its base offset. */
+  /** Replaces adjacent segments with one segment that has the base offset of the first of them. */
   replace(replaced: readonly LogSegment[], segment: LogSegment): void {
     const index = this.#floorIndex(segment.baseOffset);
-    invariant(this.#segments[index] === replaced[0], 'a segment replaces what begins where it does');
+    invariant(
+      this.#segments[index] === replaced[0],
+      'a cleaned segment must have the base offset of the first segment that it replaces',
+    );
     this.#segments.splice(index, replaced.length, segment);
   }
 
@@ -65,7 +71,7 @@ export class SegmentList {
     return this.#segments.splice(0);
   }
 
-  /** Where the segment at `index` ends: the base of the next, or `logEndOffset`. */
+  /** Returns the end offset of the segment at `index`: the base offset of the next segment, or `logEndOffset`. */
   endOf(index: number, logEndOffset: Offset): Offset {
     return this.#segments[index + 1]?.baseOffset ?? logEndOffset;
   }
@@ -84,7 +90,7 @@ export class SegmentList {
 
   #at(index: number): LogSegment {
     const segment = this.#segments[index];
-    invariant(segment !== undefined, 'a log that was written to has a segment', { index });
+    invariant(segment !== undefined, 'a log that has been written to must have a segment at this index', { index });
     return segment;
   }
 }

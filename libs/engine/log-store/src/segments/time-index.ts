@@ -4,10 +4,10 @@ import { IndexFile } from './index-file';
 
 const ENTRY_BYTES = 12;
 
-/** The largest timestamp up to an offset. */
+/** A time index entry: the largest timestamp up to an offset. */
 export interface TimeIndexEntry {
   readonly timestamp: TimestampMs;
-  /** Last offset of the batch that holds the timestamp. */
+  /** Last offset of the batch that contains the timestamp. */
   readonly offset: Offset;
 }
 
@@ -16,8 +16,8 @@ function timestampIn(entry: Buffer): TimestampMs {
 }
 
 /**
- * Sparse map from time to offsets of one segment: entries {int64 largest timestamp so far, int32 relative offset}, both
- * rising strictly (Kafka's `.timeindex`, KIP-33).
+ * Sparse map from timestamps to offsets of one segment: entries {int64 largest timestamp so far, int32 relative
+ * offset}, both strictly increasing (Kafka's `.timeindex`, KIP-33).
  */
 export class TimeIndex {
   readonly file: IndexFile;
@@ -39,12 +39,12 @@ export class TimeIndex {
     return { timestamp: timestampIn(entry), offset: addOffset(this.baseOffset, Math.max(0, entry.readInt32BE(8))) };
   }
 
-  /** The last slot is kept for the entry that closes the segment. */
+  /** Whether the index is full. The last slot is reserved for the entry written when the segment is rolled. */
   isFull(bytesMax: number): boolean {
     return this.file.entryCount >= Math.floor(bytesMax / ENTRY_BYTES) - 1;
   }
 
-  /** Whether the entries can be true for a closed log file of `logBytes`; zeros, as a crash leaves them, are not. */
+  /** Whether the index is plausible for a closed log file of `logBytes`. Zeros left by a crash fail this check. */
   isSane(logBytes: number): boolean {
     const { entryCount } = this.file;
     if (!this.file.isWholeEntries() || entryCount === 0) return logBytes === 0;
@@ -67,7 +67,10 @@ export class TimeIndex {
     this.#last = entry;
   }
 
-  /** The last entry below `timestamp`: up to its offset every record is older. {-1, base offset} when there is none. */
+  /**
+   * Returns the last entry below `timestamp`; all records up to its offset are older. Returns {-1, base offset} if
+   * there is none.
+   */
   lookup(timestamp: TimestampMs): TimeIndexEntry {
     return this.#entryAt(this.file.lastWhere((entry) => timestampIn(entry) < timestamp));
   }

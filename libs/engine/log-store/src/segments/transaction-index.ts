@@ -5,20 +5,20 @@ import { IndexFile } from './index-file';
 const ENTRY_BYTES = 34;
 const VERSION = 0;
 
-/** An aborted transaction as its index keeps it. */
+/** A transaction index entry: one aborted transaction. */
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: Offset;
-  /** Offset of the marker. */
+  /** Offset of the abort marker. */
   readonly lastOffset: Offset;
-  /** Last stable offset once the marker was committed: no transaction further on in the index begins below. */
+  /** The last stable offset after the abort marker. No later entry in the index has a first offset below it. */
   readonly lastStableOffset: Offset;
 }
 
-/** What was found for a range of offsets. */
+/** The aborted transactions that one transaction index contains for a range of offsets. */
 export interface FoundAborted {
   readonly transactions: readonly AbortedTransaction[];
-  /** False when markers in later segments may concern the range too. */
+  /** False if later segments may contain abort markers for the range too. */
   readonly isComplete: boolean;
 }
 
@@ -33,8 +33,8 @@ function entryIn(bytes: Buffer): AbortedTransaction {
 }
 
 /**
- * The transactions that were aborted by markers in one segment, by marker (Kafka's `.txnindex`, KIP-98). Most segments have
- * none, and then no file.
+ * The transactions whose abort markers are in one segment, in marker order (Kafka's `.txnindex`, KIP-98). The file
+ * exists only if there is an entry.
  */
 export class TransactionIndex {
   readonly file: IndexFile;
@@ -48,13 +48,13 @@ export class TransactionIndex {
     this.file = new IndexFile(disk, path, ENTRY_BYTES);
   }
 
-  /** The last one; undefined when there is none. */
+  /** The last entry, or undefined if the index is empty. */
   get last(): AbortedTransaction | undefined {
     const { entryCount } = this.file;
     return entryCount === 0 ? undefined : entryIn(this.file.read(entryCount - 1));
   }
 
-  /** Whether the entries can be true together. */
+  /** Whether all entries are complete, plausible and in order. */
   isSane(): boolean {
     if (!this.file.isWholeEntries()) return false;
     let before = -1;
@@ -78,7 +78,7 @@ export class TransactionIndex {
     this.file.append(this.#scratch);
   }
 
-  /** Those whose markers stand at or after `from`. */
+  /** Returns the transactions whose abort markers are at or after offset `from`. */
   endedFrom(from: Offset): readonly AbortedTransaction[] {
     const first = this.#firstEndedFrom(from);
     return Array.from({ length: this.file.entryCount - first }, (_, index) => entryIn(this.file.read(first + index)));
@@ -100,12 +100,12 @@ export class TransactionIndex {
     this.file.truncateEntries(0);
   }
 
-  /** Drops the transactions whose markers stand at or after `end`. */
+  /** Removes the transactions whose abort markers are at or after offset `end`. */
   truncateToOffset(end: Offset): void {
     this.file.truncateEntries(this.#firstEndedFrom(end));
   }
 
-  /** Number of the first entry whose marker stands at or after `at`. */
+  /** Returns the index of the first entry whose abort marker is at or after offset `at`. */
   #firstEndedFrom(at: Offset): number {
     return this.file.lastWhere((entry) => entryIn(entry).lastOffset < at) + 1;
   }

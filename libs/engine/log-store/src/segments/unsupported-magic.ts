@@ -7,7 +7,7 @@ const LENGTH_AT = 8;
 const LEGACY_CRC_AT = 12;
 const MAGIC_AT = 16;
 const SUPPORTED_MAGIC = 2;
-/** A v0 message with an empty key and value. */
+/** Size of the smallest message: format v0 with an empty key and value. */
 const MESSAGE_BYTES_MIN = 26;
 
 /**

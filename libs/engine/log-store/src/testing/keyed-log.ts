@@ -5,18 +5,18 @@ import type { Compaction, CompactionRequest } from '../compaction/compaction-req
 import type { PartitionLog } from '../partition-log';
 import { batch, NOW, valueOf } from './log-fixture';
 
-/** A record of a table: a key, and its new value or null. */
+/** A keyed record: the key and its new value, or null for a tombstone. */
 export type Row = readonly [key: string, value: string | null];
 
-/** One batch of rows as it is appended. */
+/** The rows and options of one batch to append. */
 export interface Rows {
   readonly rows: readonly Row[];
-  /** An idempotent producer, whose sequence numbers are counted by `TableWriter`. */
+  /** The id of an idempotent producer. `TableWriter` tracks its sequence numbers. */
   readonly producer?: number | undefined;
   readonly isCompressed?: boolean;
 }
 
-/** Appends rows to a log and remembers what was written where. */
+/** Appends rows to a log and records which row was written at which offset. */
 export class TableWriter {
   readonly written = new Map<number, Row>();
   readonly #sequences = new Map<number, number>();
@@ -42,7 +42,7 @@ export class TableWriter {
     rows.forEach((row, index) => this.written.set(firstOffset + index, row));
   }
 
-  /** The last value of every key, null where it was deleted. */
+  /** Returns the latest value of each key, or null if the key was deleted. */
   table(): ReadonlyMap<string, string | null> {
     return new Map([...this.written].sort(([left], [right]) => left - right).map(([, row]) => row));
   }
@@ -69,7 +69,7 @@ export async function recordsOf(log: PartitionLog, from: Offset = log.logStartOf
   return found;
 }
 
-/** Compacts all that is closed; tombstones stay a second. */
+/** Compacts all closed segments, with a `delete.retention.ms` of one second. */
 export async function compact(log: PartitionLog, overrides: Partial<CompactionRequest> = {}): Promise<Compaction> {
   return valueOf(
     await log.compact({
@@ -87,5 +87,5 @@ export async function compact(log: PartitionLog, overrides: Partial<CompactionRe
   );
 }
 
-/** A time so many milliseconds after that of the records. */
+/** Returns the timestamp `ms` milliseconds after that of the test records. */
 export const later = (ms: number) => timestampMs(NOW + ms);

@@ -15,14 +15,14 @@ import { openPartitionLog } from '../open-partition-log';
 import type { PartitionLog, PartitionLogOptions } from '../partition-log';
 import { segmentFileName } from '../segments/segment-files';
 
-/** Folder of the log under test. */
+/** Partition directory of the log under test. */
 export const FOLDER = '/data/orders-0';
-/** Wall time of every test. */
+/** The fixed wall-clock time of the tests. */
 export const NOW = timestampMs(1_767_225_600_000);
 /** Topic id of the log under test. */
 export const TOPIC_ID: Uuid = 'AAECAwQFBgcICQoLDA0ODw';
 
-/** Small enough that a few batches fill a segment and every batch gets an index entry. */
+/** A log config so small that a few batches fill a segment and every batch gets an index entry. */
 export const SMALL: LogConfig = {
   ...DEFAULT_LOG_CONFIG,
   segmentBytes: 1000,
@@ -31,10 +31,10 @@ export const SMALL: LogConfig = {
   retentionMs: undefined,
 };
 
-/** A clock that stands still. */
+/** A clock that never advances. */
 const stillClock: Clock = { wallMs: () => NOW, monotonicMs: () => 0 };
 
-/** A batch of one-byte records; offsets from 0 unless told. */
+/** Encodes a batch of one-byte records, with base offset 0 by default. */
 export function batch(records: number, overrides: Partial<NewBatch> = {}): Buffer {
   return encodeBatch({
     baseOffset: ZERO_OFFSET,
@@ -45,18 +45,18 @@ export function batch(records: number, overrides: Partial<NewBatch> = {}): Buffe
   });
 }
 
-/** A batch of an idempotent producer. */
+/** Encodes a batch from an idempotent producer. */
 export function idempotent(records: number, sequence: number, epoch = 0, id = 1): Buffer {
   return batch(records, { producerId: producerId(id), producerEpoch: epoch, baseSequence: sequence });
 }
 
-/** The value of a result that must be a success. */
+/** Returns the value of a successful result, and throws on an error result. */
 export function valueOf<T>(result: Result<T>): T {
   if (!result.ok) throw new Error(`${result.error.code}: ${result.error.message}`);
   return result.value;
 }
 
-/** Opens the log under test as after a crash, recovery point 0, unless told otherwise. */
+/** Opens the log under test. The default is an unclean shutdown with recovery point 0. */
 export function open(
   disk: MemoryDisk = createMemoryDisk({ clock: stillClock }),
   overrides: Partial<PartitionLogOptions> = {},
@@ -105,7 +105,7 @@ export function contents(log: PartitionLog, from: Offset = log.logStartOffset): 
   return found;
 }
 
-/** Whole content of a file. */
+/** Reads an entire file in the partition directory under test. */
 export function fileBytes(disk: MemoryDisk, name: string): Buffer {
   const file = disk.open(`${FOLDER}/${name}`, { readOnly: true });
   const bytes = Buffer.alloc(file.size());
@@ -114,7 +114,7 @@ export function fileBytes(disk: MemoryDisk, name: string): Buffer {
   return bytes;
 }
 
-/** Overwrites bytes of a file behind the log's back. */
+/** Corrupts a file in the partition directory under test by applying `change` to its bytes. */
 export function damage(disk: MemoryDisk, name: string, change: (bytes: Buffer) => Buffer): void {
   const bytes = change(fileBytes(disk, name));
   const file = disk.open(`${FOLDER}/${name}`);
@@ -123,7 +123,7 @@ export function damage(disk: MemoryDisk, name: string, change: (bytes: Buffer) =
   file.close();
 }
 
-/** Short for a branded offset. */
+/** Shorthand for `offset(value)`. */
 export const at = (value: number): Offset => offset(value);
 
 /** Name of the log file of the segment with this base offset. */
