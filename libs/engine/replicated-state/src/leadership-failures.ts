@@ -1,9 +1,14 @@
 import type { ErrorName } from '@milena/model';
 
-/** What callers are told when this node does not lead: names that make them look for the node that does. */
+/**
+ * The error codes returned when this node is not the leader. They should make the caller look for the current leader.
+ */
 export interface LeadershipFailures {
-  /** Nothing was appended: the request may be sent to another node. */
+  /** Error code for when nothing was appended, so the request can safely be sent to another node. */
   readonly notLeading: ErrorName;
-  /** Leadership was lost after the append: the next leader may have kept the records, so this must not sound like a refusal. */
+  /**
+   * Error code for leadership lost after the append. The next leader may commit the records, so it must not imply a
+   * rejection.
+   */
   readonly outcomeUnknown: ErrorName;
 }

@@ -2,29 +2,30 @@ import { failure, type ErrorName, type Failure, type Offset, type Result } from 
 import type { Timer, Timers } from '@milena/platform';
 import type { LeadershipFailures } from './leadership-failures';
 
-/** An answer that waits until the log is committed up to an offset. */
+/** A response that is delayed until the log is committed up to an offset. */
 interface ParkedResponse {
-  /** The answer may leave once everything up to here is committed. */
+  /** The response may be sent once the log is committed up to this offset. */
   readonly offset: Offset;
-  /** Whether the caller's own records wait, or only what its decision was built on. */
+  /** True if the request appended records; false if it only waits for uncommitted records that it read. */
   readonly appended: boolean;
   release(): void;
   abandon(error: Failure): void;
 }
 
-/** How an answer waits. */
+/** The conditions under which a response is delayed. */
 export interface ParkOptions {
   readonly offset: Offset;
-  /** Whether the caller's own records wait, or only what its decision was built on. */
+  /** True if the request appended records; false if it only waits for uncommitted records that it read. */
   readonly appended: boolean;
   readonly timeoutMs: number;
-  /** Told how the wait ended, just before the answer leaves; undefined for well. */
+  /** Called just before the response is sent, with the error code, or undefined on success. */
   onEnd?(error: ErrorName | undefined): void;
 }
 
 /**
- * Answers that wait for commitment, in offset order, each with a deadline. When a deadline passes the caller is told
- * that the outcome is unknown: its records stand in the log and may still be committed.
+ * The responses that wait for a commit, in offset order, each with a timeout (Kafka's DeferredEventQueue). After a
+ * timeout, the caller gets an error that means "outcome unknown": its records are in the log and may still be
+ * committed.
  */
 export class ParkedResponses {
   readonly #timers: Timers;
@@ -38,7 +39,7 @@ export class ParkedResponses {
     return this.#waiting.size;
   }
 
-  /** Waits until `offset` is committed, then answers with `respond()`. Offsets never decrease from call to call. */
+  /** Waits until `offset` is committed, then resolves with `respond()`. Offsets must not decrease from call to call. */
   park<Response>(options: ParkOptions, respond: () => Response): Promise<Result<Response>> {
     const { offset, appended, timeoutMs } = options;
     return new Promise((resolve) => {
@@ -56,12 +57,14 @@ export class ParkedResponses {
       };
       this.#waiting.add(parked);
       const timer: Timer = this.#timers.after(timeoutMs, () =>
-        finish(failure('REQUEST_TIMED_OUT', `not committed within ${timeoutMs} ms; it may still take effect`)),
+        finish(
+          failure('REQUEST_TIMED_OUT', `the change was not committed within ${timeoutMs} ms; it may still take effect`),
+        ),
       );
     });
   }
 
-  /** Lets every answer go that waited for nothing beyond `committed`. */
+  /** Completes all responses that wait for an offset up to `committed`. */
   releaseUpTo(committed: Offset): void {
     for (const parked of this.#waiting) {
       if (parked.offset > committed) return;
@@ -69,13 +72,13 @@ export class ParkedResponses {
     }
   }
 
-  /** Ends every wait because this node no longer leads. */
+  /** Fails all waiting responses because this node is no longer the leader. */
   abandonAll({ notLeading, outcomeUnknown }: LeadershipFailures): void {
     for (const parked of this.#waiting) {
       parked.abandon(
         parked.appended
-          ? { code: outcomeUnknown, message: 'leadership was lost before the commit; it may still take effect' }
-          : { code: notLeading, message: 'leadership was lost before the answer was certain' },
+          ? { code: outcomeUnknown, message: 'leadership was lost before the commit; the change may still take effect' }
+          : { code: notLeading, message: 'leadership was lost before the state that the request read was committed' },
       );
     }
   }

@@ -2,29 +2,36 @@ import type { Offset } from '@milena/model';
 import { placeOfCall, type CallPlace } from '@milena/platform';
 import type { AppendedRange, CallMemory } from './state-machine';
 
-/** What a call did to the state. */
+/** The effect that an executed call had on the state. */
 export interface CarriedOutCall<State> {
-  /** The state it was decided on. */
+  /** The state against which the call was executed. */
   readonly before: State;
-  /** The state with its records. */
+  /** The state after the call's records were replayed. */
   readonly after: State;
   readonly appended: AppendedRange;
 }
 
-/** Calls of one kind that are remembered: as many as may be under way when a leader dies. */
+/** Maximum number of cached calls per kind: as many as may be in flight when a leader fails. */
 const CALLS_MAX = 1_000;
-/** What may have been written since the oldest: its states are kept alive, and differ from today's by that. */
+/**
+ * Maximum total cost of the calls since the oldest cached one. Each cached call retains states that differ from the
+ * current one by that much.
+ */
 const COST_MAX = 100_000;
 
 /**
- * The last calls whose records stand in the log, by the id that their caller gave them: a call that is repeated, because its
- * answer was lost, is told what came of it instead of being carried out twice. Every replica remembers the same, because the
- * log says which batch came from which call. Of a series of calls only the last is remembered: those before it are over.
+ * Caches the most recent calls that appended records, by caller-assigned call id. A call that is retried because its
+ * response was lost then gets its original result instead of being executed twice. All replicas cache the same calls,
+ * because each batch in the log carries its call id. Only the last call of a series is cached; the earlier ones are
+ * obsolete.
  */
 export class RecentCalls<State> {
   readonly #kinds = new Map<string, CallsOfOneKind<State>>();
 
-  /** What a call did; `over` when its caller has made another since, and undefined when nothing is known of it. */
+  /**
+   * Returns the effect of a call, `over` if its caller has made a later call since, or undefined if the call is
+   * unknown.
+   */
   find(callId: string | undefined): CarriedOutCall<State> | 'over' | undefined {
     if (callId === undefined) return undefined;
     const place = placeOfCall(callId);
@@ -41,7 +48,10 @@ export class RecentCalls<State> {
     calls.note(placeOfCall(callId), call, cost);
   }
 
-  /** What stands at `offset` or behind it may be lost: it did not happen, unless the log delivers it. */
+  /**
+   * Drops the calls with records at or after `offset`, which may be lost. They are cached again if the log commits
+   * them.
+   */
   forgetFrom(offset: Offset): void {
     for (const calls of this.#kinds.values()) calls.forgetFrom(offset);
   }
@@ -49,14 +59,17 @@ export class RecentCalls<State> {
 
 interface LastCall<State> {
   readonly number: number;
-  /** Undefined once it did not happen; that those before it are over is known all the same. */
+  /**
+   * Undefined if the call was rolled back. The entry remains, so that earlier calls of the series still count as
+   * obsolete.
+   */
   readonly call: CarriedOutCall<State> | undefined;
-  /** What all calls of the kind had cost before it. */
+  /** Total cost of all earlier calls of this kind. */
   readonly costBefore: number;
 }
 
 class CallsOfOneKind<State> {
-  /** By series, the oldest call first. */
+  /** The last call of each series, oldest first. */
   readonly #last = new Map<string, LastCall<State>>();
   #cost = 0;
 
@@ -67,7 +80,7 @@ class CallsOfOneKind<State> {
   }
 
   note({ series, number }: CallPlace, call: CarriedOutCall<State>, cost: number): void {
-    // A controller that did not know of the later one let it through.
+    // An obsolete call, which a leader executed because it did not know of the later one.
     if (number < (this.#last.get(series)?.number ?? 0)) return;
     this.#last.delete(series);
     this.#last.set(series, { number, call, costBefore: this.#cost });

@@ -19,7 +19,7 @@ import {
 
 type Sums = readonly number[];
 
-/** A log that keeps what is appended and commits when the test says so. */
+/** An in-memory log that commits only when the test tells it to. */
 class ManualLog {
   readonly batches: (CommittedValues & { records: Buffer[] })[] = [];
   readonly traces: (TraceContext | undefined)[] = [];
@@ -36,7 +36,7 @@ class ManualLog {
   }
 }
 
-/** A list of numbers to which records add; record `n` appends n. */
+/** A state machine whose state is a list of numbers; record `n` appends n. */
 const machine = {
   initial: [] as Sums,
   replay: (state: Sums, { records }: ReplayedBatch<number>): Sums => [...state, ...records],
@@ -80,7 +80,7 @@ function answering<T>(records: readonly number[], response: T): Decision<number,
 }
 
 describe('a leader', () => {
-  it('answers only once the records are committed, and decides the next request on the uncommitted state', async () => {
+  it('responds only once the records are committed, and decides the next request against the uncommitted state', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(5);
     add('a', 1, 2);
@@ -97,7 +97,7 @@ describe('a leader', () => {
     expect(outcomes[1]).toEqual(['b', { seen: 2 }]);
   });
 
-  it('tells the answer where the records stand', async () => {
+  it('passes the appended offsets to the response', async () => {
     const { log, time, state, outcomes, record } = setUp();
     state.onLeader(5);
     record(
@@ -109,7 +109,7 @@ describe('a leader', () => {
     expect(outcomes).toEqual([['a', { baseOffset: 0, lastOffset: 1 }]]);
   });
 
-  it('answers a decision without records at once when nothing is uncommitted', async () => {
+  it('responds immediately to a decision without records when nothing is uncommitted', async () => {
     const { time, state, outcomes, add } = setUp();
     state.onLeader(1);
     add('read');
@@ -117,7 +117,7 @@ describe('a leader', () => {
     expect(outcomes).toEqual([['read', { seen: 0 }]]);
   });
 
-  it('holds back a decision without records that was built on uncommitted ones', async () => {
+  it('delays a decision without records that read uncommitted state', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
     add('write', 1);
@@ -132,7 +132,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('gives up waiting at the deadline but keeps the record', async () => {
+  it('times out the response but keeps the record', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
     add('slow', 1);
@@ -145,7 +145,7 @@ describe('a leader', () => {
     expect(state.committed).toEqual([1]);
   });
 
-  it('refuses when too many wait, without appending', async () => {
+  it('rejects a request without appending when too many are waiting', async () => {
     const { log, time, state, outcomes, add } = setUp({ maxParked: 2 });
     state.onLeader(1);
     add('a', 1);
@@ -156,7 +156,7 @@ describe('a leader', () => {
     expect(log.batches).toHaveLength(2);
   });
 
-  it('counts uncommitted batches too, so that callers that gave up cannot pile up records', async () => {
+  it('counts uncommitted batches too, so that timed-out callers cannot pile up records', async () => {
     const { time, state, outcomes, add } = setUp({ maxParked: 1 });
     state.onLeader(1);
     add('a', 1);
@@ -169,7 +169,7 @@ describe('a leader', () => {
     ]);
   });
 
-  it('passes on why the log refused, and changes nothing', async () => {
+  it('returns the error of a failed append and changes nothing', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
     log.refusal = failure('MESSAGE_TOO_LARGE', 'batch too large');
@@ -180,8 +180,8 @@ describe('a leader', () => {
   });
 });
 
-describe('a leader that goes on in a higher epoch', () => {
-  it('keeps what waits, and appends in the new epoch', async () => {
+describe('a leader that continues in a higher epoch', () => {
+  it('keeps its waiting responses and appends in the new epoch', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
     add('before', 1);
@@ -198,7 +198,7 @@ describe('a leader that goes on in a higher epoch', () => {
     ]);
   });
 
-  it('is a leader, and the epoch is higher', () => {
+  it('must be the leader, and the epoch must be higher', () => {
     const { state } = setUp();
     expect(() => state.onNextEpoch(1)).toThrow('only a leader');
     state.onLeader(2);
@@ -207,7 +207,7 @@ describe('a leader that goes on in a higher epoch', () => {
 });
 
 describe('losing leadership', () => {
-  it('rolls the state back and tells writers that their outcome is unknown, readers to ask elsewhere', async () => {
+  it('rolls back the state, fails writers with an unknown outcome and redirects readers', async () => {
     const { log, time, state, outcomes, add } = setUp();
     state.onLeader(1);
     add('a', 1);
@@ -224,7 +224,7 @@ describe('losing leadership', () => {
     expect(state.latest).toEqual([1]);
   });
 
-  it('takes in what the next leader kept of its records', () => {
+  it('replays those of its records that the next leader commits', () => {
     const { log, state, add } = setUp();
     state.onLeader(1);
     add('a', 1);
@@ -233,7 +233,7 @@ describe('losing leadership', () => {
     expect(state.latest).toEqual([1]);
   });
 
-  it('refuses requests until it leads again', async () => {
+  it('rejects requests until it is the leader again', async () => {
     const { log, time, state, outcomes, add } = setUp();
     add('never led', 1);
     state.onLeader(1);
@@ -253,7 +253,7 @@ describe('losing leadership', () => {
 });
 
 describe('a follower', () => {
-  it('has replayed everything committed by the time it leads', () => {
+  it('has replayed all committed records by the time it becomes leader', () => {
     const { log, state, add } = setUp();
     const other = new ManualLog();
     other.append(1, [Buffer.from([4]), Buffer.from([5])]);
@@ -265,15 +265,15 @@ describe('a follower', () => {
   });
 });
 
-describe('a call that is repeated because its answer was lost', () => {
+describe('a call that is retried because its response was lost', () => {
   const call = { ...options, callId: 'call-1' };
-  /** Appends the count of numbers there are: carried out twice it would show. */
+  /** Appends the current length of the list, so that executing it twice is visible. */
   const count = (state: Sums, after?: Sums): Decision<number, unknown> => ({
     records: [state.length],
     respond: (appended) => ({ seen: state.length, appended: appended?.baseOffset, after }),
   });
 
-  it('takes effect once, and is answered as it would have been at first', async () => {
+  it('takes effect once and gets the original response', async () => {
     const { log, time, state, outcomes, add, record } = setUp();
     state.onLeader(1);
     add('before', 7);
@@ -295,7 +295,7 @@ describe('a call that is repeated because its answer was lost', () => {
     ]);
   });
 
-  it('is known to the next leader by what the log says of the batch', async () => {
+  it('is recognized by the next leader from the call id in the log', async () => {
     const first = setUp();
     first.state.onLeader(1);
     first.record('first', first.state.submit(count, call));
@@ -308,7 +308,7 @@ describe('a call that is repeated because its answer was lost', () => {
     expect(next.outcomes).toEqual([['again', { seen: 0, appended: 0, after: [0] }]]);
   });
 
-  it('is carried out when what it had appended was lost with the leadership', async () => {
+  it('is executed again if its records were lost in a leader change', async () => {
     const { log, state, record } = setUp();
     state.onLeader(1);
     record('first', state.submit(count, call));
@@ -319,7 +319,7 @@ describe('a call that is repeated because its answer was lost', () => {
     expect(state.latest).toEqual([0]);
   });
 
-  it('is remembered for a bounded number of calls', () => {
+  it('is cached for a bounded number of calls', () => {
     const { log, state, record } = setUp({ maxParked: 2_000 });
     state.onLeader(1);
     for (let id = 0; id <= 1_000; id++) record('call', state.submit(count, { ...options, callId: `call-${id}` }));
@@ -329,7 +329,7 @@ describe('a call that is repeated because its answer was lost', () => {
     expect(log.batches).toHaveLength(1_002);
   });
 
-  it('is remembered however many calls of another kind there are, and however much they keep alive', () => {
+  it('stays cached regardless of the number and cost of calls of another kind', () => {
     const memoryOf = ([first = 0]: readonly number[]) => ({ kind: first === 0 ? 'rare' : 'usual', cost: 30_000 });
     const { log, state, record } = setUp({ maxParked: 2_000, memoryOf });
     state.onLeader(1);
@@ -340,7 +340,7 @@ describe('a call that is repeated because its answer was lost', () => {
     expect(log.batches).toHaveLength(6);
   });
 
-  it('is not carried out behind the next one of its series, which alone is remembered', async () => {
+  it('is not executed after a later call of its series, which is the only one cached', async () => {
     const { log, state, record, outcomes, time } = setUp();
     state.onLeader(1);
     const nth = (number: number) => ({ ...options, callId: `series.${number}` });
@@ -359,7 +359,7 @@ describe('a call that is repeated because its answer was lost', () => {
     ]);
   });
 
-  it('is over for good, even if the next one of its series was lost with the leadership', async () => {
+  it('stays obsolete even if the later call of its series was lost in a leader change', async () => {
     const { log, state, record, outcomes, time } = setUp();
     state.onLeader(1);
     const nth = (number: number) => ({ ...options, callId: `series.${number}` });
@@ -379,7 +379,7 @@ describe('a call that is repeated because its answer was lost', () => {
 });
 
 describe('tracing', () => {
-  it('makes spans for decide, append and commit, and hands the context to the log', async () => {
+  it('creates spans for decide, append and commit, and passes the trace context to the log', async () => {
     const spans: string[] = [];
     const tracer: Tracer = {
       isOn: true,

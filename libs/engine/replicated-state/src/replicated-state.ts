@@ -5,7 +5,7 @@ import { ParkedResponses } from './parked-responses';
 import { RecentCalls, type CarriedOutCall } from './recent-calls';
 import type { CommittedValues, Decide, Decision, ReplicatedLog, StateMachine } from './state-machine';
 
-/** What a replicated state is built from. */
+/** The options of `createReplicatedState`. */
 export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = Buffer> {
   /** Prefix of span names: `controller` gives `controller.decide`, `.append` and `.commit`. */
   readonly name: string;
@@ -14,32 +14,31 @@ export interface ReplicatedStateOptions<State, R, Written = Uint8Array, Read = B
   readonly failures: LeadershipFailures;
   readonly timers: Timers;
   readonly tracer: Tracer;
-  /** Bound of answers waiting and of batches appended but not committed; past it requests are refused. */
+  /** Maximum number of waiting responses, and of uncommitted batches. Further requests are rejected. */
   readonly maxParked: number;
 }
 
-/** Settings of one request. One that comes with the `callId` of an earlier one is a repetition of it. */
+/** The options of one request. A request with the `callId` of an earlier one is treated as a retry of it. */
 export interface SubmitOptions extends CallOrigin {
-  /** What is being decided, for spans. */
+  /** Name of the operation, used in trace spans. */
   readonly operation: string;
-  /** How long the answer may wait for commitment. */
+  /** How long the response may wait for the commit. */
   readonly timeoutMs: number;
 }
 
-/** A state reached by an append of ours, waiting to become the committed one. */
+/** The state after a batch that this leader appended. It becomes the committed state when that batch commits. */
 interface PendingState<State> {
   readonly lastOffset: Offset;
   readonly state: State;
 }
 
 /**
- * Hosts one replicated state machine: decide -> append -> replay -> respond.
- *
- * On the leader a request is decided against the latest state, uncommitted records included; its records are appended
- * and replayed at once, and the answer waits until they are committed. A decision without records waits too, for
- * whatever uncommitted records it was built on: an answer never tells of a state that could still be lost. On resigning,
- * the latest state rolls back to the committed one, which costs nothing because states are persistent values. A follower
- * replays what is committed, so that it takes over without loading anything.
+ * Hosts one replicated state machine: decide -> append -> replay -> respond. The leader decides a request against the
+ * latest state, including uncommitted records. It appends and replays the resulting records immediately, and delays the
+ * response until they are committed. A decision without records also waits for the uncommitted records that it read, so
+ * a response never exposes state that could still be lost. When the leader resigns, the latest state rolls back to the
+ * committed one, which is free because states are immutable. A follower replays committed records, so it can take over
+ * without loading anything.
  */
 export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   readonly #options: ReplicatedStateOptions<State, R, Written, Read>;
@@ -57,41 +56,44 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#latest = options.machine.initial;
   }
 
-  /** The state with everything appended here, committed or not. The same as `committed` on a follower. */
+  /** The state including all locally appended records, committed or not. Equals `committed` on a follower. */
   get latest(): State {
     return this.#latest;
   }
 
-  /** The state as of the last delivered batch: it can no longer be lost. */
+  /** The state as of the last committed batch. */
   get committed(): State {
     return this.#committed;
   }
 
-  /** The leader epoch while this node leads and may decide, else undefined. */
+  /** The leader epoch while this node is the active leader; otherwise undefined. */
   get epoch(): number | undefined {
     return this.#epoch;
   }
 
-  /** Answers now waiting for commitment. */
+  /** Number of responses that are waiting for a commit. */
   get parked(): number {
     return this.#parked.size;
   }
 
   /**
-   * Decides at once and answers when the outcome is certain. Failures: those of lost leadership, THROTTLING_QUOTA_EXCEEDED
-   * (too many wait; nothing was appended), REQUEST_TIMED_OUT (it may still take effect), and what the log's append says.
-   * After any of them the request may come again with its `callId`: it takes effect once.
+   * Decides a request immediately and resolves when its outcome is committed. Errors: the codes in `failures`,
+   * THROTTLING_QUOTA_EXCEEDED (too many requests are waiting; nothing was appended), REQUEST_TIMED_OUT (it may still
+   * take effect), and any error from the log's append. After any error, the request may be retried with the same
+   * `callId` and takes effect only once.
    */
   submit<Response>(decide: Decide<State, R, Response>, options: SubmitOptions): Promise<Result<Response>> {
     const epoch = this.#epoch;
     if (epoch === undefined)
-      return Promise.resolve(failure(this.#options.failures.notLeading, 'this node does not lead'));
+      return Promise.resolve(failure(this.#options.failures.notLeading, 'this node is not the leader'));
     if (Math.max(this.#parked.size, this.#pending.length) >= this.#options.maxParked) {
-      return Promise.resolve(failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes wait to be committed'));
+      return Promise.resolve(
+        failure('THROTTLING_QUOTA_EXCEEDED', 'too many changes are waiting to be committed; retry later'),
+      );
     }
     const known = this.#calls.find(options.callId);
     if (known === 'over')
-      return Promise.resolve(failure('REQUEST_TIMED_OUT', 'its caller has made another call since, and waits no more'));
+      return Promise.resolve(failure('REQUEST_TIMED_OUT', 'the request is obsolete: its caller has sent a newer one'));
     const decision = this.#traced('decide', options, () => this.#decided(decide, known));
     if (decision.records.length > 0) return this.#append(epoch, decision, options);
     const builtOn = this.#pending.at(-1);
@@ -101,14 +103,17 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     );
   }
 
-  /** The log begins with a snapshot, or jumped to one: `state` is what the snapshot says. Never while this node leads. */
+  /**
+   * Replaces the state with one loaded from a snapshot, at startup or when the log skips to it. Must not be called on
+   * the leader.
+   */
   onSnapshot(state: State): void {
-    invariant(this.#epoch === undefined && this.#pending.length === 0, 'a leader is never behind a snapshot');
+    invariant(this.#epoch === undefined && this.#pending.length === 0, 'a leader must not load a snapshot');
     this.#committed = state;
     this.#latest = state;
   }
 
-  /** The log committed a batch, whoever wrote it. */
+  /** Handles a committed batch, whichever leader wrote it. */
   onCommitted(batch: CommittedValues<Read>): void {
     const next = this.#pending[0];
     if (next === undefined) {
@@ -120,7 +125,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
       this.#latest = this.#committed;
       this.#remember(callId, records, { before, after: this.#committed, appended: { baseOffset, lastOffset } });
     } else {
-      invariant(next.lastOffset === batch.lastOffset, 'a leader sees its own batches committed in order', {
+      invariant(next.lastOffset === batch.lastOffset, 'a leader must see its own batches committed in order', {
         expected: next.lastOffset,
         committed: batch.lastOffset,
       });
@@ -130,25 +135,32 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#parked.releaseUpTo(batch.lastOffset);
   }
 
-  /** This node leads `epoch` and everything before that epoch has been delivered. */
+  /** Makes this node the leader of `epoch`. All batches of earlier epochs must have been delivered. */
   onLeader(epoch: number): void {
-    invariant(this.#pending.length === 0, 'a new leader starts from the committed state', { epoch });
+    invariant(this.#pending.length === 0, 'a new leader must start from the committed state', { epoch });
     this.#epoch = epoch;
   }
 
   /**
-   * The leader goes on in a higher epoch without anybody having led in between: its log is the same, so what is not
-   * committed yet still will be, and whoever waits goes on waiting.
+   * Continues as leader in a higher epoch, with no other leader in between. The log is unchanged, so uncommitted
+   * batches will still commit and their responses keep waiting.
    */
   onNextEpoch(epoch: number): void {
-    invariant(this.#epoch !== undefined && this.#epoch < epoch, 'only a leader goes on in a higher epoch', {
-      epoch,
-      before: this.#epoch,
-    });
+    invariant(
+      this.#epoch !== undefined && this.#epoch < epoch,
+      'only a leader may continue in a new epoch, and the epoch must be higher',
+      {
+        epoch,
+        before: this.#epoch,
+      },
+    );
     this.#epoch = epoch;
   }
 
-  /** This node leads no more: what was not committed is forgotten, and comes back only if the next leader has it. */
+  /**
+   * Handles the loss of leadership: rolls back uncommitted records. They are replayed again only if the next leader
+   * commits them.
+   */
   onResigned(): void {
     this.#epoch = undefined;
     const [uncommitted] = this.#pending;
@@ -196,7 +208,10 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
     this.#calls.note(callId, call, machine.memoryOf?.(records) ?? { kind: '', cost: records.length });
   }
 
-  /** Runs `run` in a span when the request is traced; untraced ones (heartbeats) make none unless they change something. */
+  /**
+   * Runs `run` in a span if the request is traced. Untraced requests (heartbeats) create spans only when they append
+   * records.
+   */
   #traced<T>(step: string, options: SubmitOptions, run: () => T): T {
     if (options.trace === undefined) return run();
     const span = this.#options.tracer.startSpan(`${this.#options.name}.${step}`, this.#spanOptions(options));
@@ -215,7 +230,7 @@ export class ReplicatedState<State, R, Written = Uint8Array, Read = Buffer> {
   }
 }
 
-/** Makes a replicated state that follows until told to lead. */
+/** Creates a replicated state, which is a follower until `onLeader` is called. */
 export function createReplicatedState<State, R, Written = Uint8Array, Read = Buffer>(
   options: ReplicatedStateOptions<State, R, Written, Read>,
 ): ReplicatedState<State, R, Written, Read> {
