@@ -1,9 +1,9 @@
 import { MalformedInput } from '@milena/bytes';
 import { NO_TIMESTAMP, offset, type Offset, type ProducerId, type TimestampMs } from '@milena/model';
 
-/** Bytes of a version 2 batch before its records section. */
+/** Size of the header of a version 2 batch, in bytes. */
 export const BATCH_HEADER_BYTES = 61;
-/** Bytes before the part that `batchLength` counts: base offset and the length itself. */
+/** Size of the base offset and length fields, which `batchLength` does not include (Kafka's LOG_OVERHEAD). */
 export const LOG_OVERHEAD_BYTES = 12;
 /** The only batch format that is written or accepted (KIP-98). */
 export const CURRENT_MAGIC = 2;
@@ -25,7 +25,7 @@ export const BATCH_FIELD = {
   recordCount: 57,
 } as const;
 
-/** Bits of the attributes field above the three that name the compression. */
+/** Bit masks of the attributes field of a batch. */
 export const BATCH_ATTRIBUTE = {
   compressionMask: 0x07,
   logAppendTime: 0x08,
@@ -36,14 +36,14 @@ export const BATCH_ATTRIBUTE = {
 
 /** How the records section of a batch is compressed; ids 0 to 4 in this order. */
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
-/** Who set the timestamps of a batch. */
+/** Whether the producer (CreateTime) or the broker (LogAppendTime) set the timestamps of a batch. */
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
 
 const COMPRESSIONS: readonly Compression[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 /**
- * Everything a batch says about itself outside its records. `sizeInBytes` is the whole batch including base offset and
- * length; `lastOffset` and `nextOffset` are derived. `producerId`, `producerEpoch` and `baseSequence` are -1 when the
+ * The decoded header of a record batch. `sizeInBytes` is the size of the entire batch, including base offset and
+ * length; `lastOffset` and `nextOffset` are derived. `producerId`, `producerEpoch` and `baseSequence` are -1 if the
  * batch is not idempotent.
  */
 export interface BatchHeader {
@@ -68,17 +68,17 @@ export interface BatchHeader {
   readonly recordCount: number;
 }
 
-/** The compression that the low bits of `attributes` name; undefined for ids 5 to 7, which no version defines. */
+/** Returns the compression codec in the low bits of `attributes`, or undefined for the unassigned ids 5 to 7. */
 export function compressionOf(attributes: number): Compression | undefined {
   return COMPRESSIONS[attributes & BATCH_ATTRIBUTE.compressionMask];
 }
 
-/** The id of a compression in the attributes. */
+/** Returns the id of a compression codec in the batch attributes. */
 export function compressionId(compression: Compression): number {
   return COMPRESSIONS.indexOf(compression);
 }
 
-/** Buffer's own readers check every position again. */
+/** Reads an int16 without the bounds check that Buffer's readers repeat on every call. */
 function int16At(buffer: Buffer, at: number): number {
   return (((buffer[at] ?? 0) << 24) >> 16) | (buffer[at + 1] ?? 0);
 }
@@ -89,7 +89,7 @@ function int32At(buffer: Buffer, at: number): number {
   );
 }
 
-/** A value that is not a safe integer reads as `outOfRange`; without that, it is malformed. */
+/** Reads an int64. If it is not a safe integer, returns `outOfRange`, or throws MalformedInput if that is not given. */
 function int64At(buffer: Buffer, at: number, outOfRange?: number): number {
   const value = int32At(buffer, at) * 2 ** 32 + (int32At(buffer, at + 4) >>> 0);
   if (Number.isSafeInteger(value)) return value;
@@ -98,17 +98,17 @@ function int64At(buffer: Buffer, at: number, outOfRange?: number): number {
 }
 
 /**
- * Reads the header of the version 2 batch that begins at `position`. Only the 61 header bytes need to be in `buffer`,
- * so a scan may read headers alone; whether `sizeInBytes` fits the buffer is the caller's check (`batchesOf` makes it).
- * Throws MalformedInput on another magic, on a length below the header's, on negative counts or offsets, and on 64-bit
- * values that are not safe integers (but for the base timestamp of a LogAppendTime batch, which then reads as -1).
- * The CRC is not verified here.
+ * Reads the header of the version 2 batch at `position`. Only the 61 header bytes must be in `buffer`; the caller
+ * checks that `sizeInBytes` fits, as `batchesOf` does. Throws MalformedInput for another magic, a length smaller than
+ * the header, negative counts or offsets, and 64-bit values that are not safe integers (except the base timestamp of a
+ * LogAppendTime batch, which then reads as -1). Does not verify the CRC.
  */
 export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   // Runs for every batch written or read: one bounds check for all fields, then plain reads.
-  if (buffer.length - position < BATCH_HEADER_BYTES) throw new MalformedInput(`no batch header at ${position}`);
+  if (buffer.length - position < BATCH_HEADER_BYTES)
+    throw new MalformedInput(`incomplete batch header at position ${position}`);
   const magic = buffer[position + BATCH_FIELD.magic];
-  if (magic !== CURRENT_MAGIC) throw new MalformedInput(`batch magic ${magic} at position ${position}`);
+  if (magic !== CURRENT_MAGIC) throw new MalformedInput(`unsupported batch magic ${magic} at position ${position}`);
   const base = int64At(buffer, position + BATCH_FIELD.baseOffset);
   const sizeInBytes = int32At(buffer, position + BATCH_FIELD.batchLength) + LOG_OVERHEAD_BYTES;
   const attributes = int16At(buffer, position + BATCH_FIELD.attributes);
@@ -116,7 +116,7 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   const recordCount = int32At(buffer, position + BATCH_FIELD.recordCount);
   const compression = compressionOf(attributes);
   if (sizeInBytes < BATCH_HEADER_BYTES || base < 0 || lastOffsetDelta < 0 || recordCount < 0 || !compression) {
-    throw new MalformedInput(`impossible batch header at position ${position}`);
+    throw new MalformedInput(`invalid batch header at position ${position}`);
   }
   const isLogAppendTime = (attributes & BATCH_ATTRIBUTE.logAppendTime) !== 0;
   // Kafka leaves the producer's base timestamp in a LogAppendTime batch, where no reader uses it.
@@ -145,20 +145,23 @@ export function readBatchHeader(buffer: Buffer, position = 0): BatchHeader {
   };
 }
 
-/** How far a batch reaches, in bytes and in offsets; what `readBatchHeader` says of it, without the rest. */
+/** The size and next offset of a batch: the part of its header needed to step to the next batch. */
 export interface BatchExtent {
   readonly sizeInBytes: number;
   readonly nextOffset: Offset;
 }
 
-/** Reads the extent of the batch whose whole header lies at `position`; MalformedInput as `readBatchHeader` for these fields. */
+/**
+ * Reads the size and next offset of the batch at `position`, whose complete header must be in `buffer`. Throws
+ * MalformedInput if they are invalid.
+ */
 export function readBatchExtent(buffer: Buffer, position: number): BatchExtent {
   const base = int64At(buffer, position + BATCH_FIELD.baseOffset);
   const sizeInBytes = int32At(buffer, position + BATCH_FIELD.batchLength) + LOG_OVERHEAD_BYTES;
   const lastOffsetDelta = int32At(buffer, position + BATCH_FIELD.lastOffsetDelta);
   const magic = buffer[position + BATCH_FIELD.magic];
   if (sizeInBytes < BATCH_HEADER_BYTES || base < 0 || lastOffsetDelta < 0 || magic !== CURRENT_MAGIC) {
-    throw new MalformedInput(`impossible batch header at position ${position}`);
+    throw new MalformedInput(`invalid batch header at position ${position}`);
   }
   return { sizeInBytes, nextOffset: endingAt(base + lastOffsetDelta + 1, position) };
 }

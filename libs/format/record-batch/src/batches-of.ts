@@ -8,15 +8,15 @@ export interface BatchView {
 }
 
 /**
- * Iterates the batches of a buffer that must hold whole batches only. Throws MalformedInput at the first batch that is
- * cut off or impossible; CRCs are not verified.
+ * Iterates over a buffer of complete batches. Throws MalformedInput at the first truncated or invalid batch. Does not
+ * verify CRCs.
  */
 export function* batchesOf(buffer: Buffer): Generator<BatchView, void, undefined> {
   for (let position = 0; position < buffer.length;) {
     const header = readBatchHeader(buffer, position);
     const end = position + header.sizeInBytes;
     if (end > buffer.length) {
-      throw new MalformedInput(`batch at position ${position} needs ${header.sizeInBytes} bytes, is cut off`);
+      throw new MalformedInput(`batch at position ${position} is truncated: it declares ${header.sizeInBytes} bytes`);
     }
     yield { header, bytes: buffer.subarray(position, end) };
     position = end;

@@ -17,7 +17,7 @@ function check(batch: Buffer, rules: Partial<RecordRules> = {}) {
   return checkRecords(batch.subarray(BATCH_HEADER_BYTES), readBatchHeader(batch), { ...RULES, ...rules });
 }
 
-/** One record by its bytes after the length; 0 is the varint of 0, 1 that of -1. */
+/** Builds a batch from the raw bytes of each record after its length. As varints, 0 encodes 0 and 1 encodes -1. */
 function raw(...bodies: readonly (readonly number[])[]): Buffer {
   const sample = batchOf(bodies.map(() => ({ value: null })));
   const records = bodies.flatMap((body) => [body.length * 2, ...body]);
@@ -25,7 +25,7 @@ function raw(...bodies: readonly (readonly number[])[]): Buffer {
 }
 
 describe('checkRecords', () => {
-  it('tells the largest timestamp, whatever the header says', () => {
+  it('returns the largest record timestamp, regardless of the header', () => {
     const batch = batchOf([0, 9, 1].map((ms) => ({ value: null, timestamp: at(ms) })));
     stampTimestamps(batch, 'CreateTime', at(500));
     expect(check(batch)).toEqual({ ok: true, value: at(9) });
@@ -46,7 +46,7 @@ describe('checkRecords', () => {
     ['a length in more bytes than clients read', raw([0, 0, 0, 0x81, 0x80, 0x80, 0x80, 0x80, 0, 1, 0])],
     ['bytes after the last record', Buffer.concat([batchOf([{ value: null }]), Buffer.from('zz')])],
     ['a record too few', batchOf([{ value: null }, { value: null }]).subarray(0, -7)],
-  ])('refuses %s', (_name, batch) => {
+  ])('rejects %s', (_name, batch) => {
     expect(check(batch)).toMatchObject({ ok: false, error: { code: 'INVALID_RECORD' } });
   });
 
@@ -72,13 +72,13 @@ describe('checkRecords', () => {
       'INVALID_TIMESTAMP',
       [0, 1],
     ],
-  ])('names %s', (_name, records, rules, code, indexes) => {
+  ])('lists %s', (_name, records, rules, code, indexes) => {
     const outcome = check(batchOf(records), rules);
     expect(outcome).toMatchObject({ ok: false, error: { code } });
     expect(!outcome.ok && outcome.error.records?.map(({ index }) => index)).toEqual(indexes);
   });
 
-  it('takes any time where the leader stamps its own, but not from a client that says it was the leader', () => {
+  it('accepts any timestamp on a LogAppendTime topic, but rejects a client batch marked LogAppendTime', () => {
     const future = batchOf([{ value: null, timestamp: at(10 ** 9) }]);
     const rules = { timestampType: 'LogAppendTime' as TimestampType };
     expect(check(future, rules).ok).toBe(true);
@@ -88,7 +88,7 @@ describe('checkRecords', () => {
 });
 
 describe('findRecord', () => {
-  it('finds the first that is wanted, with the time the log gave it', () => {
+  it('finds the first matching record, with its timestamp in the log', () => {
     const batch = batchOf([0, 9, 1].map((ms) => ({ value: null, timestamp: at(ms) })));
     const find = (time: number) =>
       findRecord(readBatchHeader(batch), batch.subarray(BATCH_HEADER_BYTES), ({ timestamp }) => timestamp >= time);

@@ -3,38 +3,42 @@ import { failure, NO_TIMESTAMP, success, type Failure, type TimestampMs } from '
 import type { BatchHeader, TimestampType } from './batch-header';
 import { walkRecords, type WalkedRecord } from './record-walk';
 
-/** What a topic demands of every record. */
+/** The rules that a topic's config imposes on every record. */
 export interface RecordRules {
-  /** Compaction knows records by their keys. */
+  /** Whether a key is required, as it is for compacted topics. */
   readonly mustHaveKey: boolean;
   /** `message.timestamp.type` of the topic. */
   readonly timestampType: TimestampType;
-  /** Range of `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms` around now. */
+  /**
+   * The allowed timestamp range: from `message.timestamp.before.max.ms` before now to `message.timestamp.after.max.ms`
+   * after now.
+   */
   readonly oldest: number;
   readonly newest: number;
 }
 
-/** A record that broke a rule, by its position in the batch. */
+/** A rejected record: its index in the batch and the reason (KIP-467). */
 export interface RefusedRecord {
   readonly index: number;
   readonly message: string;
 }
 
-/** Why a batch is refused, with the records to blame where single ones are. */
+/** The error for a rejected batch, with the offending records if individual records caused it. */
 export interface RefusedBatch extends Failure {
   readonly records?: readonly RefusedRecord[];
 }
 
-/** Like Result, with the records to blame. */
+/** A `Result` whose error can list the offending records. */
 export type BatchResult<T> =
   { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: RefusedBatch };
 
-/** Most records that one failure lists; a batch may have millions. */
+/** Maximum number of record errors reported for one batch, which may have millions of records. */
 export const REFUSED_RECORDS_MAX = 10_000;
 
-const NO_KEY = 'a compacted topic takes no record without a key';
-const UNTIMELY = 'the timestamp is outside the range that the topic allows';
-const APPEND_TIME = 'only the broker may say that a timestamp is the time of the append';
+const NO_KEY = 'a compacted topic requires every record to have a key';
+const UNTIMELY =
+  'the record timestamp is outside the range allowed by message.timestamp.before.max.ms and message.timestamp.after.max.ms';
+const APPEND_TIME = 'a producer must not set the timestamp type to LogAppendTime';
 
 function timestampError(timestamp: number, header: BatchHeader, rules: RecordRules): string | undefined {
   if (rules.timestampType === 'CreateTime' && timestamp !== NO_TIMESTAMP) {
@@ -45,9 +49,9 @@ function timestampError(timestamp: number, header: BatchHeader, rules: RecordRul
 }
 
 /**
- * Checks the records of a batch, which stand uncompressed and alone in `records`: whole, as many as the header says, with
- * rising offsets, and each within the topic's rules. The value is their largest timestamp, -1 when none has one. Failures:
- * INVALID_RECORD, and INVALID_TIMESTAMP as soon as one record's timestamp is to blame (Kafka's LogValidator).
+ * Validates the uncompressed records of a batch, as Kafka's LogValidator does: they must be complete, match the
+ * header's count, have consecutive offsets and satisfy the topic's rules. Returns their largest timestamp, or -1 if
+ * none has one. Errors: INVALID_TIMESTAMP if any record has an invalid timestamp, otherwise INVALID_RECORD.
  */
 export function checkRecords(records: Buffer, header: BatchHeader, rules: RecordRules): BatchResult<TimestampMs> {
   const refused: RefusedRecord[] = [];
@@ -77,7 +81,7 @@ export function checkRecords(records: Buffer, header: BatchHeader, rules: Record
   if (first === undefined) return success(maxTimestamp as TimestampMs);
   const { error } = failure(
     isUntimely ? 'INVALID_TIMESTAMP' : 'INVALID_RECORD',
-    `${refusedCount} of ${header.recordCount} records are refused, the first: ${first.message}`,
+    `${refusedCount} of ${header.recordCount} records were rejected; first error: ${first.message}`,
   );
   return { ok: false, error: { ...error, records: refused } };
 }

@@ -91,7 +91,7 @@ describe('batch codec', () => {
     expect(decodeRecords(batch).map((record) => record.timestamp)).toEqual([42, 42, 42]);
   });
 
-  it('notices any flipped bit after the CRC field', () => {
+  it('detects any flipped bit after the CRC field', () => {
     fc.assert(
       fc.property(fc.integer({ min: 0 }), fc.integer({ min: 0, max: 7 }), (at, bit) => {
         const batch = plainBatch();
@@ -128,7 +128,7 @@ describe('batch codec', () => {
     );
   });
 
-  it('answers damaged bytes with MalformedInput, never with another error or a hang', () => {
+  it('throws MalformedInput on corrupt bytes, and never another error or hangs', () => {
     fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 6 }), (damage) => {
         const batch = plainBatch();
@@ -144,7 +144,7 @@ describe('batch codec', () => {
     );
   });
 
-  it('splits a buffer into its batches and refuses a cut one', () => {
+  it('splits a buffer into its batches and rejects a truncated one', () => {
     const both = Buffer.concat([plainBatch(), plainBatch()]);
     expect([...batchesOf(both)].map(({ bytes }) => bytes.length)).toEqual([both.length / 2, both.length / 2]);
     expect(() => [...batchesOf(both.subarray(0, both.length - 1))]).toThrow(MalformedInput);
@@ -224,14 +224,14 @@ describe('control records', () => {
     });
   });
 
-  it('keeps records of unknown types apart, so that readers can skip them', () => {
+  it('decodes records of unknown types as unknown, so that readers can skip them', () => {
     expect(decodeControlRecord({ key: Buffer.from([0, 0, 0, 1]), value: Buffer.alloc(6) })).toEqual({
       type: 'unknown',
       typeId: 1,
     });
   });
 
-  it('refuses a voters record that promises more voters than it has bytes', () => {
+  it('rejects a voters record that declares more voters than its bytes can hold', () => {
     const key = Buffer.from([0, 0, 0, 6]);
     const value = Buffer.from([0, 0, 0xff, 0xff, 0xff, 0xff, 0x0f]);
     expect(() => decodeControlRecord({ key, value })).toThrow(MalformedInput);

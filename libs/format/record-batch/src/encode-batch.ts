@@ -3,7 +3,7 @@ import { invariant, NO_PRODUCER_ID, type Offset, type ProducerId, type Timestamp
 import { computeBatchCrc } from './batch-crc';
 import { BATCH_ATTRIBUTE, BATCH_FIELD, BATCH_HEADER_BYTES, CURRENT_MAGIC, LOG_OVERHEAD_BYTES } from './batch-header';
 
-/** A record header: a UTF-8 key and bytes, null where the producer sent none. */
+/** A record header: a UTF-8 key and a value, which may be null. */
 export interface RecordHeader {
   readonly key: string;
   readonly value: Uint8Array | null;
@@ -17,7 +17,7 @@ export interface NewRecord {
   readonly timestamp?: TimestampMs;
 }
 
-/** What `encodeBatch` needs: one or more records and the header values that are not derived from them. */
+/** The input of `encodeBatch`: one or more records, and the header fields that are not derived from them. */
 export interface NewBatch {
   readonly baseOffset: Offset;
   readonly partitionLeaderEpoch: number;
@@ -30,7 +30,7 @@ export interface NewBatch {
   readonly baseSequence?: number;
 }
 
-/** Bytes of a 64-bit value as zig-zag varint. */
+/** Returns the size in bytes of a 64-bit value encoded as a zig-zag varint. */
 export function varintSize(value: number): number {
   let rest = value >= 0 ? value * 2 : -value * 2 - 1;
   let size = 1;
@@ -82,7 +82,7 @@ function writeRecord(writer: ByteWriter, record: NewRecord, timestampDelta: numb
  */
 export function encodeBatch(batch: NewBatch): Buffer {
   const { records, timestamp } = batch;
-  invariant(records.length > 0, 'a new batch holds at least one record');
+  invariant(records.length > 0, 'a new batch must contain at least one record');
   const baseTimestamp = records[0]?.timestamp ?? timestamp;
   let maxTimestamp = baseTimestamp;
   for (const record of records) maxTimestamp = Math.max(maxTimestamp, record.timestamp ?? timestamp) as TimestampMs;
@@ -104,7 +104,7 @@ export function encodeBatch(batch: NewBatch): Buffer {
   writer.int16(batch.producerEpoch ?? -1);
   writer.int32(batch.baseSequence ?? -1);
   writer.int32(records.length);
-  invariant(writer.length === BATCH_HEADER_BYTES, 'batch header has 61 bytes', { length: writer.length });
+  invariant(writer.length === BATCH_HEADER_BYTES, 'a batch header must have 61 bytes', { length: writer.length });
   records.forEach((record, index) =>
     writeRecord(writer, record, (record.timestamp ?? timestamp) - baseTimestamp, index),
   );

@@ -2,15 +2,15 @@ import { addOffset, type Offset, type TimestampMs } from '@milena/model';
 import type { BatchHeader } from './batch-header';
 import { walkRecords } from './record-walk';
 
-/** Where a record stands and when it is from. */
+/** The offset and timestamp of a record. */
 export interface RecordPlace {
   readonly offset: Offset;
   readonly timestamp: TimestampMs;
 }
 
 /**
- * The first record of a batch that `isWanted`, among `records`, which stand uncompressed and alone in their buffer.
- * Throws MalformedInput as `walkRecords`.
+ * Finds the first record of a batch that satisfies `isWanted`. `records` is the batch's uncompressed records section.
+ * Throws MalformedInput like `walkRecords`.
  */
 export function findRecord(
   header: BatchHeader,

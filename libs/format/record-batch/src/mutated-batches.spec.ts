@@ -30,7 +30,7 @@ const batch = fc
   )
   .map((records) => encodeBatch({ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: -1, records, timestamp: NOW }));
 
-/** Small changes pass more often than wild ones, and find more. */
+/** Small mutations pass validation more often than large ones, so they find more bugs. */
 const change = fc.record({
   at: fc.nat(),
   byte: fc.oneof(fc.integer({ min: 0, max: 16 }), fc.integer({ min: 0, max: 255 })),
@@ -47,7 +47,7 @@ function mutated(original: Buffer, changes: readonly { at: number; byte: number;
   return bytes;
 }
 
-/** Whether the leader would store the uncompressed batch, which then says the truth about its timestamps. */
+/** Whether the leader would accept the uncompressed batch. If so, its header timestamps are corrected as on append. */
 function isAccepted(bytes: Buffer): boolean {
   if (!checkProducedFrame(bytes).ok) return false;
   const header = validateProducedBatch(bytes, bytes.length);
@@ -57,8 +57,8 @@ function isAccepted(bytes: Buffer): boolean {
   return checked.ok;
 }
 
-describe('a damaged batch that is accepted', () => {
-  it('is read to its end by our own decoder and by kafkajs', async () => {
+describe('a mutated batch that passes validation', () => {
+  it("can be fully decoded by Milena's decoder and by kafkajs", async () => {
     let accepted = 0;
     await fc.assert(
       fc.asyncProperty(batch, fc.array(change, { minLength: 1, maxLength: 3 }), async (original, changes) => {

@@ -1,34 +1,37 @@
 import { MalformedInput } from '@milena/bytes';
 import type { BatchHeader } from './batch-header';
 
-/** Shortest record: length, attributes, two deltas, null key, null value, no headers. */
+/** Size of the smallest record: length, attributes, two deltas, null key, null value, no headers. */
 const RECORD_BYTES_MIN = 7;
 
-/** Bits in the bytes that a varint and a varlong may have: five and ten. */
+/** Payload bits of the longest varint (5 bytes); `LONG_BITS` is those of the longest varlong (10 bytes). */
 const INT_BITS = 35;
 const LONG_BITS = 70;
 
-/** What is told of a record without reading it out; reused for the next one. Positions are those in the records. */
+/**
+ * The layout of one record, without its contents. The object is reused for the next record. Positions are relative to
+ * the records section.
+ */
 export interface WalkedRecord {
-  /** How many stand before it; its offset delta too, unless compaction took some. */
+  /** Index of the record in its batch. It equals the offset delta unless compaction has removed records. */
   index: number;
   offsetDelta: number;
   /** Infinity if it is out of range, which only a walk that `allowsAnyTimestamp` reports. */
   timestampDelta: number;
   hasKey: boolean;
-  /** Where the key begins and ends; the same without one. */
+  /** Start of the key; `keyEnd` is its end. They are equal for a null key. */
   keyStart: number;
   keyEnd: number;
   /** False for a tombstone. */
   hasValue: boolean;
-  /** Where the record begins, its length included, and ends. */
+  /** Start of the record, including its length prefix; `end` is its end. */
   start: number;
   end: number;
-  /** Where the offset delta begins, which follows the timestamp delta. */
+  /** Position of the offset delta, which follows the timestamp delta. */
   afterTimestamp: number;
 }
 
-/** Reads varints in place. Every read is checked against `end`, so that no length leads beyond the records. */
+/** Reads varints in place. Every read is checked against `end`, so that no length field leads beyond the records. */
 class Cursor {
   constructor(
     private readonly bytes: Buffer,
@@ -36,7 +39,9 @@ class Cursor {
     public end: number,
   ) {}
 
-  /** Zig-zag varint of at most `bits`: clients give up on one that is longer than its type needs. Infinity beyond 2^52. */
+  /**
+   * Reads a zig-zag varint of at most `bits`, because clients reject longer encodings. Returns Infinity beyond 2^52.
+   */
   varint(bits = INT_BITS): number {
     const first = this.#byte();
     if (first < 0x80) return (first >>> 1) ^ -(first & 1);
@@ -51,34 +56,34 @@ class Cursor {
       if (value > Number.MAX_SAFE_INTEGER) return Infinity;
       return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
     }
-    throw new MalformedInput(`number before position ${this.position} is out of range`);
+    throw new MalformedInput(`varint before position ${this.position} is out of range`);
   }
 
-  /** Passes over a key or value with its length, which is returned; -1 when there is none. */
+  /** Skips a length-prefixed key or value and returns its length, or -1 if it is null. */
   field(): number {
     const length = this.varint();
-    if (length < -1) throw new MalformedInput(`record field of length ${length}`);
+    if (length < -1) throw new MalformedInput(`invalid record field length ${length}`);
     if (length > 0) this.skip(length);
     return length;
   }
 
   skip(count: number): void {
-    if (count < 0 || count > this.end - this.position) throw new MalformedInput(`record field of length ${count}`);
+    if (count < 0 || count > this.end - this.position) throw new MalformedInput(`invalid record field length ${count}`);
     this.position += count;
   }
 
   #byte(): number {
-    if (this.position >= this.end) throw new MalformedInput(`record ends at position ${this.position}`);
+    if (this.position >= this.end) throw new MalformedInput(`record is truncated at position ${this.position}`);
     return this.bytes[this.position++] ?? 0;
   }
 }
 
 /**
- * Passes over the records of a batch, which stand uncompressed and alone in `bytes`, without copies and with one
- * object for all. Throws MalformedInput for whatever a consumer would stumble over: another count than `recordCount`, a
- * length that lies, offset deltas that do not rise or pass the last one, bytes left over. So a batch with as many offsets as
- * records has each of them once. `visit` may return true to end the walk. A timestamp delta that is out of range is
- * malformed unless `allowsAnyTimestamp`, as in a LogAppendTime batch, where no reader uses it.
+ * Visits the records in `bytes`, the uncompressed records section of a batch, without copying and reusing one object.
+ * Throws MalformedInput for anything that a consumer could not read: a count other than `recordCount`, a wrong length,
+ * offset deltas that do not increase or exceed the last one, or trailing bytes. A batch with as many offsets as records
+ * therefore has each offset once. `visit` may return true to stop. An out-of-range timestamp delta is malformed unless
+ * `allowsAnyTimestamp`, as in a LogAppendTime batch, where no reader uses it.
  */
 export function walkRecords(
   bytes: Buffer,
@@ -92,7 +97,7 @@ export function walkRecords(
 ): void {
   const limit = bytes.length;
   if (recordCount > limit / RECORD_BYTES_MIN) {
-    throw new MalformedInput(`${recordCount} records in ${limit} bytes`);
+    throw new MalformedInput(`batch declares ${recordCount} records, which cannot fit in ${limit} bytes`);
   }
   const cursor = new Cursor(bytes, 0, limit);
   const record: WalkedRecord = {
@@ -112,7 +117,7 @@ export function walkRecords(
     record.start = cursor.position;
     const size = cursor.varint();
     if (size < RECORD_BYTES_MIN - 1 || size > limit - cursor.position)
-      throw new MalformedInput(`record of ${size} bytes`);
+      throw new MalformedInput(`invalid record size ${size}`);
     cursor.end = cursor.position + size;
     cursor.skip(1);
     record.timestampDelta = cursor.varint(LONG_BITS);
@@ -122,7 +127,7 @@ export function walkRecords(
     record.afterTimestamp = cursor.position;
     const offsetDelta = cursor.varint();
     if (offsetDelta <= record.offsetDelta || offsetDelta > lastOffsetDelta) {
-      throw new MalformedInput(`record ${index} has offset delta ${offsetDelta}`);
+      throw new MalformedInput(`record ${index} has invalid offset delta ${offsetDelta}`);
     }
     record.index = index;
     record.offsetDelta = offsetDelta;
@@ -136,12 +141,13 @@ export function walkRecords(
     if (cursor.position !== cursor.end) throw new MalformedInput(`record ${index} is longer than its fields`);
     if (visit(record) === true) return;
   }
-  if (cursor.position < limit) throw new MalformedInput(`${limit - cursor.position} bytes after the last record`);
+  if (cursor.position < limit)
+    throw new MalformedInput(`${limit - cursor.position} unexpected bytes after the last record`);
 }
 
 function passHeaders(cursor: Cursor): void {
   const count = cursor.varint();
-  if (count < 0) throw new MalformedInput(`${count} record headers`);
+  if (count < 0) throw new MalformedInput(`invalid record header count ${count}`);
   for (let index = 0; index < count; index += 1) {
     cursor.skip(cursor.varint());
     cursor.field();

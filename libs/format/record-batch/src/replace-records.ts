@@ -8,7 +8,10 @@ import {
   type Compression,
 } from './batch-header';
 
-/** A new batch with the header of `batch` and the same records in another compression; `records` are already compressed. */
+/**
+ * Returns a new batch with the header of `batch` and `records`, which are the same records already compressed with
+ * `compression`.
+ */
 export function replaceRecords(batch: Buffer, compression: Compression, records: Buffer): Buffer {
   const replaced = Buffer.concat([batch.subarray(0, BATCH_HEADER_BYTES), records]);
   const others = replaced.readInt16BE(BATCH_FIELD.attributes) & ~BATCH_ATTRIBUTE.compressionMask;

@@ -28,7 +28,7 @@ function batchOf(records: readonly NewRecord[]): Buffer {
 }
 
 describe('retainRecords', () => {
-  it('leaves every record that stays as it was, with its offset and time, before and after a delete horizon is set', () => {
+  it('preserves each retained record with its offset and timestamp, before and after a delete horizon is set', () => {
     const cases = fc.array(fc.tuple(record, fc.boolean()), { minLength: 1, maxLength: 20 });
     fc.assert(
       fc.property(cases, fc.option(fc.nat(2 * NOW), { nil: undefined }), (chosen, horizon) => {
@@ -47,7 +47,7 @@ describe('retainRecords', () => {
         expect(choice.hasTombstone).toBe(expected.some(({ value }) => value === null));
         const { baseOffset, lastOffset, baseSequence, partitionLeaderEpoch } = header;
         expect(after).toMatchObject({ baseOffset, lastOffset, baseSequence, partitionLeaderEpoch });
-        // Once more, as the next compaction does.
+        // Filter again, as the next compaction would.
         const [, ...rest] = expected;
         const again = retained.subarray(BATCH_HEADER_BYTES);
         const last = chooseRecords(again, after, ({ index }) => index > 0);
@@ -59,7 +59,7 @@ describe('retainRecords', () => {
 });
 
 describe('emptyBatch', () => {
-  it('tells offsets, epoch and sequence, and holds nothing', () => {
+  it('preserves offsets, epoch and sequence, and has no records', () => {
     const batch = batchOf([{ value: Buffer.from('a') }, { value: null }]);
     const empty = emptyBatch(batch, readBatchHeader(batch));
     expect(decodeRecords(empty)).toEqual([]);

@@ -5,17 +5,17 @@ import { BATCH_ATTRIBUTE, BATCH_FIELD, BATCH_HEADER_BYTES, LOG_OVERHEAD_BYTES, t
 import { varintSize } from './encode-batch';
 import { walkRecords, type WalkedRecord } from './record-walk';
 
-/** Where a record that stays stands among the records of its batch. */
+/** The position of a retained record in the records section of its batch. */
 type RetainedRecord = Pick<WalkedRecord, 'start' | 'end' | 'afterTimestamp' | 'timestampDelta'>;
 
-/** The records of a batch that stay. */
+/** The records of a batch that compaction retains. */
 export interface RetainedRecords {
   readonly places: readonly RetainedRecord[];
   readonly hasTombstone: boolean;
 }
 
 /**
- * Chooses among the records of a batch, which stand uncompressed and alone in `records`. Throws MalformedInput as
+ * Selects the records that satisfy `isKept` from a batch's uncompressed records section. Throws MalformedInput like
  * `walkRecords`.
  */
 export function chooseRecords(
@@ -34,14 +34,18 @@ export function chooseRecords(
   return { places, hasTombstone };
 }
 
-/** Until when the tombstones and markers of a batch must stay (KIP-534); undefined while nobody has said so. */
+/**
+ * Returns the delete horizon of a batch: the time until which its tombstones and markers are retained (KIP-534).
+ * Undefined if not set.
+ */
 export function deleteHorizonOf(header: Pick<BatchHeader, 'attributes' | 'baseTimestamp'>): TimestampMs | undefined {
   return (header.attributes & BATCH_ATTRIBUTE.deleteHorizon) === 0 ? undefined : header.baseTimestamp;
 }
 
 /**
- * A batch like `batch` with only some of its `records`, uncompressed. It covers the same offsets and sequence numbers, and
- * every record keeps its own. A new `deleteHorizon` takes the place of the base timestamp, and the records count from there.
+ * Returns an uncompressed copy of `batch` with only the retained records. The batch covers the same offsets and
+ * sequence numbers, and each record keeps its own. A new `deleteHorizon` replaces the base timestamp, and the timestamp
+ * deltas are rewritten relative to it.
  */
 export function retainRecords(
   batch: Buffer,
@@ -68,8 +72,8 @@ export function retainRecords(
 }
 
 /**
- * The header of a batch whose records are all gone: it still tells the last offset, leader epoch and sequence number. Kafka
- * keeps such batches too.
+ * Returns a batch without records that preserves the last offset, leader epoch and sequence number of `batch`, as
+ * Kafka's cleaner does.
  */
 export function emptyBatch(batch: Buffer, header: BatchHeader): Buffer {
   const empty = Buffer.from(batch.subarray(0, BATCH_HEADER_BYTES));
@@ -85,7 +89,7 @@ function sealed(batch: Buffer, attributes: number, recordCount: number): Buffer 
   return batch;
 }
 
-/** The same records with timestamp deltas that count from `base`. */
+/** Re-encodes records with timestamp deltas relative to `base`. */
 function countedFrom(
   base: TimestampMs,
   header: BatchHeader,
@@ -98,7 +102,7 @@ function countedFrom(
       header.timestampType === 'LogAppendTime' ? header.maxTimestamp : header.baseTimestamp + timestampDelta;
     const delta = timestamp - base;
     writer.varint(1 + varintSize(delta) + end - afterTimestamp);
-    // The attributes, of which records have none.
+    // Record attributes, which are unused.
     writer.int8(0);
     writer.varlong(delta);
     writer.bytes(records.subarray(afterTimestamp, end));

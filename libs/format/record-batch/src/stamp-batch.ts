@@ -2,7 +2,7 @@ import type { Offset, TimestampMs } from '@milena/model';
 import { computeBatchCrc } from './batch-crc';
 import { BATCH_ATTRIBUTE, BATCH_FIELD, type TimestampType } from './batch-header';
 
-/** What a leader writes into a batch that it appends. */
+/** The header fields that the leader sets when it appends a batch. */
 export interface BatchStamp {
   readonly baseOffset: Offset;
   readonly partitionLeaderEpoch: number;
@@ -15,15 +15,15 @@ function writeInt64(batch: Buffer, value: number, at: number): void {
   batch.writeUInt32BE(value >>> 0, at + 4);
 }
 
-/** Writes base offset and leader epoch into `batch` in place. Both lie outside the CRC, which stays valid. */
+/** Writes the base offset and leader epoch into `batch` in place. The CRC does not cover them, so it stays valid. */
 export function stampBatch(batch: Buffer, { baseOffset, partitionLeaderEpoch }: BatchStamp): void {
   writeInt64(batch, baseOffset, BATCH_FIELD.baseOffset);
   batch.writeInt32BE(partitionLeaderEpoch, BATCH_FIELD.partitionLeaderEpoch);
 }
 
 /**
- * Makes `batch` (exactly one whole batch) tell its largest timestamp and who set the timestamps, in place, with a new CRC
- * unless it told so already. Attributes that are not a client's to set are cleared.
+ * Sets the timestamp type and largest timestamp of `batch` (exactly one batch) in place, and recomputes the CRC if
+ * anything changed. Clears the attribute bits that a client must not set.
  */
 export function stampTimestamps(batch: Buffer, type: TimestampType, maxTimestamp: TimestampMs): void {
   const attributes = batch.readInt16BE(BATCH_FIELD.attributes);

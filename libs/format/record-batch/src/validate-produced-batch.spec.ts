@@ -12,7 +12,7 @@ function batch(overrides: Partial<NewBatch> = {}): Buffer {
   return encodeBatch({ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: -1, records, timestamp: NOW, ...overrides });
 }
 
-/** A batch with some bytes changed and its CRC made right again. */
+/** Returns a batch with some bytes changed and its CRC recomputed. */
 function resealed(change: (bytes: Buffer) => void): Buffer {
   const bytes = batch();
   change(bytes);
@@ -23,15 +23,15 @@ function resealed(change: (bytes: Buffer) => void): Buffer {
 const IDEMPOTENT = { producerId: producerId(9), producerEpoch: 0, baseSequence: 0 };
 const withLength = (length: number) => resealed((bytes) => bytes.writeInt32BE(length, BATCH_FIELD.batchLength));
 
-// Each answer is Apache Kafka 4.4's to the same bytes, unless it says otherwise.
+// Unless noted, each expected error is what Apache Kafka 4.4 returns for the same bytes.
 describe('checkProducedFrame', () => {
-  it('accepts one whole batch', () => expect(checkProducedFrame(batch())).toMatchObject({ ok: true }));
+  it('accepts one complete batch', () => expect(checkProducedFrame(batch())).toMatchObject({ ok: true }));
 
   it.each<[string, Buffer, ErrorName]>([
     ['nothing', Buffer.alloc(0), 'INVALID_RECORD'],
     ['half a header', batch().subarray(0, 30), 'INVALID_RECORD'],
     ['a length and no format', batch().subarray(0, 16), 'INVALID_RECORD'],
-    ['a cut batch', batch().subarray(0, -1), 'INVALID_RECORD'],
+    ['a truncated batch', batch().subarray(0, -1), 'INVALID_RECORD'],
     ['a length beyond the bytes', withLength(2 ** 30), 'INVALID_RECORD'],
     ['zeros', Buffer.alloc(70), 'CORRUPT_MESSAGE'],
     ['a negative length', withLength(-1), 'CORRUPT_MESSAGE'],
@@ -46,7 +46,7 @@ describe('checkProducedFrame', () => {
       Buffer.concat([batch(), batch()]).subarray(0, -1),
       'INVALID_RECORD',
     ],
-  ])('refuses %s', (_name, bytes, code) => {
+  ])('rejects %s', (_name, bytes, code) => {
     expect(checkProducedFrame(bytes)).toMatchObject({ ok: false, error: { code } });
   });
 });
@@ -68,7 +68,7 @@ describe('validateProducedBatch', () => {
     ['a base offset other than 0', batch({ baseOffset: offset(5) }), 'INVALID_RECORD'],
     ['a control batch', batch({ isControl: true }), 'INVALID_RECORD'],
     ['no records', resealed((bytes) => bytes.writeInt32BE(0, BATCH_FIELD.recordCount)), 'INVALID_RECORD'],
-    ['a count that lies', resealed((bytes) => bytes.writeInt32BE(3, BATCH_FIELD.recordCount)), 'INVALID_RECORD'],
+    ['a wrong record count', resealed((bytes) => bytes.writeInt32BE(3, BATCH_FIELD.recordCount)), 'INVALID_RECORD'],
     [
       'a last offset that lies',
       resealed((bytes) => bytes.writeInt32BE(7, BATCH_FIELD.lastOffsetDelta)),
@@ -78,7 +78,7 @@ describe('validateProducedBatch', () => {
     ['a producer without sequence', batch({ ...IDEMPOTENT, baseSequence: -1 }), 'INVALID_RECORD'],
     ['a producer without epoch', batch({ ...IDEMPOTENT, producerEpoch: -1 }), 'INVALID_RECORD'],
     ['a timestamp beyond 2^53', resealed((bytes) => bytes.fill(0x7f, 35, 43)), 'INVALID_TIMESTAMP'],
-  ])('refuses %s', (_name, bytes, code) => {
+  ])('rejects %s', (_name, bytes, code) => {
     expect(validateProducedBatch(bytes, 1000)).toMatchObject({ ok: false, error: { code } });
   });
 });

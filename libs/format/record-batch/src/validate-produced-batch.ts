@@ -7,15 +7,18 @@ function isSafeInt64At(batch: Buffer, at: number): boolean {
   return Number.isSafeInteger(batch.readInt32BE(at) * 2 ** 32 + batch.readUInt32BE(at + 4));
 }
 
-/** Checks on raw bytes that must pass before the header can be read at all. */
+/** Runs the checks on raw bytes that must pass before the header can be decoded. */
 function frameError(batch: Buffer, messageBytesMax: number): readonly [ErrorName, string] | undefined {
   if (batch.readInt32BE(BATCH_FIELD.baseOffset) !== 0 || batch.readInt32BE(BATCH_FIELD.baseOffset + 4) !== 0) {
-    return ['INVALID_RECORD', 'base offset must be 0'];
+    return ['INVALID_RECORD', 'the base offset of a produced record batch must be 0'];
   }
   if (batch.length > messageBytesMax) {
-    return ['MESSAGE_TOO_LARGE', `record batch of ${batch.length} bytes, the topic allows ${messageBytesMax}`];
+    return [
+      'MESSAGE_TOO_LARGE',
+      `record batch of ${batch.length} bytes is larger than the topic's max.message.bytes (${messageBytesMax})`,
+    ];
   }
-  if (!verifyCrc(batch)) return ['CORRUPT_MESSAGE', 'record batch fails its CRC'];
+  if (!verifyCrc(batch)) return ['CORRUPT_MESSAGE', 'record batch failed its CRC check'];
   if (compressionOf(batch.readInt16BE(BATCH_FIELD.attributes)) === undefined) {
     return ['UNKNOWN_SERVER_ERROR', 'unknown compression type'];
   }
@@ -31,23 +34,22 @@ function clearTimestamps(batch: Buffer): void {
 function headerError(header: BatchHeader): string | undefined {
   if (header.recordCount === 0) return 'record batch is empty';
   if (header.recordCount !== header.lastOffsetDelta + 1) {
-    return `${header.recordCount} records, but the last offset delta is ${header.lastOffsetDelta}`;
+    return `record batch declares ${header.recordCount} records, but its last offset delta is ${header.lastOffsetDelta}`;
   }
   if (header.isControl) return 'clients may not write control batches';
   if (header.producerId === NO_PRODUCER_ID) return undefined;
-  if (header.producerId < 0) return `producer id ${header.producerId}`;
-  if (header.producerEpoch < 0) return `producer epoch ${header.producerEpoch}`;
-  if (header.baseSequence < 0) return `sequence ${header.baseSequence}`;
+  if (header.producerId < 0) return `invalid producer id ${header.producerId} in record batch`;
+  if (header.producerEpoch < 0) return `invalid producer epoch ${header.producerEpoch} in record batch`;
+  if (header.baseSequence < 0) return `invalid base sequence ${header.baseSequence} in record batch`;
   return undefined;
 }
 
 /**
- * Decides by its header whether a client's batch, whole as `checkProducedFrame` has it, may be appended: not larger than
- * `messageBytesMax`, a valid CRC, a codec that exists, as many offsets as records from 0 on, no control bit, sane producer
- * fields. Failures are Kafka's, UNKNOWN_SERVER_ERROR for an unknown codec included; `checkRecords` judges the records.
- *
- * `timestampType` is that of the topic. Header timestamps beyond 2^53 (nanoseconds, usually) are INVALID_TIMESTAMP with
- * CreateTime. With LogAppendTime, where the broker overwrites them, they are cleared in place.
+ * Validates the header of a produced batch that has passed `checkProducedFrame`: at most `messageBytesMax`, a valid
+ * CRC, a known codec, one offset per record from 0 on, no control bit, valid producer fields. The errors match Kafka's,
+ * including UNKNOWN_SERVER_ERROR for an unknown codec. `checkRecords` validates the records. `timestampType` is that of
+ * the topic. Header timestamps beyond 2^53 (nanoseconds, usually) are INVALID_TIMESTAMP with CreateTime. With
+ * LogAppendTime, where the broker overwrites them, they are cleared in place.
  */
 export function validateProducedBatch(
   batch: Buffer,

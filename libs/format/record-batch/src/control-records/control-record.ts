@@ -8,10 +8,10 @@ import { readSnapshotFooter, writeSnapshotFooter, type SnapshotFooter } from './
 import { readSnapshotHeader, writeSnapshotHeader, type SnapshotHeader } from './snapshot-header';
 import { readVoters, writeVoters, type Voters } from './voters';
 
-/** A control record of the metadata log or of a snapshot, told apart by `type`. */
+/** A control record of the metadata log or of a snapshot, discriminated by `type`. */
 export type ControlRecord = LeaderChange | KRaftVersion | Voters | SnapshotHeader | SnapshotFooter;
 
-/** A control record of a type that this version does not know (transaction markers among them); readers skip it. */
+/** A control record of a type that this decoder does not handle, including transaction markers. Readers skip it. */
 export interface UnknownControlRecord {
   readonly type: 'unknown';
   readonly typeId: number;
@@ -42,7 +42,7 @@ function writeValue(writer: ByteWriter, record: ControlRecord): void {
   }
 }
 
-/** Key {version int16 = 0, type int16} and flexible value of a control record, byte for byte Kafka's. */
+/** Encodes a control record exactly as Kafka does: key {version int16 = 0, type int16} and a flexible value. */
 export function encodeControlRecord(record: ControlRecord): NewRecord {
   const key = new ByteWriter(4);
   key.int16(0);
@@ -52,7 +52,10 @@ export function encodeControlRecord(record: ControlRecord): NewRecord {
   return { key: key.finish(), value: value.finish() };
 }
 
-/** Encodes one control batch; Kafka puts snapshot header, KRaft version and voters into one. */
+/**
+ * Encodes one control batch. It may have several records: Kafka puts snapshot header, KRaft version and voters into one
+ * batch.
+ */
 export function encodeControlBatch(
   batch: Omit<NewBatch, 'records' | 'isControl'> & { readonly records: readonly ControlRecord[] },
 ): Buffer {
@@ -61,7 +64,7 @@ export function encodeControlBatch(
 
 /** Decodes a record of a control batch. Throws MalformedInput when key or value are missing or malformed. */
 export function decodeControlRecord(record: Pick<LogRecord, 'key' | 'value'>): ControlRecord | UnknownControlRecord {
-  if (record.key === null || record.value === null) throw new MalformedInput('control record without key or value');
+  if (record.key === null || record.value === null) throw new MalformedInput('control record has no key or no value');
   const key = new ByteReader(record.key);
   key.int16();
   const typeId = key.int16();

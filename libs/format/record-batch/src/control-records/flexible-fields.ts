@@ -1,16 +1,19 @@
 import { type ByteReader, type ByteWriter, MalformedInput } from '@milena/bytes';
 import { uuidFromBytes, uuidToBytes, type Uuid } from '@milena/model';
 
-/** Length prefix of a non-null compact array; MalformedInput when null or more than the bytes that remain can hold. */
+/**
+ * Reads the length of a non-null compact array. Throws MalformedInput if it is null or too large for the remaining
+ * bytes.
+ */
 export function readCompactLength(reader: ByteReader, elementBytesMin: number): number {
   const length = reader.unsignedVarint() - 1;
   if (length < 0 || length * elementBytesMin > reader.remaining) {
-    throw new MalformedInput(`compact array of ${length} in ${reader.remaining} bytes`);
+    throw new MalformedInput(`invalid compact array length ${length} with ${reader.remaining} bytes remaining`);
   }
   return length;
 }
 
-/** A non-null compact string. */
+/** Reads a non-null compact string. */
 export function readCompactString(reader: ByteReader): string {
   return reader.utf8(readCompactLength(reader, 1));
 }
@@ -21,7 +24,7 @@ export function writeCompactString(writer: ByteWriter, text: string): void {
   writer.utf8(text);
 }
 
-/** A 16-byte uuid. */
+/** Reads a 16-byte uuid. */
 export function readUuid(reader: ByteReader): Uuid {
   return uuidFromBytes(reader.bytes(16));
 }
@@ -39,7 +42,7 @@ export function skipTaggedFields(reader: ByteReader): void {
   }
 }
 
-/** Writes "no tagged fields". */
+/** Writes an empty tagged field section. */
 export function writeNoTaggedFields(writer: ByteWriter): void {
   writer.unsignedVarint(0);
 }

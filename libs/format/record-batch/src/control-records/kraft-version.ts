@@ -17,7 +17,7 @@ export function writeKRaftVersion(writer: ByteWriter, record: KRaftVersion): voi
 /** Reads the value of a KRaft version record. */
 export function readKRaftVersion(reader: ByteReader): KRaftVersion {
   const version = reader.int16();
-  if (version !== 0) throw new MalformedInput(`kraft version record of version ${version}`);
+  if (version !== 0) throw new MalformedInput(`unsupported KRaftVersionRecord version ${version}`);
   const kraftVersion = reader.int16();
   skipTaggedFields(reader);
   return { type: 'kraft-version', kraftVersion };

@@ -1,7 +1,10 @@
 import { type ByteReader, type ByteWriter, MalformedInput } from '@milena/bytes';
 import { readCompactLength, readUuid, skipTaggedFields, writeNoTaggedFields } from './flexible-fields';
 
-/** First record of every leader epoch: who leads, who may vote and who voted (KIP-595, LeaderChangeMessage). */
+/**
+ * The first record of every leader epoch: the leader, the voters, and the voters that granted their vote (KIP-595,
+ * LeaderChangeMessage).
+ */
 export interface LeaderChange {
   readonly type: 'leader-change';
   readonly leaderId: number;
@@ -40,7 +43,7 @@ export function writeLeaderChange(writer: ByteWriter, change: LeaderChange): voi
 /** Reads the value of a leader change record, version 0 or 1; version 1's directory ids are skipped. */
 export function readLeaderChange(reader: ByteReader): LeaderChange {
   const version = reader.int16();
-  if (version < 0 || version > 1) throw new MalformedInput(`leader change record of version ${version}`);
+  if (version < 0 || version > 1) throw new MalformedInput(`unsupported LeaderChangeMessage version ${version}`);
   const leaderId = reader.int32();
   const voterIds = readVoters(reader, version);
   const grantingVoterIds = readVoters(reader, version);

@@ -1,7 +1,7 @@
 import { type ByteReader, type ByteWriter, MalformedInput } from '@milena/bytes';
 import { skipTaggedFields, writeNoTaggedFields } from './flexible-fields';
 
-/** Last record of a snapshot (KIP-630, SnapshotFooterRecord): without it the file is not complete. */
+/** The last record of a snapshot (KIP-630, SnapshotFooterRecord). A snapshot without it is incomplete. */
 export interface SnapshotFooter {
   readonly type: 'snapshot-footer';
 }
@@ -15,7 +15,7 @@ export function writeSnapshotFooter(writer: ByteWriter): void {
 /** Reads the value of a snapshot footer record. */
 export function readSnapshotFooter(reader: ByteReader): SnapshotFooter {
   const version = reader.int16();
-  if (version !== 0) throw new MalformedInput(`snapshot footer record of version ${version}`);
+  if (version !== 0) throw new MalformedInput(`unsupported SnapshotFooterRecord version ${version}`);
   skipTaggedFields(reader);
   return { type: 'snapshot-footer' };
 }

@@ -2,7 +2,10 @@ import { type ByteReader, type ByteWriter, MalformedInput } from '@milena/bytes'
 import type { TimestampMs } from '@milena/model';
 import { skipTaggedFields, writeNoTaggedFields } from './flexible-fields';
 
-/** First record of a snapshot (KIP-630, SnapshotHeaderRecord): append time of the last record that it contains. */
+/**
+ * The first record of a snapshot (KIP-630, SnapshotHeaderRecord), with the append time of the last log record that the
+ * snapshot covers.
+ */
 export interface SnapshotHeader {
   readonly type: 'snapshot-header';
   readonly lastContainedLogTimestamp: TimestampMs;
@@ -18,7 +21,7 @@ export function writeSnapshotHeader(writer: ByteWriter, record: SnapshotHeader):
 /** Reads the value of a snapshot header record. */
 export function readSnapshotHeader(reader: ByteReader): SnapshotHeader {
   const version = reader.int16();
-  if (version !== 0) throw new MalformedInput(`snapshot header record of version ${version}`);
+  if (version !== 0) throw new MalformedInput(`unsupported SnapshotHeaderRecord version ${version}`);
   const lastContainedLogTimestamp = reader.int64() as TimestampMs;
   skipTaggedFields(reader);
   return { type: 'snapshot-header', lastContainedLogTimestamp };

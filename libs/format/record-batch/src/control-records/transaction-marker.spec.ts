@@ -26,7 +26,7 @@ describe('transaction marker', () => {
     expect(readTransactionMarker(batch)).toEqual({ outcome, coordinatorEpoch: 7 });
   });
 
-  it('is no other control record', () => {
+  it('rejects other control records', () => {
     const batch = encodeControlBatch({
       baseOffset: 0 as never,
       partitionLeaderEpoch: 0,

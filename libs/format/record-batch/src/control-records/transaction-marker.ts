@@ -6,14 +6,14 @@ import { encodeBatch } from '../encode-batch';
 /** How a transaction ended. */
 export type TransactionOutcome = 'commit' | 'abort';
 
-/** The end of a producer's transaction in one partition (KIP-98, EndTxnMarker). */
+/** A transaction marker, which ends a producer's transaction in one partition (KIP-98, EndTxnMarker). */
 export interface TransactionMarker {
   readonly outcome: TransactionOutcome;
-  /** Leader epoch of the coordinator that decided. */
+  /** Epoch of the transaction coordinator that wrote the marker. */
   readonly coordinatorEpoch: number;
 }
 
-/** A marker to write, and whose transaction it ends. */
+/** A transaction marker to encode, with the producer whose transaction it ends. */
 export interface NewTransactionMarker extends TransactionMarker {
   readonly producerId: ProducerId;
   readonly producerEpoch: number;
@@ -23,7 +23,7 @@ export interface NewTransactionMarker extends TransactionMarker {
 const ABORT = 0;
 const COMMIT = 1;
 
-/** A control batch of one marker, for a leader to append. */
+/** Encodes a control batch with one transaction marker, for the partition leader to append. */
 export function encodeTransactionMarker(marker: NewTransactionMarker): Buffer {
   const { outcome, coordinatorEpoch, producerId, producerEpoch, timestamp } = marker;
   const key = new ByteWriter(4);
@@ -45,17 +45,18 @@ export function encodeTransactionMarker(marker: NewTransactionMarker): Buffer {
 }
 
 /**
- * The marker in a control batch of a producer; undefined when compaction has left the batch empty. Throws MalformedInput on
- * anything else.
+ * Reads the transaction marker from a producer's control batch. Returns undefined if compaction has emptied the batch.
+ * Throws MalformedInput if the record is not a valid marker.
  */
 export function readTransactionMarker(batch: Buffer): TransactionMarker | undefined {
   const [record] = decodeRecords(batch);
   if (record === undefined) return undefined;
-  if (record.key === null || record.value === null) throw new MalformedInput('transaction marker without key or value');
+  if (record.key === null || record.value === null)
+    throw new MalformedInput('transaction marker has no key or no value');
   const key = new ByteReader(record.key);
   key.int16();
   const type = key.int16();
-  if (type !== ABORT && type !== COMMIT) throw new MalformedInput(`transaction marker of type ${type}`);
+  if (type !== ABORT && type !== COMMIT) throw new MalformedInput(`unknown transaction marker type ${type}`);
   const value = new ByteReader(record.value);
   value.int16();
   return { outcome: type === COMMIT ? 'commit' : 'abort', coordinatorEpoch: value.int32() };

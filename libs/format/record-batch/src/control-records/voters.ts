@@ -17,7 +17,7 @@ export interface VoterEndpoint {
   readonly port: number;
 }
 
-/** A voter as the voters record carries it: identity, where to reach it, and the kraft.version range it supports. */
+/** One voter in a VotersRecord: its ids, its endpoints and the kraft.version range that it supports. */
 export interface VoterEntry {
   readonly voterId: number;
   readonly directoryId: Uuid;
@@ -26,7 +26,7 @@ export interface VoterEntry {
   readonly kraftVersionMax: number;
 }
 
-/** The whole voter set from this record's offset on (KIP-853, VotersRecord). */
+/** The complete voter set, in effect from this record's offset on (KIP-853, VotersRecord). */
 export interface Voters {
   readonly type: 'voters';
   readonly voters: readonly VoterEntry[];
@@ -80,7 +80,7 @@ export function writeVoters(writer: ByteWriter, { voters }: Voters): void {
 /** Reads the value of a voters record. */
 export function readVoters(reader: ByteReader): Voters {
   const version = reader.int16();
-  if (version !== 0) throw new MalformedInput(`voters record of version ${version}`);
+  if (version !== 0) throw new MalformedInput(`unsupported VotersRecord version ${version}`);
   const count = readCompactLength(reader, 27);
   const voters: VoterEntry[] = [];
   for (let index = 0; index < count; index += 1) voters.push(readVoter(reader));
