@@ -1,10 +1,13 @@
-/** Lists of a response that have an item for each one of a list of the request, at whatever depth: its name to that one's. */
+/**
+ * Maps the name of each response array, at any depth, to the name of the request array for which it has one item per
+ * item.
+ */
 export type AnsweredItems = Readonly<Record<string, string | readonly string[]>>;
 
 const PARTITIONS = { topics: 'topics', partitions: ['partitions', 'partitionIndexes'] };
 const SHARE_STATES = { results: 'topics', partitions: 'partitions' };
 
-/** By the name of an API; those that are missing have one outcome for the whole request. */
+/** The per-item arrays of each API, by API name. An API that is not listed has one result for the entire request. */
 export const ANSWERED_ITEMS: Readonly<Record<string, AnsweredItems>> = {
   Produce: { responses: 'topicData', partitionResponses: 'partitionData' },
   Fetch: { responses: 'topics', partitions: 'partitions' },

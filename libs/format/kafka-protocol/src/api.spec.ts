@@ -65,7 +65,7 @@ const cases = KAFKA_APIS.flatMap((api) =>
   })),
 );
 
-/** Whether decoding fails with MalformedInput; what else it throws fails the spec. */
+/** Whether decoding throws MalformedInput. Any other error fails the spec. */
 function isMalformed(decode: () => unknown): boolean {
   try {
     decode();
@@ -104,7 +104,7 @@ describe.each(cases)('$name v$version', ({ api, version }) => {
     );
   });
 
-  it('calls a request cut anywhere malformed', () => {
+  it('rejects a request truncated at any position as malformed', () => {
     const [body] = fc.sample(request, { seed: 3, numRuns: 1 });
     const whole = encodedRequest(body ?? {});
     const lengths = Array.from({ length: whole.length }, (_, length) => length);
@@ -114,7 +114,7 @@ describe.each(cases)('$name v$version', ({ api, version }) => {
     expect(decodable).toEqual([]);
   });
 
-  it('throws nothing but MalformedInput on damaged bytes', () => {
+  it('throws only MalformedInput on corrupt bytes', () => {
     fc.assert(
       fc.property(request, response, fc.nat(), int(8), (requestBody, responseBody, at, byte) => {
         const damagedRequest = Buffer.from(encodedRequest(requestBody));
@@ -145,7 +145,7 @@ describe('response header', () => {
   });
 });
 
-describe('a refusal', () => {
+describe('an error response', () => {
   /** The error codes in a message, at any depth. */
   const codesIn = (value: unknown): unknown[] =>
     typeof value !== 'object' || value === null || Buffer.isBuffer(value)
@@ -154,7 +154,7 @@ describe('a refusal', () => {
           /^(partitionE|e)rrorCode$/.test(name) ? [inner] : codesIn(inner),
         );
 
-  it.each(cases)('of $name v$version can be sent, and tells its error', ({ api, version }) => {
+  it.each(cases)('for $name v$version can be encoded and contains its error code', ({ api, version }) => {
     const codes = fc.sample(messageArbitrary(api.request, version), { seed: 19, numRuns: 12 }).flatMap((request) => {
       const { body } = decodeRequestFrame(
         api,
@@ -163,11 +163,11 @@ describe('a refusal', () => {
       const answer = joinFrame(api.encodeResponse(version, 1, refusalOf(api, version, body, 'POLICY_VIOLATION')));
       return codesIn(api.decodeResponse(version, answer).body);
     });
-    expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those have no place for one
+    expect(codes).toContain(api.name === 'DescribeLogDirs' && version < 3 ? 0 : 44); // those versions have no top-level error code
   });
 });
 
-it('reads no request with more elements than its API allows', () => {
+it('rejects a request with more elements than its API allows', () => {
   const body = { groupsNames: Array<string>(25_001).fill('') };
   const frame = deleteGroups.encodeRequest({ apiVersion: 2, correlationId: 1, clientId: null }, body);
   expect(() => decodeRequestFrame(deleteGroups, frame)).toThrow(/DeleteGroups request has more than 25000 elements/);
@@ -192,7 +192,7 @@ it.each([4, 18])('encodes a large response in parts with the same bytes, version
   expect(fetch.encodeResponseInParts(version, 9, { responses: [topic(3)] })).toBeUndefined();
 });
 
-it('refuses the acknowledgements in a ShareFetch with it', () => {
+it('sets the error on the acknowledgements of a ShareFetch too', () => {
   const said = [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
   const partitions = [said, []].map((acknowledgementBatches, partitionIndex) => ({
     partitionIndex,

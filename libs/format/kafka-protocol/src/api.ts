@@ -10,23 +10,26 @@ import { requestElementsMax } from './request-elements-max';
 import { writeRequestHeader, type RequestHeader } from './request-header';
 import { includesVersion, type VersionRange } from './version-range';
 
-/** What defines an API: its number, versions and the fields of both messages. */
+/** The definition of a Kafka API: its key, versions, and the fields of its request and response. */
 export interface ApiDefinition<Q extends Fields, S extends Fields> {
   readonly key: number;
   readonly name: string;
-  /** Versions with a schema. All of them are advertised. */
+  /** The versions that have a schema. All of them are advertised in ApiVersions. */
   readonly versions: VersionRange;
-  /** First version that is carried out; older ones are only decoded, to be answered with UNSUPPORTED_VERSION. */
+  /** The first version that is served. Older versions are only decoded, to respond with UNSUPPORTED_VERSION. */
   readonly servedSince?: number;
-  /** First version with compact lengths and tagged fields (KIP-482); absent when there is none. */
+  /** The first flexible version, with compact lengths and tagged fields (KIP-482). Absent if there is none. */
   readonly flexibleSince?: number;
-  /** The response header stays at version 0 whatever the version: a client parses it before it knows what we speak. */
+  /**
+   * Whether the response header is always version 0, because the client parses it before it knows the broker's
+   * versions.
+   */
   readonly plainResponseHeader?: boolean;
   readonly request: Q;
   readonly response: S;
 }
 
-/** A Kafka API: both directions of both messages, for every version. */
+/** The codec of a Kafka API: encodes and decodes its requests and responses in every version. */
 export interface Api<Q extends Fields = Fields, S extends Fields = Fields> {
   readonly key: number;
   readonly name: string;
@@ -35,25 +38,25 @@ export interface Api<Q extends Fields = Fields, S extends Fields = Fields> {
   readonly isFlexible: (version: number) => boolean;
   readonly request: Q;
   readonly response: S;
-  /** Decodes the body of a request after the fixed part of its header was read; MalformedInput when the bytes are bad. */
+  /** Decodes a request body after the fixed part of its header has been read. Throws MalformedInput. */
   decodeRequest(reader: ByteReader, version: number): Message<Q>;
-  /** A whole request: header and body. */
+  /** Encodes a request, including its header. */
   encodeRequest(header: Omit<RequestHeader, 'apiKey'>, body: MessageInput<Q>): Buffer;
-  /** A whole response: header and body. */
+  /** Encodes a response, including its header. */
   encodeResponse(version: number, correlationId: number, body: MessageInput<S>): Frame;
   /** The bytes of `encodeResponse`, encoded lazily in parts; undefined if the response is small enough to encode at once. */
   encodeResponseInParts(version: number, correlationId: number, body: MessageInput<S>): Iterable<Frame> | undefined;
-  /** Decodes a whole response; MalformedInput when the bytes are bad. */
+  /** Decodes a response, including its header. Throws MalformedInput. */
   decodeResponse(version: number, frame: Buffer): { readonly correlationId: number; readonly body: Message<S> };
 }
 
 /** The decoded request of an API. */
 export type RequestOf<A> = A extends Api<infer Q, infer _S> ? Message<Q> : never;
-/** What the encoder of an API's request takes. */
+/** The input type for encoding the request of an API. */
 export type RequestInputOf<A> = A extends Api<infer Q, infer _S> ? MessageInput<Q> : never;
 /** The decoded response of an API. */
 export type ResponseOf<A> = A extends Api<infer _Q, infer S> ? Message<S> : never;
-/** What the encoder of an API's response takes. */
+/** The input type for encoding the response of an API. */
 export type ResponseInputOf<A> = A extends Api<infer _Q, infer S> ? MessageInput<S> : never;
 
 interface Codec<F extends Fields> {
@@ -62,14 +65,14 @@ interface Codec<F extends Fields> {
   readonly parts: ReturnType<typeof compileMessageParts>;
 }
 
-/** Makes an API out of its definition. Codecs are compiled once per version, when it is first used. */
+/** Creates the codec of an API from its definition. Each version is compiled on first use. */
 export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDefinition<Q, S>): Api<Q, S> {
   const { key, name, versions, flexibleSince = Infinity } = definition;
   const isFlexible = (version: number) => version >= flexibleSince;
   const compiled = <F extends Fields>(fields: F, limit?: ElementLimit) => {
     const codecs: Codec<F>[] = [];
     return (version: number): Codec<F> => {
-      invariant(includesVersion(versions, version), 'no schema for this version', { name, version });
+      invariant(includesVersion(versions, version), 'the API must have a schema for this version', { name, version });
       return (codecs[version] ??= {
         reader: compileMessageReader(fields, version, isFlexible(version), limit),
         writer: compileMessageWriter(fields, version, isFlexible(version)),

@@ -2,7 +2,10 @@ import type { LateBytes } from '@milena/bytes';
 import { ZERO_UUID, type Int64, type Uuid } from '@milena/model';
 import { NO_VERSIONS, versionRange, type VersionRange } from './version-range';
 
-/** A value that is not made of others. The three int64 types differ in how they read a value that is not a safe integer. */
+/**
+ * The primitive types of the Kafka protocol. The three int64 types differ in how they read a value that is not a safe
+ * integer.
+ */
 export type ScalarType =
   | 'bool'
   | 'int8'
@@ -18,7 +21,7 @@ export type ScalarType =
   | 'bytes'
   | 'records';
 
-/** What a field holds. */
+/** The type of a field: a scalar, an array of scalars, an array of structs, or a struct. */
 export type FieldShape =
   | { readonly kind: 'scalar'; readonly type: ScalarType }
   | { readonly kind: 'list'; readonly type: ScalarType }
@@ -26,9 +29,9 @@ export type FieldShape =
   | { readonly kind: 'struct'; readonly fields: Fields };
 
 /**
- * One field of a message: what it holds, which versions have it, in which it may be null, its tag when it is a tagged
- * field (KIP-482), and the value it has in a version that lacks it. `Value` is its type in a decoded message, `Input`
- * the one encoders take; `Optional` says whether encoders may be given a message without it.
+ * The schema of one message field: its type, versions, nullable versions, tag if it is a tagged field (KIP-482), and
+ * its default for versions that lack it. `Value` is its decoded type and `Input` the type that encoders accept.
+ * `Optional` is whether encoder input may omit it.
  */
 export interface Field<Value = unknown, Input = unknown, Optional extends boolean = boolean> {
   readonly shape: FieldShape;
@@ -37,21 +40,21 @@ export interface Field<Value = unknown, Input = unknown, Optional extends boolea
   readonly tag: number | undefined;
   readonly defaultValue: Value;
   readonly optional: Optional;
-  /** Carries the type only; never set. */
+  /** Exists only to carry the `Input` type; never set. */
   readonly inputType?: Input;
 }
 
-/** The fields of a message or of an element, in wire order. */
+/** The fields of a message or struct, in wire order. */
 export type Fields = Readonly<Record<string, Field>>;
 
-/** A decoded message: every field is there whatever the version, with its default where the version lacks it. */
+/** A decoded message. Every field is present in every version, with its default if the version lacks it. */
 export type Message<F extends Fields> = { readonly [K in keyof F]: F[K]['defaultValue'] };
 
 type InputOf<F extends Field> = Exclude<F['inputType'], undefined>;
 
 /**
- * A message to encode. A field may be left out, and then has its default, when it is tagged, has a stated default or
- * is missing in some versions. Values of fields that the version lacks are dropped.
+ * A message to encode. A field may be omitted, and then has its default, if it is tagged, has an explicit default or is
+ * missing in some versions. Values of fields that the version lacks are dropped.
  */
 export type MessageInput<F extends Fields> = {
   readonly [K in keyof F as F[K]['optional'] extends true ? never : K]: InputOf<F[K]>;
@@ -59,7 +62,10 @@ export type MessageInput<F extends Fields> = {
   readonly [K in keyof F as F[K]['optional'] extends true ? K : never]?: InputOf<F[K]>;
 };
 
-/** `nullable`: versions that allow null. `tag`: number of a tagged field. `default`: where Kafka's is not the zero value. */
+/**
+ * `nullable`: the versions that allow null. `tag`: the tag of a tagged field. `default`: Kafka's default, if it is not
+ * the zero value.
+ */
 interface FieldOptions<T> {
   readonly nullable?: string;
   readonly tag?: number;
@@ -117,13 +123,13 @@ function scalarList<T>(type: ScalarType) {
 const EMPTY_ARRAY: readonly never[] = Object.freeze([]);
 const EMPTY_BYTES = Buffer.alloc(0);
 
-/** One byte, false is 0. */
+/** Boolean, encoded as one byte; 0 is false. */
 export const bool = scalar<boolean>('bool', false);
 /** Signed 8-bit integer. */
 export const int8 = scalar<number>('int8', 0);
 /** Signed 16-bit integer. */
 export const int16 = scalar<number>('int16', 0);
-/** Unsigned 16-bit integer, as a port is. */
+/** Unsigned 16-bit integer, used for ports. */
 export const uint16 = scalar<number>('uint16', 0);
 /** Signed 32-bit integer. */
 export const int32 = scalar<number>('int32', 0);
@@ -133,15 +139,18 @@ export const int64 = scalar<number>('int64', 0);
 export const int64Clamped = scalar<number>('int64Clamped', 0);
 /** Signed 64-bit integer that the broker stores or echoes without computing with it: never altered. */
 export const int64Exact = scalar<Int64>('int64Exact', 0);
-/** IEEE 754 number of 64 bits; may be infinite or no number. */
+/** 64-bit IEEE 754 number; may be infinite or NaN. */
 export const float64 = scalar<number>('float64', 0);
-/** UTF-8 text. */
+/** UTF-8 string. */
 export const string = scalar<string>('string', '');
 /** 128-bit id in Kafka's text form. */
 export const uuid = scalar<Uuid>('uuid', ZERO_UUID);
-/** Bytes whose meaning only clients know: decoding gives a view into the frame. */
+/** Opaque bytes. Decoding returns a view into the frame. */
 export const bytes = scalar<Buffer>('bytes', EMPTY_BYTES);
-/** Record batches as opaque bytes: decoding gives a view into the frame, encoding neither copies nor reads large ones. */
+/**
+ * Record batches as opaque bytes. Decoding returns a view into the frame; encoding neither copies nor reads large
+ * values.
+ */
 export const records = scalar<Buffer, Buffer | LateBytes>('records', EMPTY_BYTES);
 /** Array of 8-bit integers. */
 export const int8List = scalarList<number>('int8');
@@ -151,10 +160,10 @@ export const int16List = scalarList<number>('int16');
 export const int32List = scalarList<number>('int32');
 /** Array of 64-bit integers, each clamped to the safe integers. */
 export const int64ClampedList = scalarList<number>('int64Clamped');
-/** Array of texts. */
+/** Array of strings. */
 export const stringList = scalarList<string>('string');
 
-/** Array of elements that have fields. */
+/** Array of structs. */
 export function array<V extends string, F extends Fields, const O extends FieldOptions<readonly never[]> = NoOptions>(
   versions: V,
   fields: F,
@@ -167,7 +176,7 @@ export function array<V extends string, F extends Fields, const O extends FieldO
   >;
 }
 
-/** A nested element that may be absent: null when its tag is not sent or its null marker says so. */
+/** A nested struct. It is null if its tag is absent or it is encoded as null. */
 export function struct<V extends string, F extends Fields, const O extends FieldOptions<null> = NoOptions>(
   versions: V,
   fields: F,

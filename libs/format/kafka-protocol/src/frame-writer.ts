@@ -1,11 +1,11 @@
 import { bytesNow, ByteWriter, type LateBytes } from '@milena/bytes';
 import type { Frame } from './frame';
 
-/** From this size on bytes are passed along as a piece of their own; below, copying is cheaper than another piece. */
+/** Byte ranges of at least this size become separate pieces of the frame. Smaller ones are cheaper to copy. */
 const VIEW_BYTES_MIN = 4096;
 
 interface Splice {
-  /** Position in the written bytes before which the view belongs. */
+  /** Position in the written bytes at which the view is inserted. */
   readonly position: number;
   readonly view: Buffer | LateBytes;
 }
@@ -19,13 +19,13 @@ export class FrameWriter {
     this.out = new ByteWriter(capacity);
   }
 
-  /** Appends bytes that must stay unchanged until the frame was sent. */
+  /** Appends bytes, without copying them if they are large. They must not change until the frame has been sent. */
   view(bytes: Buffer | LateBytes): void {
     if (bytes.length < VIEW_BYTES_MIN) this.out.bytes(bytesNow(bytes));
     else this.#splices.push({ position: this.out.length, view: bytes });
   }
 
-  /** The pieces in order. The writer must not be used afterwards. */
+  /** Returns the pieces of the frame in order. The writer must not be used afterwards. */
   finish(): Frame {
     const written = this.out.finish();
     const pieces: (Buffer | LateBytes)[] = [];

@@ -1,9 +1,9 @@
 import { bytesNow, type LateBytes } from '@milena/bytes';
 
-/** A message without its size prefix, in pieces to be sent one after the other; large record bytes are not copied. */
+/** An encoded message without its size prefix, as pieces to send in order, so that large record data is not copied. */
 export type Frame = readonly (Buffer | LateBytes)[];
 
-/** The frame as one buffer. */
+/** Concatenates the pieces of a frame into one buffer. */
 export function joinFrame(frame: Frame): Buffer {
   const [first] = frame;
   return frame.length === 1 && first !== undefined ? bytesNow(first) : Buffer.concat(frame.map(bytesNow));

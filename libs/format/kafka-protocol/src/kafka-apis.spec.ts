@@ -16,7 +16,7 @@ import { consumerSubscription } from './consumer-protocol/consumer-subscription'
 import { KAFKA_APIS } from './kafka-apis';
 import { readRequestHeader } from './request-header';
 
-/** Frames of a file in testdata, one a line: name, version, bytes. */
+/** Reads a testdata file with one frame per line: name, version, bytes. */
 function framesOf(file: string) {
   return readFileSync(join(__dirname, '../testdata', file), 'utf8')
     .split('\n')
@@ -55,7 +55,7 @@ describe('requests captured from clients', () => {
     },
   );
 
-  it('name the client in compact strings after a header whose client id is not compact', () => {
+  it('have a compact client software name after a header whose client id is not compact', () => {
     const { reader, version } = capturedBody('ApiVersions');
     expect(apiVersions.decodeRequest(reader, version)).toEqual({
       clientSoftwareName: 'librdkafka',
@@ -74,7 +74,7 @@ describe('requests captured from clients', () => {
     expect(records?.buffer).toBe(frame.buffer);
   });
 
-  it('carry what members and administrators say of groups', () => {
+  it('carry the group fields sent by members and admin clients', () => {
     const join5 = capturedBody('JoinGroup');
     const { protocols } = joinGroup.decodeRequest(join5.reader, join5.version);
     expect(protocols.map(({ name }) => name)).toEqual(['range', 'roundrobin']);
@@ -96,7 +96,7 @@ describe('requests captured from clients', () => {
     ]);
   });
 
-  it('carry changes of configurations', () => {
+  it('carry config changes', () => {
     const { reader, version } = capturedBody('IncrementalAlterConfigs', KAFKA);
     expect(incrementalAlterConfigs.decodeRequest(reader, version).resources).toEqual([
       {
@@ -140,13 +140,13 @@ const REFERENCE = new Map(
 );
 
 describe('version ranges', () => {
-  it('are those of a Kafka 4.4 broker, but for patterns of transactional ids, and old versions of Produce', () => {
+  it('match a Kafka 4.4 broker, except for transactional id patterns and old Produce versions', () => {
     const ours = KAFKA_APIS.map(({ name, key, versions }) => [name, [key, versions.min, versions.max]] as const);
     const others = ours.filter(([name, range]) => JSON.stringify(range) !== JSON.stringify(REFERENCE.get(name)));
     expect(Object.fromEntries(others)).toEqual({ Produce: [0, 0, 13] });
   });
 
-  it('advertise Produce from 0, or librdkafka compresses nothing, while serving it from 3', () => {
+  it('advertise Produce from v0, which librdkafka needs to compress, but serve it from v3', () => {
     expect(produce.versions.min).toBe(0);
     expect(produce.servedSince).toBe(3);
   });

@@ -79,7 +79,7 @@ import { describeShareGroupOffsets } from './apis/share-groups/describe-share-gr
 import { alterShareGroupOffsets } from './apis/share-groups/alter-share-group-offsets';
 import { deleteShareGroupOffsets } from './apis/share-groups/delete-share-group-offsets';
 
-/** Every API with a schema, by key. */
+/** All Kafka APIs that have a schema. */
 export const KAFKA_APIS: readonly Api[] = [
   produce,
   fetch,

@@ -71,7 +71,7 @@ function partsWriter(fields: Fields, version: number, flexible: boolean): PartsW
 function* arrayParts(part: Part, items: readonly Item[], element: PartsWriter, flexible: boolean): Iterable<Frame> {
   if (flexible) part.writer.out.unsignedVarint(items.length + 1);
   else part.writer.out.int32(items.length);
-  // A copy, so that the length stays true if the owner of the array changes it between two parts.
+  // Iterate over a copy, so that the written length stays correct if the array changes between two parts.
   for (const item of [...items]) {
     const count = element.count(item);
     if (count > PART_ELEMENTS) yield* element.parts(part, item);

@@ -14,7 +14,7 @@ function bytesOf(write: (out: ByteWriter) => void): ByteReader {
 describe('arrays', () => {
   const fields = { names: stringList('0+'), items: array('0+', { id: int32('0+'), size: int64('0+') }) };
 
-  it('have only so many elements in a message, all of them together', () => {
+  it('share one element limit per message', () => {
     const lists = compileMessageReader({ first: stringList('0+'), second: stringList('0+') }, 0, false, {
       name: 'message',
       elementsMax: 10,
@@ -44,13 +44,13 @@ describe('arrays', () => {
     expect(() => reader.read(of(5 * 64, 6))).toThrow(/more than 10 elements/);
   });
 
-  it.each([false, true])('refuse a count that the remaining bytes cannot hold (flexible: %s)', (flexible) => {
+  it.each([false, true])('reject a length that the remaining bytes cannot hold (flexible: %s)', (flexible) => {
     const reader = bytesOf((out) => {
       if (flexible) out.unsignedVarint(0x7fffffff);
       else out.int32(0x7ffffffe);
       out.bytes(Buffer.alloc(64));
     });
-    expect(() => compileMessageReader(fields, 0, flexible).read(reader)).toThrow(/elements declared/);
+    expect(() => compileMessageReader(fields, 0, flexible).read(reader)).toThrow(/array declares/);
   });
 
   it('count the smallest encoding of an element, not one byte', () => {
@@ -59,10 +59,10 @@ describe('arrays', () => {
       out.int32(3);
       out.bytes(Buffer.alloc(3 * 12 - 1));
     });
-    expect(() => compileMessageReader(fields, 0, false).read(reader)).toThrow(/3 elements declared/);
+    expect(() => compileMessageReader(fields, 0, false).read(reader)).toThrow(/array declares 3 elements/);
   });
 
-  it('refuse null where the version allows none, and negative counts', () => {
+  it('reject null in a non-nullable version, and negative lengths', () => {
     expect(() => compileMessageReader(fields, 0, false).read(bytesOf((out) => out.int32(-1)))).toThrow(/null/);
     expect(() => compileMessageReader(fields, 0, false).read(bytesOf((out) => out.int32(-2)))).toThrow(/negative/);
   });
@@ -79,12 +79,12 @@ describe('strings', () => {
       }),
     );
 
-  it('are as long as those of old versions can be, also where a compact length could tell more', () => {
+  it('are limited to 32767 bytes, even with a compact length', () => {
     expect(read(Buffer.alloc(0x7fff, 'a')).name).toHaveLength(0x7fff);
     expect(() => read(Buffer.alloc(0x8000, 'a'))).toThrow(MalformedInput);
   });
 
-  it('are no longer than that once replacement characters stand for bytes that are no text', () => {
+  it('must fit the limit after invalid UTF-8 is decoded to replacement characters', () => {
     const bytesMax = Math.floor(0x7fff / 3);
     expect(read(Buffer.alloc(bytesMax, 0xff)).name).toHaveLength(bytesMax);
     expect(() => read(Buffer.alloc(bytesMax + 1, 0xff))).toThrow(MalformedInput);
@@ -112,7 +112,7 @@ describe('tagged fields', () => {
     ['a size beyond the message', [1, 7, 9, 1]],
     ['bytes left over in a known tag', [1, 1, 4, 2, 0x61, 0, 0]],
     ['a known tag shorter than its field', [1, 1, 1, 3]],
-  ])('are refused with %s', (_name, section) => {
+  ])('are rejected with %s', (_name, section) => {
     const input = bytesOf((out) => {
       out.int32(5);
       for (const value of section) out.uint8(value);
@@ -148,7 +148,7 @@ describe('64-bit integers', () => {
 describe('records', () => {
   const writer = compileMessageWriter({ first: records('0+'), id: int32('0+'), second: records('0+') }, 0, false);
 
-  it('of some size are passed on without a copy, in order', () => {
+  it('are passed on in order, without a copy if they are large', () => {
     const large = Buffer.alloc(10_000, 1);
     const frame = new FrameWriter();
     writer.write(frame, { first: large, id: 7, second: Buffer.from('ab') });
@@ -158,9 +158,9 @@ describe('records', () => {
     expect(joinFrame(pieces).subarray(10_004).toString('hex')).toBe('00000007' + '00000002' + '6162');
   });
 
-  it('that are null where the version allows none are a broken invariant', () => {
+  it('violate an invariant if they are null in a non-nullable version', () => {
     expect(() => writer.write(new FrameWriter(), { first: null as never, id: 7, second: Buffer.alloc(0) })).toThrow(
-      /null in a field/,
+      /must not be null/,
     );
   });
 });

@@ -3,16 +3,22 @@ import { unreachable } from '@milena/model';
 import type { Field, Fields, Message, ScalarType } from './field';
 import { includesVersion } from './version-range';
 
-/** More tagged fields than this in one section are refused; Kafka's richest message has four. */
+/** Maximum number of tagged fields in one section. No Kafka message defines more than four. */
 const TAGGED_FIELDS_MAX = 64;
-/** Bytes of a string. Old versions cannot tell of more, and Kafka takes no more in flexible ones either. */
+/**
+ * Maximum string length in bytes. Non-flexible versions cannot encode more, and Kafka applies the limit to flexible
+ * ones too.
+ */
 const STRING_BYTES_MAX = 0x7fff;
-/** Bytes of the character that stands for a byte that is no text. */
+/** UTF-8 size of the replacement character (U+FFFD) that an invalid byte decodes to. */
 const REPLACEMENT_BYTES = 3;
-/** A string counts as one more element for each so many bytes: it is decoded, hashed, compared and often sent back. */
+/**
+ * A string counts as one extra element per this many bytes, because it is decoded, hashed, compared and often sent
+ * back.
+ */
 const STRING_BYTES_PER_ELEMENT = 64;
 
-/** The most elements of one message, and the name of the message for the error. */
+/** The maximum number of elements in one message, and the message name to use in the error. */
 export interface ElementLimit {
   readonly name: string;
   readonly elementsMax: number;
@@ -20,22 +26,22 @@ export interface ElementLimit {
 
 const NO_LIMIT: ElementLimit = { name: 'message', elementsMax: Infinity };
 
-/** What all readers of one message of one version share. */
+/** The state shared by all field readers of one message version. */
 interface Reading {
   readonly version: number;
   readonly flexible: boolean;
   readonly limit: ElementLimit;
-  /** Of the message that is being read. */
+  /** How many more elements the current message may contain. */
   elementsLeft: number;
 }
 
-/** Reads one value. `bytesMin` is the least number of bytes it takes on the wire, which bounds declared counts. */
+/** Reads one value. `bytesMin` is its minimum size on the wire, used to validate declared array lengths. */
 interface ValueReader {
   readonly bytesMin: number;
   read(reader: ByteReader): unknown;
 }
 
-/** Decodes one message of one version. Throws MalformedInput; never allocates more than the bytes at hand justify. */
+/** Decodes one version of a message. Throws MalformedInput. Allocations are bounded by the size of the input. */
 export interface MessageReader<F extends Fields> {
   read(reader: ByteReader): Message<F>;
 }
@@ -60,7 +66,7 @@ export function compileMessageReader<F extends Fields>(
   };
 }
 
-/** Skips a tagged field section of which no tag is known. */
+/** Skips a tagged field section in which no tag is known. */
 export function skipTaggedFields(reader: ByteReader): void {
   readTaggedFields(reader, NO_TAGS, {});
 }
@@ -103,18 +109,21 @@ function fieldsReader(fields: Fields, reading: Reading): ValueReader {
   };
 }
 
-/** Tags are strictly ascending; those we do not know are skipped and forgotten. Returns the number of fields. */
+/**
+ * Reads a tagged field section and returns its number of fields. Tags must be strictly ascending; unknown ones are
+ * skipped.
+ */
 function readTaggedFields(
   reader: ByteReader,
   known: ReadonlyMap<number, NamedReader>,
   message: Record<string, unknown>,
 ): number {
   const count = reader.unsignedVarint();
-  if (count > TAGGED_FIELDS_MAX) throw new MalformedInput(`${count} tagged fields`);
+  if (count > TAGGED_FIELDS_MAX) throw new MalformedInput(`too many tagged fields: ${count}`);
   let previous = -1;
   for (let index = 0; index < count; index++) {
     const tag = reader.unsignedVarint();
-    if (tag <= previous) throw new MalformedInput(`tag ${tag} after tag ${previous}`);
+    if (tag <= previous) throw new MalformedInput(`tagged fields are out of order: tag ${tag} after tag ${previous}`);
     previous = tag;
     const size = reader.unsignedVarint();
     const from = reader.position;
@@ -156,7 +165,7 @@ function fieldReader(field: Field, reading: Reading): ValueReader {
   }
 }
 
-/** A nullable element in line starts with one byte: 1 when it is there, -1 when it is null. */
+/** An untagged nullable struct starts with one byte: 1 if it is present, -1 if it is null. */
 function nullableStructReader(value: ValueReader): ValueReader {
   return { bytesMin: 1, read: (reader) => (reader.int8() < 0 ? null : value.read(reader)) };
 }
@@ -213,7 +222,7 @@ function scalarReader(type: ScalarType, nullable: boolean, reading: Reading): Va
   }
 }
 
-/** The one place that reads arrays: a declared count must fit in the bytes that remain before anything is made of it. */
+/** Reads every kind of array. The declared length must fit into the remaining bytes before anything is allocated. */
 function arrayReader(element: ValueReader, nullable: boolean, reading: Reading): ValueReader {
   const { flexible } = reading;
   const elementBytesMin = Math.max(1, element.bytesMin);
@@ -223,7 +232,7 @@ function arrayReader(element: ValueReader, nullable: boolean, reading: Reading):
       const count = flexible ? compactLength(reader) : reader.int32();
       if (count < 0) return absent(count, nullable);
       if (count > reader.remaining / elementBytesMin) {
-        throw new MalformedInput(`${count} elements declared with ${reader.remaining} bytes remaining`);
+        throw new MalformedInput(`array declares ${count} elements, but only ${reader.remaining} bytes remain`);
       }
       countElements(reading, count);
       const elements: unknown[] = [];
@@ -233,7 +242,9 @@ function arrayReader(element: ValueReader, nullable: boolean, reading: Reading):
   };
 }
 
-/** Whoever keeps a string or sends it on must be able to encode it: bytes that are no text may have made it longer. */
+/**
+ * Reads a string and checks that it can be encoded again: replacement characters for invalid UTF-8 can make it longer.
+ */
 function text(reader: ByteReader, length: number): string {
   const value = length > STRING_BYTES_MAX ? undefined : reader.utf8(length);
   const mayHaveGrown = length * REPLACEMENT_BYTES > STRING_BYTES_MAX;
@@ -243,7 +254,7 @@ function text(reader: ByteReader, length: number): string {
   return value;
 }
 
-/** Compact lengths are sent plus one, so that zero says null. */
+/** Reads a compact length, which is encoded as the length plus one, so that zero means null. */
 function compactLength(reader: ByteReader): number {
   return reader.unsignedVarint() - 1;
 }

@@ -7,12 +7,12 @@ import { includesVersion } from './version-range';
 
 type ValueWriter = (writer: FrameWriter, value: never) => void;
 
-/** Encodes one message of one version. */
+/** Encodes one version of a message. */
 export interface MessageWriter<F extends Fields> {
   write(writer: FrameWriter, message: MessageInput<F>): void;
 }
 
-/** Compiles the encoder of `fields` at `version`; a null where the version allows none is a broken invariant. */
+/** Compiles the encoder of `fields` at `version`. Encoding a null in a non-nullable field violates an invariant. */
 export function compileMessageWriter<F extends Fields>(
   fields: F,
   version: number,
@@ -57,7 +57,7 @@ function fieldsWriter(fields: Fields, version: number, flexible: boolean): Value
   };
 }
 
-/** A tagged field is sent only when it differs from its default. */
+/** Writes a tagged field section. A field is written only if it differs from its default. */
 export function writeTaggedFields(
   writer: FrameWriter,
   message: Readonly<Record<string, unknown>>,
@@ -162,6 +162,6 @@ function writeCompactLength(out: ByteWriter, length: number): void {
 }
 
 function nullLength(name: string, nullable: boolean): number {
-  invariant(nullable, 'null in a field that allows none', { name });
+  invariant(nullable, 'a non-nullable field must not be null', { name });
   return -1;
 }

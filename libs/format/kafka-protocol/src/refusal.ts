@@ -6,14 +6,19 @@ import { includesVersion, NO_VERSIONS } from './version-range';
 
 type Item = Readonly<Record<string, unknown>>;
 
-/** What tells which item is answered. The first that an item has takes the value where the request lists bare names or numbers. */
+/**
+ * Matches the fields that identify a response item. If the request lists bare names or numbers, the item's first such
+ * field takes the value.
+ */
 const NAMING =
   /^(name|topic|topicId|topicName|index|partition|partitionIndex|partitionId|groupId|key|transactionalId|producerId|user|resourceType|resourceName|entity)$/;
-/** Where the request calls it otherwise. */
+/** Maps a response field to its request field where their names differ. */
 const ASKED_AS: Readonly<Record<string, string>> = { partitionIndex: 'partition', user: 'name', topicName: 'name' };
-/** Numbers that are -1 beside an error. */
+/** Matches the numeric fields that are -1 in an error response. */
 const UNKNOWN = /^(baseOffset|committedOffset|highWatermark|lowWatermark|nodeId|port|producerId|producerEpoch)$/;
-/** Their own error is about something else than their items: the session, the bootstrap. */
+/**
+ * APIs whose top-level error code means something else (fetch session, rebootstrap), so only their items get the error.
+ */
 const ITEMS_ONLY = new Set(['Fetch', 'Metadata']);
 
 interface Refusing {
@@ -24,7 +29,7 @@ interface Refusing {
   readonly refusers: Map<Fields, (item: unknown) => Item>;
 }
 
-/** The answer that refuses all of a request: `error` stands with everything that was asked. */
+/** Builds the error response to a request, with `error` set on every requested item (Kafka's `getErrorResponse`). */
 export function refusalOf<A extends Api>(
   api: A,
   version: number,
@@ -67,7 +72,10 @@ function valueOf(
   return listed.length === 0 ? [] : listed.map(itemRefuser(shape.fields, refusing));
 }
 
-/** Computes once what all items of a list have in common: a request may have tens of thousands. */
+/**
+ * Returns a function that builds one error item. Common fields are computed once, because a request may have tens of
+ * thousands of items.
+ */
 function itemRefuser(fields: Fields, refusing: Refusing): (item: unknown) => Item {
   const known = refusing.refusers.get(fields);
   if (known !== undefined) return known;

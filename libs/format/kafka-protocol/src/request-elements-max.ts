@@ -1,10 +1,14 @@
-/** An element takes a byte or two to send and microseconds to process, so `socket.request.max.bytes` does not bound the work. */
+/**
+ * The default element limit. An element takes a byte or two to send but microseconds to process, so
+ * `socket.request.max.bytes` does not bound the work.
+ */
 const DEFAULT_ELEMENTS_MAX = 25_000;
 
 const APIS_BY_ELEMENTS_MAX: ReadonlyMap<number, readonly string[]> = new Map([
   // Tools list every topic or group of a cluster.
   [100_000, ['Metadata', 'DescribeTopicPartitions', 'DescribeConfigs', 'FindCoordinator']],
-  // A consumer lists every partition that it reads, and one change may have 10,000 partitions with their replicas.
+  // A consumer lists every partition that it reads, and one admin request may have 10,000 partitions with their
+  // replicas.
   [
     60_000,
     [

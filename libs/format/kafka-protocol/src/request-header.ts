@@ -1,16 +1,16 @@
 import { MalformedInput, type ByteReader, type ByteWriter } from '@milena/bytes';
 
-/** The part of a request's header that has the same form in every version (header versions 1 and 2). */
+/** The part of a request header that is the same in header versions 1 and 2. */
 export interface RequestHeader {
   readonly apiKey: number;
   readonly apiVersion: number;
-  /** Repeated in the response. */
+  /** Echoed in the response. */
   readonly correlationId: number;
-  /** Name the client gives itself. Two-byte length even in header version 2, so that any broker can read it. */
+  /** The client's `client.id`. It has a two-byte length even in header version 2, so that any broker can read it. */
   readonly clientId: string | null;
 }
 
-/** Reads the fixed part; the tagged fields of header version 2 are left to whoever knows the API's flexible versions. */
+/** Reads the fixed part of a request header. The tagged fields of header version 2 are left to `Api.decodeRequest`. */
 export function readRequestHeader(reader: ByteReader): RequestHeader {
   const apiKey = reader.int16();
   const apiVersion = reader.int16();

@@ -10,11 +10,11 @@ describe('versionRange', () => {
     expect([2, 3, 4].map((version) => includesVersion(range, version))).toEqual([two, three, four]);
   });
 
-  it('refuses what is no range', () => {
-    expect(() => versionRange('3-')).toThrow('not a version range');
+  it('rejects a malformed range', () => {
+    expect(() => versionRange('3-')).toThrow('a version range must look like');
   });
 
-  it('has a range that nothing is in', () => {
+  it('has an empty range', () => {
     expect(includesVersion(NO_VERSIONS, 0)).toBe(false);
   });
 });

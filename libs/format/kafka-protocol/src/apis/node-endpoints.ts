@@ -1,6 +1,6 @@
 import { array, int32, string } from '../field';
 
-/** Where the leaders named in a Produce or Fetch response can be reached (KIP-951); tag 0 of the response. */
+/** The endpoints of the leaders named in a Produce or Fetch response (KIP-951); tag 0 of the response. */
 export const nodeEndpoints = <V extends string>(versions: V) =>
   array(
     versions,

@@ -12,7 +12,7 @@ const subscription = {
 const assignment = { assignedPartitions: [{ topic: 'orders', partitions: [1] }], userData: null };
 
 describe('the subscription of a consumer', () => {
-  it('comes back with what its version has', () => {
+  it('round-trips the fields of its version', () => {
     const again = (version: number) => consumerSubscription.decode(consumerSubscription.encode(version, subscription));
     expect(again(3)).toEqual(subscription);
     expect(again(2)).toEqual({ ...subscription, rackId: null });
@@ -20,14 +20,14 @@ describe('the subscription of a consumer', () => {
     expect(again(0)).toEqual({ ...subscription, rackId: null, generationId: -1, ownedPartitions: [] });
   });
 
-  it('is laid out as clients do', () => {
+  it('has the layout that clients use', () => {
     const bytes = '0000' + '00000001' + '000174' + '00000000';
     const decoded = consumerSubscription.decode(Buffer.from(bytes, 'hex'));
     expect(decoded).toMatchObject({ topics: ['t'], userData: Buffer.alloc(0) });
     expect(consumerSubscription.encode(0, decoded).toString('hex')).toBe(bytes);
   });
 
-  it('of a later version is read as far as it is known', () => {
+  it('of a newer version is decoded as the latest known version', () => {
     const later = Buffer.concat([consumerSubscription.encode(3, subscription), Buffer.from([9, 9])]);
     later.writeInt16BE(9, 0);
     expect(consumerSubscription.decode(later)).toEqual(subscription);
@@ -35,7 +35,7 @@ describe('the subscription of a consumer', () => {
 });
 
 describe('the assignment of a consumer', () => {
-  it('comes back as it was in every version', () => {
+  it('round-trips in every version', () => {
     for (let version = 0; version <= consumerAssignment.versionMax; version++) {
       expect(consumerAssignment.decode(consumerAssignment.encode(version, assignment))).toEqual(assignment);
     }

@@ -2,8 +2,8 @@ import { array, bytes, int32, int32List, string, stringList } from '../field';
 import { defineVersionedBytes } from './versioned-bytes';
 
 /**
- * What a consumer tells its group's leader in the metadata of JoinGroup (protocol type `consumer`).
- * v1 partitions it owns (KIP-429); v2 generation (KIP-792); v3 rack (KIP-881).
+ * The subscription that a consumer sends in its JoinGroup metadata (protocol type `consumer`). v1 owned partitions
+ * (KIP-429); v2 generation (KIP-792); v3 rack (KIP-881).
  */
 export const consumerSubscription = defineVersionedBytes(
   {

@@ -10,15 +10,20 @@ import { requestElementsMax } from '../request-elements-max';
 /** A subscription is opaque bytes in its request, so the request's limit does not count its elements. */
 const LIMIT = { name: 'consumer protocol message', elementsMax: requestElementsMax('Metadata') };
 
-/** A message of clients among themselves: a 16-bit version, then the fields of that version, never flexible. */
+/**
+ * The codec of an embedded client protocol message: a 16-bit version, then the fields of that version. Never flexible.
+ */
 export interface VersionedBytes<F extends Fields> {
   readonly versionMax: number;
   encode(version: number, message: MessageInput<F>): Buffer;
-  /** Later versions than ours only append fields, and are read as ours. MalformedInput when the bytes are no such message. */
+  /**
+   * Decodes a message. A version above `versionMax` only appends fields, so it is read as `versionMax`. Throws
+   * MalformedInput.
+   */
   decode(bytes: Buffer): Message<F>;
 }
 
-/** Makes the codec of a message whose versions go from 0 to `versionMax`. */
+/** Creates the codec of an embedded message with versions 0 to `versionMax`. */
 export function defineVersionedBytes<F extends Fields>(fields: F, versionMax: number): VersionedBytes<F> {
   const versions = Array.from({ length: versionMax + 1 }, (_, version) => ({
     reader: compileMessageReader(fields, version, false, LIMIT),
@@ -28,7 +33,7 @@ export function defineVersionedBytes<F extends Fields>(fields: F, versionMax: nu
     versionMax,
     encode(version, message) {
       const codec = versions[version];
-      invariant(codec !== undefined, 'no schema for this version', { version });
+      invariant(codec !== undefined, 'the message must have a schema for this version', { version });
       const writer = new FrameWriter();
       writer.out.int16(version);
       codec.writer.write(writer, message);
@@ -38,7 +43,7 @@ export function defineVersionedBytes<F extends Fields>(fields: F, versionMax: nu
       const reader = new ByteReader(bytes);
       const version = reader.int16();
       const codec = versions[Math.min(version, versionMax)];
-      if (codec === undefined) throw new MalformedInput(`version ${version}`);
+      if (codec === undefined) throw new MalformedInput(`invalid consumer protocol version ${version}`);
       return codec.reader.read(reader);
     },
   };

@@ -9,9 +9,12 @@ const heldPartitions = array('0+', {
 });
 const flexible = { min: 0, max: 0, flexibleFrom: 0 };
 
-/** Key of a group's epoch. */
+/** Key of a consumer group's metadata record (Kafka's ConsumerGroupMetadataKey). */
 export const consumerGroupMetadataKey = groupKey(3);
-/** A group's epoch. A hash tells whether the topics it reads are still the same (KIP-1101); Kafka's has 64 bits. */
+/**
+ * A consumer group's epoch, and a hash that detects changes to its subscribed topics (KIP-1101). Kafka's hash has 64
+ * bits.
+ */
 export const consumerGroupMetadataValue = defineRecordSchema(
   {
     epoch: int32('0+'),
@@ -20,9 +23,12 @@ export const consumerGroupMetadataValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of what a member says of itself. */
+/** Key of a consumer group member's metadata record (Kafka's ConsumerGroupMemberMetadataKey). */
 export const consumerGroupMemberKey = memberKey(5);
-/** What a member says of itself; with its classic protocols when it speaks the classic protocol. */
+/**
+ * A consumer group member's client details and subscription, and its supported protocols if it uses the classic
+ * protocol.
+ */
 export const consumerGroupMemberValue = defineRecordSchema(
   {
     instanceId: string('0+', { nullable: '0+' }),
@@ -45,25 +51,28 @@ export const consumerGroupMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of the epoch for which partitions were shared. */
+/** Key of the record that stores a consumer group's target assignment epoch. */
 export const consumerGroupTargetMetadataKey = groupKey(6);
-/** The epoch for which partitions were shared, and when (KIP-1263). */
+/** The epoch of a consumer group's target assignment, and when it was computed (KIP-1263). */
 export const consumerGroupTargetMetadataValue = defineRecordSchema(
   { assignmentEpoch: int32('0+'), assignmentTimestamp: int64Clamped('0+', { tag: 0, default: 0 }) },
   flexible,
 );
 
-/** Key of what a member is to have. */
+/** Key of a consumer group member's target assignment record. */
 export const consumerGroupTargetMemberKey = memberKey(7);
-/** What a member is to have. */
+/** The target assignment of a consumer group member. */
 export const consumerGroupTargetMemberValue = defineRecordSchema(
   { topicPartitions: array('0+', topicPartitions) },
   flexible,
 );
 
-/** Key of what a member has. */
+/** Key of a consumer group member's current assignment record. */
 export const consumerGroupCurrentMemberKey = memberKey(8);
-/** What a member has and what it has to let go, with the epoch in which it was given each partition (KIP-1251). */
+/**
+ * A consumer group member's assigned partitions and those pending revocation, with the epoch in which each was assigned
+ * (KIP-1251).
+ */
 export const consumerGroupCurrentMemberValue = defineRecordSchema(
   {
     memberEpoch: int32('0+'),
@@ -75,12 +84,12 @@ export const consumerGroupCurrentMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of the topics that a regular expression means in a group. */
+/** Key of the record that stores the topics matched by a consumer group's regex subscription. */
 export const consumerGroupRegularExpressionKey = defineRecordSchema(
   { groupId: string('0+'), regularExpression: string('0+') },
   { min: 16, max: 16 },
 );
-/** The topics that a regular expression meant as of a version of the metadata. */
+/** The topics that a regex subscription matched at a given metadata version. */
 export const consumerGroupRegularExpressionValue = defineRecordSchema(
   { topics: stringList('0+'), version: int64Clamped('0+'), timestamp: int64Clamped('0+') },
   flexible,

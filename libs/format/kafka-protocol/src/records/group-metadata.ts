@@ -1,11 +1,11 @@
 import { array, bytes, int32, int64, string } from '../field';
 import { defineRecordSchema } from './record-schema';
 
-/** Key of a classic group in `__consumer_offsets`; its version is the key's type. */
+/** Key of a classic group's record in `__consumer_offsets`. The key's version is the record type. */
 export const groupMetadataKey = defineRecordSchema({ group: string('2+') }, { min: 2, max: 2 });
 
 /**
- * A classic group in `__consumer_offsets`. v1 adds the rebalance timeout, v2 the time of the last change of state, v3
+ * A classic group in `__consumer_offsets`. v1 adds the rebalance timeout, v2 the time of the last state change, v3
  * static members (KIP-345); v4 is flexible.
  */
 export const groupMetadataValue = defineRecordSchema(

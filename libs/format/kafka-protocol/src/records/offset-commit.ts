@@ -1,15 +1,15 @@
 import { int32, int64, int64Clamped, int64Exact, string, uuid } from '../field';
 import { defineRecordSchema } from './record-schema';
 
-/** Key of a committed offset in `__consumer_offsets`; its version is the key's type, 0 and 1 mean the same. */
+/** Key of a committed offset in `__consumer_offsets`. The key's version is the record type; 0 and 1 are equivalent. */
 export const offsetCommitKey = defineRecordSchema(
   { group: string('0+'), topic: string('0+'), partition: int32('0+') },
   { min: 0, max: 1 },
 );
 
 /**
- * A committed offset in `__consumer_offsets`. v1 has a time of expiry of its own; v3 the leader epoch (KIP-320); v4 is
- * flexible and names the topic's id (KIP-848).
+ * A committed offset in `__consumer_offsets`. v1 has its own expiry time; v3 adds the leader epoch (KIP-320); v4 is
+ * flexible and adds the topic id (KIP-848).
  */
 export const offsetCommitValue = defineRecordSchema(
   {

@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import { groupMetadataKey, groupMetadataValue } from './group-metadata';
 import { offsetCommitKey, offsetCommitValue } from './offset-commit';
 
-/** Hex of the parts of a layout, written field by field as the record schemas of Kafka list them. */
+/** Joins hex strings, written field by field in the order of Kafka's record schemas. */
 function layout(...parts: readonly string[]): string {
   return parts.join('');
 }
@@ -65,7 +65,7 @@ describe('records of __consumer_offsets', () => {
     expect(groupMetadataValue.decode(Buffer.from(bytes, 'hex'))).toEqual(group);
   });
 
-  it('reads a group of version 0, which knows one timeout', () => {
+  it('reads a group of version 0, which has no rebalance timeout', () => {
     const id = '00016d';
     const bytes = layout(
       '0000',
@@ -86,7 +86,7 @@ describe('records of __consumer_offsets', () => {
     expect(group.members).toMatchObject([{ rebalanceTimeout: -1, sessionTimeout: 10_000, groupInstanceId: null }]);
   });
 
-  it('refuses a version it does not know', () => {
+  it('rejects an unknown version', () => {
     expect(() => offsetCommitValue.decode(Buffer.from('0009', 'hex'))).toThrow(MalformedInput);
     expect(() => groupMetadataKey.decode(Buffer.from('0001', 'hex'))).toThrow(MalformedInput);
   });

@@ -5,14 +5,14 @@ const partitionsOfTopics = array('0+', { topicId: uuid('0+'), partitions: int32L
 const namedPartitions = array('0+', { topicId: uuid('0+'), topicName: string('0+'), partitions: int32List('0+') });
 const flexible = { min: 0, max: 0, flexibleFrom: 0 };
 
-/** Keys of share groups (KIP-932) in `__consumer_offsets`; a key's version is its type. */
+/** Defines the key of a share group record (KIP-932) in `__consumer_offsets`. The key's version is the record type. */
 const groupKey = (type: number) => defineRecordSchema({ groupId: string('0+') }, { min: type, max: type });
 const memberKey = (type: number) =>
   defineRecordSchema({ groupId: string('0+'), memberId: string('0+') }, { min: type, max: type });
 
-/** Key of what a member says of itself. */
+/** Key of a share group member's metadata record. */
 export const shareGroupMemberKey = memberKey(10);
-/** What a member says of itself. */
+/** A share group member's client details and subscription. */
 export const shareGroupMemberValue = defineRecordSchema(
   {
     rackId: string('0+', { nullable: '0+' }),
@@ -23,30 +23,30 @@ export const shareGroupMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of a group's epoch. */
+/** Key of a share group's metadata record. */
 export const shareGroupMetadataKey = groupKey(11);
-/** A group's epoch, and a hash of the topics it reads; Kafka's has 64 bits. */
+/** A share group's epoch, and a hash of its subscribed topics. Kafka's hash has 64 bits. */
 export const shareGroupMetadataValue = defineRecordSchema(
   { epoch: int32('0+'), metadataHash: int64Clamped('0+') },
   flexible,
 );
 
-/** Key of the epoch for which partitions were given out. */
+/** Key of the record that stores a share group's target assignment epoch. */
 export const shareGroupTargetMetadataKey = groupKey(12);
-/** The epoch for which partitions were given out, and when (KIP-1263). */
+/** The epoch of a share group's target assignment, and when it was computed (KIP-1263). */
 export const shareGroupTargetMetadataValue = defineRecordSchema(
   { assignmentEpoch: int32('0+'), assignmentTimestamp: int64Clamped('0+', { tag: 0, default: 0 }) },
   flexible,
 );
 
-/** Key of what a member is to read. */
+/** Key of a share group member's target assignment record. */
 export const shareGroupTargetMemberKey = memberKey(13);
-/** What a member is to read. */
+/** The target assignment of a share group member. */
 export const shareGroupTargetMemberValue = defineRecordSchema({ topicPartitions: partitionsOfTopics }, flexible);
 
-/** Key of what a member reads. */
+/** Key of a share group member's current assignment record. */
 export const shareGroupCurrentMemberKey = memberKey(14);
-/** What a member reads. */
+/** The current assignment of a share group member. */
 export const shareGroupCurrentMemberValue = defineRecordSchema(
   {
     memberEpoch: int32('0+'),
@@ -57,9 +57,12 @@ export const shareGroupCurrentMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of the partitions of which the share coordinator keeps a state for a group. */
+/** Key of the record that lists the partitions for which a share group has state at the share coordinator. */
 export const shareGroupStatePartitionsKey = groupKey(15);
-/** The partitions of which the share coordinator keeps a state, is to keep one, or is to keep none any more. */
+/**
+ * The partitions whose share-partition state is being initialized or is initialized, and the topics whose state is
+ * being deleted.
+ */
 export const shareGroupStatePartitionsValue = defineRecordSchema(
   {
     initializingTopics: namedPartitions,

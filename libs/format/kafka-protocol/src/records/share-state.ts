@@ -10,9 +10,9 @@ const stateBatches = array('0+', {
   deliveryCount: int16('0+'),
 });
 
-/** Key of a whole state in `__share_group_state`; a key's version is its type. */
+/** Key of a share-partition snapshot in `__share_group_state`. The key's version is the record type. */
 export const shareSnapshotKey = defineRecordSchema(sharePartition, { min: 0, max: 0 });
-/** What became of the records of a partition in a share group (KIP-932). */
+/** A snapshot of a share partition's state: its start offset and the delivery state of its records (KIP-932). */
 export const shareSnapshotValue = defineRecordSchema(
   {
     snapshotEpoch: int32('0+'),
@@ -27,9 +27,9 @@ export const shareSnapshotValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of a change of a state. */
+/** Key of a share-partition update in `__share_group_state`. */
 export const shareUpdateKey = defineRecordSchema(sharePartition, { min: 1, max: 1 });
-/** What changed since the snapshot that it names. */
+/** A change to a share partition's state since the snapshot with `snapshotEpoch`. */
 export const shareUpdateValue = defineRecordSchema(
   {
     snapshotEpoch: int32('0+'),

@@ -6,11 +6,12 @@ import { defineRecordSchema } from './record-schema';
 const flexible = { min: 0, max: 0, flexibleFrom: 0 };
 const heldTasks = { ...taskIds, assignmentEpochs: int32List('0+', { tag: 0, nullable: '0+', default: null }) };
 
-/** Key of a Streams group's epoch. */
+/** Key of a Streams group's metadata record. */
 export const streamsGroupMetadataKey = groupKey(17);
 /**
- * A group's epoch; a hash of the topics it needs, the topology whose topics were found to be as they have to be, and what tasks were
- * shared by. Kafka's tags 2 and 3 are about descriptions that a plugin keeps (KIP-1331).
+ * A Streams group's epoch, a hash of its required topics, the last topology epoch whose topics were validated, and the
+ * configs used for the last assignment. Kafka's tags 2 and 3 concern topology descriptions stored by a plugin
+ * (KIP-1331).
  */
 export const streamsGroupMetadataValue = defineRecordSchema(
   {
@@ -22,9 +23,9 @@ export const streamsGroupMetadataValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of what a member says of itself. */
+/** Key of a Streams group member's metadata record. */
 export const streamsGroupMemberKey = memberKey(19);
-/** What a member says of itself. */
+/** A Streams group member's client details, process id, endpoint and tags. */
 export const streamsGroupMemberValue = defineRecordSchema(
   {
     instanceId: string('0+', { nullable: '0+' }),
@@ -40,25 +41,28 @@ export const streamsGroupMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of the epoch for which tasks were shared. */
+/** Key of the record that stores a Streams group's target assignment epoch. */
 export const streamsGroupTargetMetadataKey = groupKey(20);
-/** The epoch for which tasks were shared, and when. */
+/** The epoch of a Streams group's target assignment, and when it was computed. */
 export const streamsGroupTargetMetadataValue = defineRecordSchema(
   { assignmentEpoch: int32('0+'), assignmentTimestamp: int64Clamped('0+', { tag: 0, default: 0 }) },
   flexible,
 );
 
-/** Key of the tasks that a member is to have. */
+/** Key of a Streams group member's target assignment record. */
 export const streamsGroupTargetMemberKey = memberKey(21);
-/** The tasks that a member is to have. */
+/** The tasks in the target assignment of a Streams group member. */
 export const streamsGroupTargetMemberValue = defineRecordSchema(
   { activeTasks: array('0+', taskIds), standbyTasks: array('0+', taskIds), warmupTasks: array('0+', taskIds) },
   flexible,
 );
 
-/** Key of the tasks that a member has. */
+/** Key of a Streams group member's current assignment record. */
 export const streamsGroupCurrentMemberKey = memberKey(22);
-/** The tasks that a member has and those it has to let go; active ones with the epoch in which they were given. */
+/**
+ * A Streams group member's assigned tasks and those pending revocation. Active tasks carry the epoch in which they were
+ * assigned.
+ */
 export const streamsGroupCurrentMemberValue = defineRecordSchema(
   {
     memberEpoch: int32('0+'),
@@ -74,7 +78,7 @@ export const streamsGroupCurrentMemberValue = defineRecordSchema(
   flexible,
 );
 
-/** Key of a group's topology. */
+/** Key of a Streams group's topology record. */
 export const streamsGroupTopologyKey = groupKey(23);
-/** What the application reads, writes and keeps. */
+/** A Streams group's topology: its source, repartition and changelog topics. */
 export const streamsGroupTopologyValue = defineRecordSchema(topology, flexible);

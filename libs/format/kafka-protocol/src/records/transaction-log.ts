@@ -5,8 +5,8 @@ import { defineRecordSchema } from './record-schema';
 export const transactionLogKey = defineRecordSchema({ transactionalId: string('0+') }, { min: 0, max: 0 });
 
 /**
- * A transactional id in `__transaction_state`. v1 is flexible: producer ids before and after an exhausted epoch, and the version
- * of the client's transactions (KIP-890), and the epoch of the next producer id (KIP-939).
+ * The state of a transactional id in `__transaction_state`. v1 is flexible and adds the producer ids before and after
+ * an epoch overflow and the client's transaction version (KIP-890), and the epoch of the next producer id (KIP-939).
  */
 export const transactionLogValue = defineRecordSchema(
   {

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { bool, int16, int32, int8List, stringList, uuid } from '../../field';
 
 /**
- * GetTelemetrySubscriptions (71): which of its metrics a client is to push, and how often (KIP-714). No metrics: none wanted;
- * one empty prefix: all.
+ * GetTelemetrySubscriptions (71): returns which metrics a client should push, and how often (KIP-714). An empty list
+ * means no metrics; a single empty prefix means all.
  */
 export const getTelemetrySubscriptions = defineApi({
   key: 71,

@@ -1,7 +1,10 @@
 import { defineApi } from '../../api';
 import { bool, bytes, int16, int32, int8, uuid } from '../../field';
 
-/** PushTelemetry (72): metrics of a client, as OpenTelemetry's MetricsData, compressed by one of Kafka's codecs (KIP-714). */
+/**
+ * PushTelemetry (72): sends a client's metrics as OpenTelemetry MetricsData, compressed with one of Kafka's codecs
+ * (KIP-714).
+ */
 export const pushTelemetry = defineApi({
   key: 72,
   name: 'PushTelemetry',

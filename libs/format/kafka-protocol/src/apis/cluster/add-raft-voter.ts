@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, string, uint16, uuid } from '../../field';
 
 /**
- * AddRaftVoter (80): makes a controller that follows the metadata log one of its voters (KIP-853). v1 an answer before the
- * change is committed, for controllers that add themselves (KIP-1186).
+ * AddRaftVoter (80): promotes an observer controller to a voter (KIP-853). v1 can respond before the change is
+ * committed, for controllers that add themselves (KIP-1186).
  */
 export const addRaftVoter = defineApi({
   key: 80,

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, string } from '../../field';
 
-/** AlterReplicaLogDirs (34): moves replicas of the asked broker to other log directories (KIP-113). */
+/** AlterReplicaLogDirs (34): moves replicas on the receiving broker to other log directories (KIP-113). */
 export const alterReplicaLogDirs = defineApi({
   key: 34,
   name: 'AlterReplicaLogDirs',

@@ -2,10 +2,10 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int64, string } from '../../field';
 
 /**
- * ApiVersions (18): which APIs and versions a broker speaks; the first request on most connections.
- * v1 throttle time; v3 flexible, client software name, features (KIP-584, KIP-482), error answers in v0 form (KIP-511);
- * v4 lets a supported feature start at level 0 (KAFKA-17011); v5 says whom the client believes to talk to (KIP-1242). The
- * response header is version 0 in every version.
+ * ApiVersions (18): returns the APIs and versions that a broker supports; the first request on most connections. v1
+ * throttle time; v3 flexible, client software name, features (KIP-584, KIP-482), error responses in v0 format
+ * (KIP-511); v4 lets a supported feature start at level 0 (KAFKA-17011); v5 the cluster id and node id that the client
+ * expects (KIP-1242). The response header is always version 0.
  */
 export const apiVersions = defineApi({
   key: 18,

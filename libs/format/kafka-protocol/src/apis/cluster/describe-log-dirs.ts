@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, int64, string } from '../../field';
 
 /**
- * DescribeLogDirs (35): a broker's log directories with the replicas in them (KIP-113); null topics stand for all.
- * v2 flexible; v3 an error of the whole request; v4 bytes of the volume (KIP-827); v5 directories that take no new replicas
+ * DescribeLogDirs (35): lists a broker's log directories and their replicas (KIP-113); null topics means all. v2
+ * flexible; v3 top-level error code; v4 total and usable bytes of the volume (KIP-827); v5 cordoned log directories
  * (KIP-1066).
  */
 export const describeLogDirs = defineApi({

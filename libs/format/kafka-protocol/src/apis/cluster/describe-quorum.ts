@@ -11,8 +11,8 @@ const replicas = () =>
   });
 
 /**
- * DescribeQuorum (55): the replicas of the metadata log as their leader sees them (KIP-595). -1 is an unknown offset or
- * time. v1 times (KIP-836); v2 directory ids, error messages, the voters' listeners (KIP-853).
+ * DescribeQuorum (55): the replicas of the metadata log as seen by its leader (KIP-595). -1 means an unknown offset or
+ * timestamp. v1 timestamps (KIP-836); v2 directory ids, error messages, the voters' listeners (KIP-853).
  */
 export const describeQuorum = defineApi({
   key: 55,

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { int16, int32, string, uuid } from '../../field';
 
-/** RemoveRaftVoter (81): takes a voter out of the set; it may be the leader (KIP-853). */
+/** RemoveRaftVoter (81): removes a voter, possibly the leader, from the controller quorum (KIP-853). */
 export const removeRaftVoter = defineApi({
   key: 81,
   name: 'RemoveRaftVoter',

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { int16, int32, string } from '../../field';
 
-/** UnregisterBroker (64): forgets the registration of a broker that is gone for good (KIP-500). */
+/** UnregisterBroker (64): removes the registration of a decommissioned broker (KIP-500). */
 export const unregisterBroker = defineApi({
   key: 64,
   name: 'UnregisterBroker',

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { int16, int32, string } from '../../field';
 
-/** UnregisterController (94): forgets the registration of a controller that is gone for good (KIP-1312). */
+/** UnregisterController (94): removes the registration of a decommissioned controller (KIP-1312). */
 export const unregisterController = defineApi({
   key: 94,
   name: 'UnregisterController',

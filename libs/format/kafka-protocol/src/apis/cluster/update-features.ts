@@ -2,9 +2,9 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int8, string } from '../../field';
 
 /**
- * UpdateFeatures (57): changes finalized feature levels (KIP-584); level 0 removes one. v1 the kind of change, 1 upgrade,
- * 2 safe downgrade, 3 unsafe downgrade, and checking only (KIP-778); v2 one error for all, because all change or none
- * (KIP-1022).
+ * UpdateFeatures (57): changes finalized feature levels (KIP-584); level 0 removes a feature. v1 upgrade type (1
+ * upgrade, 2 safe downgrade, 3 unsafe downgrade) and validate-only (KIP-778); v2 a single error code, because the
+ * update is atomic (KIP-1022).
  */
 export const updateFeatures = defineApi({
   key: 57,

@@ -2,7 +2,7 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int8, string } from '../../field';
 
 /**
- * AlterConfigs (33): replaces the whole configuration of topics and brokers; IncrementalAlterConfigs is the better way
+ * AlterConfigs (33): replaces the entire configuration of topics and brokers; superseded by IncrementalAlterConfigs
  * (KIP-339). v2 flexible.
  */
 export const alterConfigs = defineApi({

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int8, string, stringList } from '../../field';
 
 /**
- * DescribeConfigs (32): the configuration of topics and brokers.
- * v1 sources and synonyms (KIP-226); v3 types and documentation (KIP-569); v4 flexible. Null keys ask for all.
+ * DescribeConfigs (32): returns the configuration of topics and brokers; null keys means all. v1 sources and synonyms
+ * (KIP-226); v3 types and documentation (KIP-569); v4 flexible.
  */
 export const describeConfigs = defineApi({
   key: 32,

@@ -1,7 +1,10 @@
 import { defineApi } from '../../api';
 import { array, bool, int16, int32, int8, string } from '../../field';
 
-/** IncrementalAlterConfigs (44): sets, deletes, appends to and subtracts from single keys (KIP-339). v1 flexible. */
+/**
+ * IncrementalAlterConfigs (44): sets, deletes, appends to and subtracts from individual config keys (KIP-339). v1
+ * flexible.
+ */
 export const incrementalAlterConfigs = defineApi({
   key: 44,
   name: 'IncrementalAlterConfigs',

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int8, int8List, string } from '../../field';
 
 /**
- * ListConfigResources (74): what carries configuration.
- * v0 client metrics subscriptions only (KIP-714); v1 all types, or those asked for (KIP-1142).
+ * ListConfigResources (74): lists the resources that have configs. v0 client metrics subscriptions only (KIP-714); v1
+ * all resource types, or the requested ones (KIP-1142).
  */
 export const listConfigResources = defineApi({
   key: 74,

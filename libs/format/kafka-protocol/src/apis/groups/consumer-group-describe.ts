@@ -6,7 +6,10 @@ const assignment = {
   topicPartitions: array('0+', { topicId: uuid('0+'), topicName: string('0+'), partitions: int32List('0+') }),
 };
 
-/** ConsumerGroupDescribe (69): state and members of groups of the KIP-848 protocol. v1 which protocol a member speaks (KIP-1099). */
+/**
+ * ConsumerGroupDescribe (69): the state and members of KIP-848 consumer groups. v1 member type, classic or consumer
+ * (KIP-1099).
+ */
 export const consumerGroupDescribe = defineApi({
   key: 69,
   name: 'ConsumerGroupDescribe',

@@ -2,8 +2,9 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int32List, string, stringList, struct, uuid } from '../../field';
 
 /**
- * ConsumerGroupHeartbeat (68): a consumer joins, stays in and leaves a group by one request, and learns of its partitions
- * (KIP-848). Null and -1 mean "as before". v1 regular expressions, and ids that the members choose (KIP-1082).
+ * ConsumerGroupHeartbeat (68): the single request with which a consumer joins, stays in and leaves a group, and
+ * receives its assignment (KIP-848). Null and -1 mean "unchanged". v1 regex subscriptions and client-generated member
+ * ids (KIP-1082).
  */
 export const consumerGroupHeartbeat = defineApi({
   key: 68,

@@ -1,10 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, string, stringList } from '../../field';
 
-/**
- * DeleteGroups (42): forgets groups without members, and their offsets (KIP-229).
- * v2 flexible; v3 says why.
- */
+/** DeleteGroups (42): deletes empty groups and their committed offsets (KIP-229). v2 flexible; v3 error message. */
 export const deleteGroups = defineApi({
   key: 42,
   name: 'DeleteGroups',

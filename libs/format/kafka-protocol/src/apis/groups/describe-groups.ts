@@ -3,9 +3,9 @@ import { array, bool, bytes, int16, int32, string, stringList } from '../../fiel
 import { NO_AUTHORIZED_OPERATIONS } from '../topics/metadata';
 
 /**
- * DescribeGroups (15): state and members of groups.
- * v1 throttle time; v3 authorized operations (KIP-430); v4 static members (KIP-345); v5 flexible; v6 GROUP_ID_NOT_FOUND
- * with a message where earlier versions see a dead group (KIP-1043).
+ * DescribeGroups (15): the state and members of groups. v1 throttle time; v3 authorized operations (KIP-430); v4 static
+ * members (KIP-345); v5 flexible; v6 GROUP_ID_NOT_FOUND with a message, where earlier versions report the state Dead
+ * (KIP-1043).
  */
 export const describeGroups = defineApi({
   key: 15,

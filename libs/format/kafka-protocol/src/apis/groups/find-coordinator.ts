@@ -2,9 +2,9 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int8, string, stringList } from '../../field';
 
 /**
- * FindCoordinator (10): the broker that keeps a group or a transactional id.
- * v1 key type (KIP-98), throttle time, message; v3 flexible; v4 several keys (KIP-699); v5 TRANSACTION_ABORTABLE
- * (KIP-890); v6 share groups (KIP-932). Up to v3 one key and one answer, from v4 on lists.
+ * FindCoordinator (10): finds the coordinator of a group or transactional id. v1 key type (KIP-98), throttle time,
+ * error message; v3 flexible; v4 multiple keys (KIP-699); v5 TRANSACTION_ABORTABLE (KIP-890); v6 share groups
+ * (KIP-932). Up to v3 there is one key and one result; from v4 on there are arrays.
  */
 export const findCoordinator = defineApi({
   key: 10,

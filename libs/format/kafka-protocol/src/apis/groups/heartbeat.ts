@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { int16, int32, string } from '../../field';
 
 /**
- * Heartbeat (12): a member lives, and learns of rebalances.
- * v1 throttle time; v3 static members (KIP-345); v4 flexible.
+ * Heartbeat (12): keeps a group member's session alive and notifies it of rebalances. v1 throttle time; v3 static
+ * members (KIP-345); v4 flexible.
  */
 export const heartbeat = defineApi({
   key: 12,

@@ -2,10 +2,9 @@ import { defineApi } from '../../api';
 import { array, bool, bytes, int16, int32, string } from '../../field';
 
 /**
- * JoinGroup (11): enters a group; answered when all members have come.
- * v1 rebalance timeout (KIP-62); v2 throttle time; v4 the member id is handed out first (KIP-394); v5 static members
- * (KIP-345); v6 flexible; v7 protocol type in the answer (KIP-559); v8 reason (KIP-800); v9 a leader that need not assign
- * (KIP-814).
+ * JoinGroup (11): joins a group; the response is sent once all members have joined. v1 rebalance timeout (KIP-62); v2
+ * throttle time; v4 MEMBER_ID_REQUIRED (KIP-394); v5 static members (KIP-345); v6 flexible; v7 protocol type in the
+ * response (KIP-559); v8 reason (KIP-800); v9 the leader may skip the assignment (KIP-814).
  */
 export const joinGroup = defineApi({
   key: 11,

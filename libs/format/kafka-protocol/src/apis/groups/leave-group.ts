@@ -2,9 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, string } from '../../field';
 
 /**
- * LeaveGroup (13): members leave.
- * v1 throttle time; v3 several members, static ones too (KIP-345); v4 flexible; v5 reason (KIP-800). Up to v2 `memberId`
- * names the one member, from v3 on `members` has them.
+ * LeaveGroup (13): removes members from a group. v1 throttle time; v3 multiple members, including static ones
+ * (KIP-345); v4 flexible; v5 reason (KIP-800). Up to v2 the request uses `memberId`; from v3 on it uses `members`.
  */
 export const leaveGroup = defineApi({
   key: 13,

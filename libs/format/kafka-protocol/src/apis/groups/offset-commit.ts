@@ -2,9 +2,9 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int64Clamped, int64Exact, string, uuid } from '../../field';
 
 /**
- * OffsetCommit (8): a group's position in each partition.
- * v2 to v4 carry a retention time, which KIP-211 gave to the broker; v3 throttle time; v6 leader epoch (KIP-320);
- * v7 static members (KIP-345); v8 flexible; v9 members of the KIP-848 protocol; v10 topic ids (KIP-848).
+ * OffsetCommit (8): commits a group's offsets. v2 to v4 carry a retention time, which KIP-211 replaced with a broker
+ * config; v3 throttle time; v6 leader epoch (KIP-320); v7 static members (KIP-345); v8 flexible; v9 members of KIP-848
+ * groups; v10 topic ids (KIP-848).
  */
 export const offsetCommit = defineApi({
   key: 8,

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, string } from '../../field';
 
-/** OffsetDelete (47): forgets offsets of partitions that a group no longer reads (KIP-496). */
+/** OffsetDelete (47): deletes a group's committed offsets for partitions that it no longer consumes (KIP-496). */
 export const offsetDelete = defineApi({
   key: 47,
   name: 'OffsetDelete',

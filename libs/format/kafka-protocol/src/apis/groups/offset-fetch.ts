@@ -2,10 +2,9 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, int64Exact, string, uuid } from '../../field';
 
 /**
- * OffsetFetch (9): where groups stand.
- * v2 null topics mean all, top-level error; v3 throttle time; v5 leader epoch (KIP-320); v6 flexible; v7 only offsets
- * that no open transaction may still change (KIP-447); v8 several groups (KIP-709); v9 member id and epoch and v10 topic
- * ids (KIP-848). Up to v7 `topics` is the one group's, from v8 on `groups` has them.
+ * OffsetFetch (9): returns the committed offsets of groups. v2 null topics means all, top-level error; v3 throttle
+ * time; v5 leader epoch (KIP-320); v6 flexible; v7 require stable offsets (KIP-447); v8 multiple groups (KIP-709); v9
+ * member id and epoch, and v10 topic ids (KIP-848). Up to v7 the request uses `topics`; from v8 on it uses `groups`.
  */
 export const offsetFetch = defineApi({
   key: 9,

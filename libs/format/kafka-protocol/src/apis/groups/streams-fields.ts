@@ -12,15 +12,18 @@ import {
   uint16,
 } from '../../field';
 
-/** Setting of a topic, or tag of a client. */
+/** Fields of a key-value pair: a topic config or a client tag. */
 export const keyValue = { key: string('0+'), value: string('0+') };
-/** Where a member answers interactive queries. */
+/** Fields of the endpoint at which a member serves interactive queries. */
 export const endpoint = { host: string('0+'), port: uint16('0+') };
-/** Tasks of one subtopology, by the partitions they read. */
+/** Fields of a set of tasks: a subtopology and its input partitions. */
 export const taskIds = { subtopologyId: string('0+'), partitions: int32List('0+') };
-/** How far a task's stores are restored, summed over their changelogs. */
+/** Fields of a task offset: how far the task's state stores are restored, summed over their changelogs. */
 export const taskOffset = { subtopologyId: string('0+'), partition: int32('0+'), offset: int64Exact('0+') };
-/** A topic that a Streams application has for itself; zeros leave the number to the brokers. */
+/**
+ * Fields of an internal topic of a Streams application. A partition count or replication factor of 0 lets the broker
+ * choose.
+ */
 export const internalTopic = {
   name: string('0+'),
   partitions: int32('0+'),
@@ -28,7 +31,10 @@ export const internalTopic = {
   topicConfigs: array('0+', keyValue),
 };
 
-/** What a Streams application reads, writes and keeps; records of `__consumer_offsets` have it in the same form (KIP-1071). */
+/**
+ * Fields of a Streams topology: its source, repartition and changelog topics. Records in `__consumer_offsets` use the
+ * same layout (KIP-1071).
+ */
 export const topology = {
   epoch: int32('0+'),
   subtopologies: array('0+', {
@@ -55,7 +61,7 @@ const node = {
   successors: stringList('0+'),
 };
 
-/** The processors of a topology, as people look at them (KIP-1331). */
+/** Fields of the human-readable description of a Streams topology: its processor nodes and stores (KIP-1331). */
 export const topologyDescription = {
   subtopologies: array('0+', { subtopologyId: string('0+'), nodes: array('0+', node) }),
   globalStores: array('0+', { source: struct('0+', node), processor: struct('0+', node) }),

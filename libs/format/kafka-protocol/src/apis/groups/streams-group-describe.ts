@@ -26,8 +26,8 @@ const topology = {
 };
 
 /**
- * StreamsGroupDescribe (89): state, topology and members of groups of Kafka Streams (KIP-1071). v1 the description of the topology
- * (KIP-1331) and the name of the assignor (KIP-1357).
+ * StreamsGroupDescribe (89): the state, topology and members of Kafka Streams groups (KIP-1071). v1 topology
+ * description (KIP-1331) and assignor name (KIP-1357).
  */
 export const streamsGroupDescribe = defineApi({
   key: 89,

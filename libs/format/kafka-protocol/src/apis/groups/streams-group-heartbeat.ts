@@ -6,9 +6,9 @@ const unchanged = { nullable: '0+', default: null } as const;
 const topicPartitions = { topic: string('0+'), partitions: int32List('0+') };
 
 /**
- * StreamsGroupHeartbeat (88): a member of a Kafka Streams application joins, stays and leaves by one request, and learns of its
- * tasks (KIP-1071). Null and -1 mean "as before". v1 whether a topology description is wanted (KIP-1331), the acceptable lag as a
- * number of 64 bits, and a status for missing client tags.
+ * StreamsGroupHeartbeat (88): the single request with which a Kafka Streams member joins, stays in and leaves a group,
+ * and receives its tasks (KIP-1071). Null and -1 mean "unchanged". v1 whether a topology description is required
+ * (KIP-1331), a 64-bit acceptable recovery lag, and a status for missing client tags.
  */
 export const streamsGroupHeartbeat = defineApi({
   key: 88,

@@ -2,7 +2,10 @@ import { defineApi } from '../../api';
 import { int16, int32, string, struct } from '../../field';
 import { topologyDescription } from './streams-fields';
 
-/** StreamsGroupTopologyDescriptionUpdate (93): a member tells what its topology looks like, where the brokers keep that (KIP-1331). */
+/**
+ * StreamsGroupTopologyDescriptionUpdate (93): a member sends its topology description, if the brokers store
+ * descriptions (KIP-1331).
+ */
 export const streamsGroupTopologyDescriptionUpdate = defineApi({
   key: 93,
   name: 'StreamsGroupTopologyDescriptionUpdate',

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bytes, int16, int32, string } from '../../field';
 
 /**
- * SyncGroup (14): the leader hands in the assignment, everybody gets its own.
- * v1 throttle time; v3 static members (KIP-345); v4 flexible; v5 protocol type and name (KIP-559).
+ * SyncGroup (14): the group leader submits the assignment, and each member receives its own. v1 throttle time; v3
+ * static members (KIP-345); v4 flexible; v5 protocol type and name (KIP-559).
  */
 export const syncGroup = defineApi({
   key: 14,

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int64Clamped, int64, string } from '../../field';
 
-/** DeleteRecords (21): deletes what is below an offset, -1 for the high watermark (KIP-107). v2 flexible. */
+/** DeleteRecords (21): deletes the records below an offset; -1 means the high watermark (KIP-107). v2 flexible. */
 export const deleteRecords = defineApi({
   key: 21,
   name: 'DeleteRecords',

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int64, string } from '../../field';
 
 /**
- * OffsetForLeaderEpoch (23): where a leader epoch ends, so that a reader can tell whether its log was truncated.
- * v2 current leader epoch, throttle time (KIP-320); v3 replica id (KIP-392); v4 flexible.
+ * OffsetForLeaderEpoch (23): returns the end offset of a leader epoch, so that a consumer or follower can detect log
+ * truncation. v2 current leader epoch, throttle time (KIP-320); v3 replica id (KIP-392); v4 flexible.
  */
 export const offsetForLeaderEpoch = defineApi({
   key: 23,

@@ -1,9 +1,9 @@
 import { int8, string } from '../../field';
 
-/** Kafka's number of the pattern type LITERAL. */
+/** Kafka's code for the pattern type LITERAL. */
 const LITERAL = 3;
 
-/** Which resources and whom an ACL is about, by Kafka's numbers: what rules, creations and matches have in common. */
+/** The fields of an ACL binding, with Kafka's numeric codes. Shared by ACL creations and matches. */
 export const aclFields = () => ({
   resourceType: int8('0+'),
   resourceName: string('0+'),
@@ -14,7 +14,7 @@ export const aclFields = () => ({
   permissionType: int8('0+'),
 });
 
-/** The same as a filter: null matches any text. */
+/** The fields of an ACL binding filter. A null string matches any value. */
 export const aclFilterFields = () => ({
   resourceType: int8('0+'),
   resourceName: string('0+', { nullable: '0+' }),

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, bytes, int16, int32, int8, string } from '../../field';
 
-/** AlterUserScramCredentials (51): sets and removes what users authenticate by; passwords come salted (KIP-554). */
+/** AlterUserScramCredentials (51): sets and deletes SCRAM credentials; the client sends salted passwords (KIP-554). */
 export const alterUserScramCredentials = defineApi({
   key: 51,
   name: 'AlterUserScramCredentials',

@@ -2,7 +2,7 @@ import { defineApi } from '../../api';
 import { array, int16, int32, string } from '../../field';
 import { aclFields } from './acl-fields';
 
-/** CreateAcls (30): adds access control entries (KIP-140). One result for each, in the order of the request. */
+/** CreateAcls (30): creates ACLs (KIP-140). The response has one result per creation, in request order. */
 export const createAcls = defineApi({
   key: 30,
   name: 'CreateAcls',

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bytes, int16, int32, int64, int64Clamped, string } from '../../field';
 
 /**
- * CreateDelegationToken (38): a secret that stands for its owner for a while (KIP-48). v3 makes one for somebody else
- * (KIP-373). Times are milliseconds since the epoch.
+ * CreateDelegationToken (38): creates a temporary token that authenticates as its owner (KIP-48). v3 can create one for
+ * another user (KIP-373). Timestamps are milliseconds since the Unix epoch.
  */
 export const createDelegationToken = defineApi({
   key: 38,

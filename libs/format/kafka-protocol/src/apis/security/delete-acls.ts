@@ -2,7 +2,7 @@ import { defineApi } from '../../api';
 import { array, int16, int32, string } from '../../field';
 import { aclFields, aclFilterFields } from './acl-fields';
 
-/** DeleteAcls (31): removes the access control entries that match filters, and names them (KIP-140). */
+/** DeleteAcls (31): deletes the ACLs that match filters, and returns them (KIP-140). */
 export const deleteAcls = defineApi({
   key: 31,
   name: 'DeleteAcls',

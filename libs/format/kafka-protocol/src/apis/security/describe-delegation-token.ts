@@ -3,7 +3,10 @@ import { array, bytes, int16, int32, int64, string } from '../../field';
 
 const principals = () => ({ principalType: string('0+'), principalName: string('0+') });
 
-/** DescribeDelegationToken (41): the tokens of some owners, or of all for null (KIP-48). v3 tells who asked for them (KIP-373). */
+/**
+ * DescribeDelegationToken (41): lists the tokens of the given owners; null means all (KIP-48). v3 token requester
+ * (KIP-373).
+ */
 export const describeDelegationToken = defineApi({
   key: 41,
   name: 'DescribeDelegationToken',

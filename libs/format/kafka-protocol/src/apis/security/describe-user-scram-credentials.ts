@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int8, string } from '../../field';
 
 /**
- * DescribeUserScramCredentials (50): by which mechanisms users can authenticate, never their secrets; all users for null or
- * an empty list (KIP-554). Mechanism 1 is SCRAM-SHA-256, 2 SCRAM-SHA-512.
+ * DescribeUserScramCredentials (50): lists users' SCRAM mechanisms and iterations, never their secrets (KIP-554). Null
+ * or an empty list means all users. Mechanism 1 is SCRAM-SHA-256, 2 is SCRAM-SHA-512.
  */
 export const describeUserScramCredentials = defineApi({
   key: 50,

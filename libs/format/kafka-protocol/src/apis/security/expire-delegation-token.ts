@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { bytes, int16, int32, int64, int64Clamped } from '../../field';
 
-/** ExpireDelegationToken (40): a token is to expire sooner, or at once when the period is negative (KIP-48). */
+/** ExpireDelegationToken (40): changes a token's expiry time; a negative period expires it immediately (KIP-48). */
 export const expireDelegationToken = defineApi({
   key: 40,
   name: 'ExpireDelegationToken',

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { bytes, int16, int32, int64, int64Clamped } from '../../field';
 
-/** RenewDelegationToken (39): a token is to expire later (KIP-48). */
+/** RenewDelegationToken (39): extends a token's expiry time (KIP-48). */
 export const renewDelegationToken = defineApi({
   key: 39,
   name: 'RenewDelegationToken',

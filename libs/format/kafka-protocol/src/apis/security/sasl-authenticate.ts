@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { bytes, int16, int64, string } from '../../field';
 
-/** SaslAuthenticate (36): one token of a SASL exchange (KIP-152). v1 tells how long the session lasts (KIP-368). */
+/** SaslAuthenticate (36): carries one token of a SASL exchange (KIP-152). v1 session lifetime (KIP-368). */
 export const saslAuthenticate = defineApi({
   key: 36,
   name: 'SaslAuthenticate',

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { int16, string, stringList } from '../../field';
 
 /**
- * SaslHandshake (17): the client names the mechanism it wants to authenticate by (KIP-43). Never flexible. After v1 the
- * tokens travel in SaslAuthenticate (KIP-152), after v0 as bare frames.
+ * SaslHandshake (17): the client selects its SASL mechanism (KIP-43). Never flexible. After a v1 handshake, tokens are
+ * sent in SaslAuthenticate (KIP-152); after v0, as raw frames.
  */
 export const saslHandshake = defineApi({
   key: 17,

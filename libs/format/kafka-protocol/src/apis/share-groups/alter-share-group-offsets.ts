@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int64Clamped, string, uuid } from '../../field';
 
-/** AlterShareGroupOffsets (91): a share group without members is to begin elsewhere (KIP-932). */
+/** AlterShareGroupOffsets (91): sets the start offsets of an empty share group (KIP-932). */
 export const alterShareGroupOffsets = defineApi({
   key: 91,
   name: 'AlterShareGroupOffsets',

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, string, uuid } from '../../field';
 
-/** DeleteShareGroupOffsets (92): a share group without members forgets topics (KIP-932). */
+/** DeleteShareGroupOffsets (92): deletes the offsets of an empty share group for the given topics (KIP-932). */
 export const deleteShareGroupOffsets = defineApi({
   key: 92,
   name: 'DeleteShareGroupOffsets',

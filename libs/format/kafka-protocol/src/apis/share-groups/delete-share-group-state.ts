@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { answeredOfPartitions, askedOfPartitions } from './state-fields';
 
-/** DeleteShareGroupState (86): a group shares partitions no more (KIP-932). */
+/** DeleteShareGroupState (86): deletes share-partition state at the share coordinator (KIP-932). */
 export const deleteShareGroupState = defineApi({
   key: 86,
   name: 'DeleteShareGroupState',

@@ -1,7 +1,10 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, int64, string, uuid } from '../../field';
 
-/** DescribeShareGroupOffsets (90): where share groups begin in each partition (KIP-932). v1 what lies before them (KIP-1226). */
+/**
+ * DescribeShareGroupOffsets (90): returns the share-partition start offsets of share groups (KIP-932). v1 lag
+ * (KIP-1226).
+ */
 export const describeShareGroupOffsets = defineApi({
   key: 90,
   name: 'DescribeShareGroupOffsets',

@@ -2,7 +2,7 @@ import { defineApi } from '../../api';
 import { int32, int64Clamped } from '../../field';
 import { answeredOfPartitions, askedOfPartitions } from './state-fields';
 
-/** InitializeShareGroupState (83): a group begins to share partitions; brokers ask the share coordinator (KIP-932). */
+/** InitializeShareGroupState (83): a broker has the share coordinator initialize share-partition state (KIP-932). */
 export const initializeShareGroupState = defineApi({
   key: 83,
   name: 'InitializeShareGroupState',

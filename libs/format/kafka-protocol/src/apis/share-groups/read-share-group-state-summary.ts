@@ -2,7 +2,10 @@ import { defineApi } from '../../api';
 import { int32, int64 } from '../../field';
 import { answeredOfPartitions, askedOfPartitions } from './state-fields';
 
-/** ReadShareGroupStateSummary (87): how far a share group has come (KIP-932). v1 how many records are done with beyond (KIP-1226). */
+/**
+ * ReadShareGroupStateSummary (87): returns the start offset and epochs of share partitions (KIP-932). v1 the number of
+ * records beyond the start offset whose delivery is complete (KIP-1226).
+ */
 export const readShareGroupStateSummary = defineApi({
   key: 87,
   name: 'ReadShareGroupStateSummary',

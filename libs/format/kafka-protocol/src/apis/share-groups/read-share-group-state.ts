@@ -2,7 +2,7 @@ import { defineApi } from '../../api';
 import { int32, int64 } from '../../field';
 import { answeredOfPartitions, askedOfPartitions, stateBatches } from './state-fields';
 
-/** ReadShareGroupState (84): the leader of a partition learns what became of its records in a share group (KIP-932). */
+/** ReadShareGroupState (84): a partition leader reads share-partition state from the share coordinator (KIP-932). */
 export const readShareGroupState = defineApi({
   key: 84,
   name: 'ReadShareGroupState',

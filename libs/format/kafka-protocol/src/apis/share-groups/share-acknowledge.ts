@@ -3,8 +3,8 @@ import { array, bool, int16, int32, string, uuid } from '../../field';
 import { acknowledgementBatches, currentLeader, leaderEndpoints } from './acknowledgement-fields';
 
 /**
- * ShareAcknowledge (79): a member of a share group says what became of records it was given (KIP-932). v0 was never released;
- * v2 locks that begin anew (KIP-1222).
+ * ShareAcknowledge (79): a share group member acknowledges records that it acquired (KIP-932). v0 was never released;
+ * v2 acquisition lock renewal (KIP-1222).
  */
 export const shareAcknowledge = defineApi({
   key: 79,

@@ -3,8 +3,8 @@ import { array, bool, int16, int32, int32List, int8, records, string, uuid } fro
 import { acknowledgementBatches, currentLeader, leaderEndpoints, offsetRange } from './acknowledgement-fields';
 
 /**
- * ShareFetch (78): a member of a share group acquires records, and says what became of others (KIP-932).
- * v0 was never released; v2 a strict limit of records (KIP-1206), locks that begin anew (KIP-1222).
+ * ShareFetch (78): a share group member acquires records and acknowledges earlier ones (KIP-932). v0 was never
+ * released; v2 a strict record limit (KIP-1206) and acquisition lock renewal (KIP-1222).
  */
 export const shareFetch = defineApi({
   key: 78,

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int32List, string, stringList, struct, uuid } from '../../field';
 
 /**
- * ShareGroupHeartbeat (76): a consumer joins, stays in and leaves a share group, and learns which partitions it may read
- * (KIP-932). Null means "as before". v0 was never released.
+ * ShareGroupHeartbeat (76): a consumer joins, stays in and leaves a share group, and receives its assignment (KIP-932).
+ * Null means "unchanged". v0 was never released.
  */
 export const shareGroupHeartbeat = defineApi({
   key: 76,

@@ -3,8 +3,8 @@ import { int32, int64Clamped } from '../../field';
 import { answeredOfPartitions, askedOfPartitions, stateBatches } from './state-fields';
 
 /**
- * WriteShareGroupState (85): the leader of a partition has kept what became of its records in a share group (KIP-932).
- * v1 how many records are done with beyond the start (KIP-1226).
+ * WriteShareGroupState (85): a partition leader persists share-partition state at the share coordinator (KIP-932). v1
+ * the number of records beyond the start offset whose delivery is complete (KIP-1226).
  */
 export const writeShareGroupState = defineApi({
   key: 85,

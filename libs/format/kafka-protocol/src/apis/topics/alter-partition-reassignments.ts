@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, string } from '../../field';
 
 /**
- * AlterPartitionReassignments (45): moves replicas of partitions to other brokers (KIP-455). Null replicas cancel what is
- * under way. v1 lets the caller refuse changes of the replication factor (KIP-860).
+ * AlterPartitionReassignments (45): moves partition replicas to other brokers (KIP-455). Null replicas cancels a
+ * reassignment in progress. v1 lets the caller forbid replication factor changes (KIP-860).
  */
 export const alterPartitionReassignments = defineApi({
   key: 45,

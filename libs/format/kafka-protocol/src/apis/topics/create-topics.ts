@@ -2,9 +2,9 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, int8, string, uuid } from '../../field';
 
 /**
- * CreateTopics (19).
- * v4 default partitions and replication factor, -1 (KIP-464); v5 flexible, answers with the topic's configs (KIP-525);
- * v6 THROTTLING_QUOTA_EXCEEDED (KIP-599); v7 answers with the topic id (KIP-516).
+ * CreateTopics (19): creates topics. v4 -1 for the default partition count and replication factor (KIP-464); v5
+ * flexible, returns the topic's configs (KIP-525); v6 THROTTLING_QUOTA_EXCEEDED (KIP-599); v7 returns the topic id
+ * (KIP-516).
  */
 export const createTopics = defineApi({
   key: 19,

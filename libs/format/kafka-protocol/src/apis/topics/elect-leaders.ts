@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int32List, int8, string } from '../../field';
 
 /**
- * ElectLeaders (43): elects leaders of partitions now (KIP-460); null partitions stand for all. v1 the kind of election:
- * 0 preferred, 1 unclean; before there are only preferred ones. v2 flexible.
+ * ElectLeaders (43): triggers partition leader elections (KIP-460); null partitions means all. v0 preferred elections
+ * only; v1 election type (0 preferred, 1 unclean); v2 flexible.
  */
 export const electLeaders = defineApi({
   key: 43,

@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, string } from '../../field';
 
-/** ListPartitionReassignments (46): what is being moved (KIP-455). Null topics list everything. */
+/** ListPartitionReassignments (46): lists the reassignments in progress (KIP-455). Null topics means all. */
 export const listPartitionReassignments = defineApi({
   key: 46,
   name: 'ListPartitionReassignments',

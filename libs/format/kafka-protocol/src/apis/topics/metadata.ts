@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, string, uuid } from '../../field';
 
-/** Kafka's "authorized operations were not asked for". */
+/** Kafka's value for an authorized operations field that was not requested. */
 export const NO_AUTHORIZED_OPERATIONS = -2147483648;
 
 /**

@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { int16, int32, int64Clamped, string } from '../../field';
 
 /**
- * AddOffsetsToTxn (25): a group whose offsets a transaction is about to commit (KIP-98).
- * v2 PRODUCER_FENCED (KIP-588); v3 flexible; v4 TRANSACTION_ABORTABLE (KIP-890).
+ * AddOffsetsToTxn (25): adds a group to a transaction that is about to commit its offsets (KIP-98). v2 PRODUCER_FENCED
+ * (KIP-588); v3 flexible; v4 TRANSACTION_ABORTABLE (KIP-890).
  */
 export const addOffsetsToTxn = defineApi({
   key: 25,

@@ -8,9 +8,8 @@ const topicResults = {
 };
 
 /**
- * AddPartitionsToTxn (24): partitions that a transaction is about to write to (KIP-98).
- * v2 PRODUCER_FENCED (KIP-588); v3 flexible; v4 many transactions at once, and asking only whether they have the partitions,
- * for brokers; v5 TRANSACTION_ABORTABLE (KIP-890).
+ * AddPartitionsToTxn (24): adds partitions to a transaction before it writes to them (KIP-98). v2 PRODUCER_FENCED
+ * (KIP-588); v3 flexible; v4 multiple transactions and verify-only, for brokers; v5 TRANSACTION_ABORTABLE (KIP-890).
  */
 export const addPartitionsToTxn = defineApi({
   key: 24,

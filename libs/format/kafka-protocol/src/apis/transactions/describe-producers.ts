@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, int64, string } from '../../field';
 
-/** DescribeProducers (61): the idempotent and transactional producers that the log of a partition knows (KIP-664). */
+/** DescribeProducers (61): lists the active idempotent and transactional producers of partitions (KIP-664). */
 export const describeProducers = defineApi({
   key: 61,
   name: 'DescribeProducers',

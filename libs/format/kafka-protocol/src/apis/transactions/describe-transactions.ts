@@ -1,7 +1,7 @@
 import { defineApi } from '../../api';
 import { array, int16, int32, int32List, int64, string, stringList } from '../../field';
 
-/** DescribeTransactions (65): what their coordinator knows of transactional ids (KIP-664). */
+/** DescribeTransactions (65): returns the transaction coordinator's state for transactional ids (KIP-664). */
 export const describeTransactions = defineApi({
   key: 65,
   name: 'DescribeTransactions',

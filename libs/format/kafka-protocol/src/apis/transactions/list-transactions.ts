@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int64, int64Clamped, int64ClampedList, string, stringList } from '../../field';
 
 /**
- * ListTransactions (66): the transactional ids that a broker coordinates (KIP-664).
- * v1 only those that run for longer than a duration (KIP-994), v2 only those whose id matches a pattern (KIP-1152).
+ * ListTransactions (66): lists the transactional ids that a broker coordinates (KIP-664). v1 filter by duration
+ * (KIP-994); v2 filter by id pattern (KIP-1152).
  */
 export const listTransactions = defineApi({
   key: 66,

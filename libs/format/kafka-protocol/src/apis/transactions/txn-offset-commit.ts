@@ -2,9 +2,9 @@ import { defineApi } from '../../api';
 import { array, int16, int32, int64Clamped, int64Exact, string, uuid } from '../../field';
 
 /**
- * TxnOffsetCommit (28): a group's positions that count once the transaction is committed (KIP-98).
- * v2 leader epoch; v3 flexible, and membership (KIP-447); v4 TRANSACTION_ABORTABLE; v5 adds the group to the transaction by
- * itself (KIP-890); v6 topic ids (KIP-1319).
+ * TxnOffsetCommit (28): commits a group's offsets as part of a transaction (KIP-98). v2 leader epoch; v3 flexible,
+ * group membership (KIP-447); v4 TRANSACTION_ABORTABLE; v5 adds the group to the transaction implicitly (KIP-890); v6
+ * topic ids (KIP-1319).
  */
 export const txnOffsetCommit = defineApi({
   key: 28,

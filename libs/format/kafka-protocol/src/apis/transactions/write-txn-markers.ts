@@ -2,8 +2,8 @@ import { defineApi } from '../../api';
 import { array, bool, int16, int32, int32List, int64Exact, int8, string } from '../../field';
 
 /**
- * WriteTxnMarkers (27): ends transactions in the partitions that a broker leads; coordinators ask, and tools that abort hanging
- * transactions (KIP-664). v1 flexible; v2 the version of the transaction (KIP-1228).
+ * WriteTxnMarkers (27): writes commit or abort markers to partitions that a broker leads. Sent by transaction
+ * coordinators and by tools that abort hanging transactions (KIP-664). v1 flexible; v2 transaction version (KIP-1228).
  */
 export const writeTxnMarkers = defineApi({
   key: 27,
