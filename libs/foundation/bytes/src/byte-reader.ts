@@ -1,4 +1,7 @@
-/** Input that cannot be what it claims to be: too short, a lying length, a bad varint. Decoders throw it; edges catch it. */
+/**
+ * Thrown by decoders for invalid input, such as truncated data, a wrong length or a bad varint. Callers at the system's
+ * edges catch it.
+ */
 export class MalformedInput extends Error {
   override readonly name = 'MalformedInput';
 }
@@ -30,7 +33,9 @@ export class ByteReader {
 
   #take(count: number): number {
     if (count < 0 || count > this.#end - this.#position) {
-      throw new MalformedInput(`${count} bytes wanted at position ${this.#position}, ${this.remaining} remain`);
+      throw new MalformedInput(
+        `cannot read ${count} bytes at position ${this.#position}: ${this.remaining} bytes remain`,
+      );
     }
     const at = this.#position;
     this.#position = at + count;
@@ -65,7 +70,7 @@ export class ByteReader {
     return this.buffer.readDoubleBE(this.#take(8));
   }
 
-  /** A signed 64-bit value as a number; MalformedInput when it is not a safe integer. */
+  /** Reads a signed 64-bit value as a number. Throws MalformedInput if it is not a safe integer. */
   int64(): number {
     const at = this.#take(8);
     const value = this.buffer.readInt32BE(at) * 2 ** 32 + this.buffer.readUInt32BE(at + 4);
@@ -73,14 +78,14 @@ export class ByteReader {
     return value;
   }
 
-  /** A signed 64-bit value as a number, clamped to the safe integers: for fields where Long.MAX means "no limit". */
+  /** Reads a signed 64-bit value, clamped to the safe integers. For fields where Long.MAX_VALUE means "no limit". */
   int64Clamped(): number {
     const at = this.#take(8);
     const value = this.buffer.readInt32BE(at) * 2 ** 32 + this.buffer.readUInt32BE(at + 4);
     return Math.min(Number.MAX_SAFE_INTEGER, Math.max(Number.MIN_SAFE_INTEGER, value));
   }
 
-  /** Any signed 64-bit value: a number if it is a safe integer, else a bigint. */
+  /** Reads any signed 64-bit value: a number if it is a safe integer, otherwise a bigint. */
   int64Exact(): number | bigint {
     const at = this.#take(8);
     const value = this.buffer.readInt32BE(at) * 2 ** 32 + this.buffer.readUInt32BE(at + 4);
@@ -95,9 +100,9 @@ export class ByteReader {
     return this.uint8() !== 0;
   }
 
-  /** Unsigned LEB128 of at most 5 bytes, as Kafka's UNSIGNED_VARINT. */
+  /** Reads an unsigned LEB128 of at most 5 bytes (Kafka's UNSIGNED_VARINT). */
   unsignedVarint(): number {
-    // Most are one byte long.
+    // Fast path: most varints are one byte long.
     let value = this.uint8();
     if (value < 0x80) return value;
     value &= 0x7f;
@@ -112,13 +117,15 @@ export class ByteReader {
     throw new MalformedInput(`varint at position ${this.#position} is longer than 32 bits`);
   }
 
-  /** Zig-zag varint of at most 5 bytes, as Kafka's VARINT. */
+  /** Reads a zig-zag varint of at most 5 bytes (Kafka's VARINT). */
   varint(): number {
     const raw = this.unsignedVarint();
     return raw % 2 === 0 ? raw / 2 : -(raw + 1) / 2;
   }
 
-  /** Zig-zag varlong of at most 10 bytes, as Kafka's VARLONG; MalformedInput when it is not a safe integer. */
+  /**
+   * Reads a zig-zag varlong of at most 10 bytes (Kafka's VARLONG). Throws MalformedInput if it is not a safe integer.
+   */
   varlong(): number {
     let low = this.uint8();
     if (low < 0x80) return low % 2 === 0 ? low / 2 : -(low + 1) / 2;
@@ -150,7 +157,7 @@ export class ByteReader {
     return value;
   }
 
-  /** A view of the next `count` bytes. */
+  /** Reads the next `count` bytes as a view, without copying. */
   bytes(count: number): Buffer {
     const at = this.#take(count);
     return this.buffer.subarray(at, at + count);

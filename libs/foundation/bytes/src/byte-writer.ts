@@ -1,4 +1,4 @@
-/** Appends big-endian values to a buffer that grows by doubling. `finish` gives a view of what was written. */
+/** Appends big-endian values to a buffer that grows by doubling. `finish` returns a view of the written bytes. */
 export class ByteWriter {
   #buffer: Buffer;
   #length = 0;
@@ -12,7 +12,9 @@ export class ByteWriter {
     return this.#length;
   }
 
-  /** Makes room and gives the position; it may replace the buffer, so it is called before the buffer is named. */
+  /**
+   * Reserves `count` bytes and returns their position. It may replace `#buffer`, so call it before reading that field.
+   */
   #reserve(count: number): number {
     const at = this.#length;
     const needed = at + count;
@@ -60,7 +62,7 @@ export class ByteWriter {
     this.#buffer.writeDoubleBE(value, at);
   }
 
-  /** A safe integer as a signed 64-bit value. */
+  /** Writes a safe integer as a signed 64-bit value. */
   int64(value: number): void {
     const at = this.#reserve(8);
     this.#buffer.writeInt32BE(Math.floor(value / 2 ** 32), at);
@@ -76,7 +78,7 @@ export class ByteWriter {
     this.uint8(value ? 1 : 0);
   }
 
-  /** Unsigned LEB128 of a value below 2^53. */
+  /** Writes a value below 2^53 as an unsigned LEB128. */
   unsignedVarint(value: number): void {
     let rest = value;
     while (rest >= 0x80) {
@@ -86,12 +88,12 @@ export class ByteWriter {
     this.uint8(rest);
   }
 
-  /** Zig-zag varint of a 32-bit value. */
+  /** Writes a 32-bit value as a zig-zag varint. */
   varint(value: number): void {
     this.unsignedVarint(value >= 0 ? value * 2 : -value * 2 - 1);
   }
 
-  /** Zig-zag varlong of a safe integer. */
+  /** Writes a safe integer as a zig-zag varlong. */
   varlong(value: number): void {
     if (Math.abs(value) < 2 ** 51) return this.varint(value);
     let raw = BigInt.asUintN(64, (BigInt(value) << 1n) ^ (BigInt(value) >> 63n));
@@ -110,12 +112,12 @@ export class ByteWriter {
     this.#buffer.write(value, at, count, 'utf8');
   }
 
-  /** Overwrites four bytes written before, e.g. a length known only at the end. */
+  /** Overwrites four bytes written earlier, for example a length that is known only at the end. */
   patchInt32(position: number, value: number): void {
     this.#buffer.writeInt32BE(value, position);
   }
 
-  /** A view of everything written. The writer must not be used afterwards. */
+  /** Returns a view of the written bytes. The writer must not be used afterwards. */
   finish(): Buffer {
     return this.#buffer.subarray(0, this.#length);
   }

@@ -43,11 +43,11 @@ describe('varints', () => {
     );
   });
 
-  it.each(['ffffffffff01', 'ffffffff7f', 'ff'])('refuses the varint %s', (hex) => {
+  it.each(['ffffffffff01', 'ffffffff7f', 'ff'])('rejects the varint %s', (hex) => {
     expect(() => new ByteReader(Buffer.from(hex, 'hex')).unsignedVarint()).toThrow(MalformedInput);
   });
 
-  it.each(['ffffffffffffffffff01', 'ffffffffffffffffffff01', 'feffffffffffffff7f'])('refuses the varlong %s', (hex) => {
+  it.each(['ffffffffffffffffff01', 'ffffffffffffffffffff01', 'feffffffffffffff7f'])('rejects the varlong %s', (hex) => {
     expect(() => new ByteReader(Buffer.from(hex, 'hex')).varlong()).toThrow(MalformedInput);
   });
 });
@@ -81,13 +81,13 @@ describe('fixed-width values', () => {
     expect(reader.utf8(reader.remaining)).toBe('카프카');
   });
 
-  it('refuses a 64-bit value that a number cannot hold, or clamps it where asked', () => {
+  it('rejects a 64-bit value that is not a safe integer, or clamps it on request', () => {
     const longMax = Buffer.from('7fffffffffffffff', 'hex');
     expect(() => new ByteReader(longMax).int64()).toThrow(MalformedInput);
     expect(new ByteReader(longMax).int64Clamped()).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  it('never reads past the end it was given, whatever length is claimed', () => {
+  it('never reads past its end, whatever length the input declares', () => {
     const reader = new ByteReader(Buffer.alloc(16), 0, 4);
     expect(() => reader.bytes(5)).toThrow(MalformedInput);
     expect(() => reader.bytes(-1)).toThrow(MalformedInput);
@@ -102,8 +102,8 @@ describe('crc32c', () => {
   });
 });
 
-describe('bytes that are kept', () => {
-  it('do not keep alive what they were read with, and are not copied when they are most of it', () => {
+describe('bytes retained for a long time', () => {
+  it('do not keep their underlying allocation alive, and are not copied if they fill most of it', () => {
     const chunk = Buffer.allocUnsafeSlow(65_536).fill('x');
     const small = keptBytes(chunk.subarray(10, 20));
     expect([small.toString(), small.buffer.byteLength]).toEqual(['xxxxxxxxxx', 10]);

@@ -1,10 +1,10 @@
 /**
- * Bytes to keep for long. Those that are a small part of what was read or received together get a place of their own:
- * otherwise they would keep all of it in memory.
+ * Returns a buffer that is safe to retain for a long time. A view of less than half of its underlying allocation is
+ * copied, because it would keep the entire allocation in memory.
  */
 export function keptBytes(bytes: Buffer): Buffer {
   if (2 * bytes.length >= bytes.buffer.byteLength) return bytes;
-  // Not `Buffer.from`: that copies small ones into a pool, which they would keep alive likewise.
+  // Not `Buffer.from`: it copies small buffers into a shared pool, which the copy would then keep alive.
   const kept = Buffer.allocUnsafeSlow(bytes.length);
   bytes.copy(kept);
   return kept;

@@ -1,11 +1,11 @@
-/** Bytes of known length that are read when they are needed: records that are still in the log, for one. */
+/** Bytes of known length that are read only when needed, such as records that are still in the log. */
 export interface LateBytes {
   readonly length: number;
-  /** Fills `target` with the bytes from `position` on. Throws when they are gone or cannot be read. */
+  /** Fills `target` with the bytes from `position` on. Throws if they no longer exist or cannot be read. */
   read(target: Buffer, position: number): void;
 }
 
-/** The bytes themselves, read now if they are late. */
+/** Returns the bytes as a Buffer, reading them now if they are `LateBytes`. */
 export function bytesNow(bytes: Buffer | LateBytes): Buffer {
   if (Buffer.isBuffer(bytes)) return bytes;
   const read = Buffer.allocUnsafe(bytes.length);
