@@ -1,4 +1,7 @@
-/** Bytes of an IPv4 or IPv6 address in text form; undefined when it is none. An IPv4 address in IPv6 form counts as IPv4. */
+/**
+ * Parses an IPv4 or IPv6 address into its bytes; undefined if the text is not an address. An IPv4-mapped IPv6 address
+ * counts as IPv4.
+ */
 export function addressBytes(text: string): readonly number[] | undefined {
   const mapped = /^::ffff:(\d+\.\d+\.\d+\.\d+)$/i.exec(text)?.[1];
   return text.includes(':') && mapped === undefined ? ipv6Bytes(text) : ipv4Bytes(mapped ?? text);

@@ -13,12 +13,15 @@ function parsedRange(text: string): Range | undefined {
   return length <= bytes.length * 8 ? { bytes, bits: length } : undefined;
 }
 
-/** Whether a text is an address, or an address and how many of its first bits count: `10.0.0.0/8`. */
+/** Whether a text is an IP address or a CIDR range such as `10.0.0.0/8`. */
 export function isRange(text: string): boolean {
   return parsedRange(text) !== undefined;
 }
 
-/** Whether an address lies in a range of the same family. The zone of an IPv6 address, as in `fe80::1%eth0`, is ignored. */
+/**
+ * Whether an IP address is in a CIDR range of the same family. The zone of an IPv6 address, as in `fe80::1%eth0`, is
+ * ignored.
+ */
 export function isInRange(address: string, range: string): boolean {
   const bytes = addressBytes(address.replace(/%.*/, ''));
   const wanted = parsedRange(range);

@@ -7,18 +7,18 @@ describe('endpoint', () => {
     expect(endpoint && endpointText(endpoint)).toBe(text);
   });
 
-  it.each(['localhost', 'localhost:', 'localhost:70000', 'a b:1', '::1:9093', ''])('refuses %p', (text) => {
+  it.each(['localhost', 'localhost:', 'localhost:70000', 'a b:1', '::1:9093', ''])('rejects %p', (text) => {
     expect(parseEndpoint(text)).toBeUndefined();
   });
 });
 
 describe('topic partition name', () => {
-  it('takes the last dash for the border', () => {
+  it('splits at the last dash', () => {
     expect(parseTopicPartition('my-topic-12')).toEqual({ topic: 'my-topic', partition: 12 });
     expect(topicPartitionName({ topic: 'my-topic', partition: 12 })).toBe('my-topic-12');
   });
 
-  it.each(['', 'topic', 'topic-', '-1', 'topic-x'])('refuses %p', (text) => {
+  it.each(['', 'topic', 'topic-', '-1', 'topic-x'])('rejects %p', (text) => {
     expect(parseTopicPartition(text)).toBeUndefined();
   });
 });

@@ -1,15 +1,15 @@
-/** Where a listener can be reached. */
+/** The host and port of a listener. */
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
 
-/** `host:port`, with an IPv6 host in brackets. */
+/** Formats an endpoint as `host:port`, with an IPv6 host in brackets. */
 export function endpointText({ host, port }: Endpoint): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** Parses `host:port` or `[v6]:port`; undefined when the text is not one. */
+/** Parses `host:port` or `[v6]:port`. Returns undefined if the text is invalid. */
 export function parseEndpoint(text: string): Endpoint | undefined {
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([^:[\]\s]*)):(\d{1,5})$/.exec(text.trim());
   if (match === null) return undefined;
@@ -17,7 +17,7 @@ export function parseEndpoint(text: string): Endpoint | undefined {
   return port <= 65535 ? { host: match[1] ?? match[2] ?? '', port } : undefined;
 }
 
-/** As parseEndpoint, of somewhere to connect to: with a host, and a port other than 0. */
+/** Parses an endpoint to connect to: like `parseEndpoint`, but it requires a host and a port other than 0. */
 export function parseReachableEndpoint(text: string): Endpoint | undefined {
   const endpoint = parseEndpoint(text);
   return endpoint === undefined || endpoint.host === '' || endpoint.port === 0 ? undefined : endpoint;

@@ -19,11 +19,11 @@ describe('error table', () => {
     names.forEach((name, index) => expect(errorInfo(name).code).toBe(index - 1));
   });
 
-  it('takes a number nobody knows for an unknown server error, as clients do', () => {
+  it('maps an unknown code to UNKNOWN_SERVER_ERROR, as clients do', () => {
     expect(errorName(9999)).toBe('UNKNOWN_SERVER_ERROR');
   });
 
-  it('tells names from other text', () => {
+  it('distinguishes error names from other text', () => {
     expect(isErrorName('NOT_CONTROLLER')).toBe(true);
     expect(isErrorName('toString')).toBe(false);
   });

@@ -1,4 +1,6 @@
-/** A broken invariant: the process must log it and exit, because its state can no longer be trusted. */
+/**
+ * Thrown when an invariant is violated. The process must log it and exit, because its state can no longer be trusted.
+ */
 export class InvariantViolation extends Error {
   override readonly name = 'InvariantViolation';
 
@@ -11,8 +13,8 @@ export class InvariantViolation extends Error {
 }
 
 /**
- * Throws InvariantViolation unless `condition` holds. On in production: a state that cannot exist must stop the
- * process before it spreads. Never for input from outside; that is answered with a Failure.
+ * Throws InvariantViolation unless `condition` holds. It is enabled in production, so that an impossible state stops
+ * the process before it spreads. Never use it for external input; return a Failure instead.
  */
 export function invariant(
   condition: boolean,
@@ -22,7 +24,7 @@ export function invariant(
   if (!condition) throw new InvariantViolation(message, facts);
 }
 
-/** The `default` of an exhaustive switch: compiles only while every case is handled. */
+/** Use as the `default` of an exhaustive switch: it compiles only if every case is handled. */
 export function unreachable(value: never): never {
   throw new InvariantViolation('unreachable case', { value });
 }

@@ -1,4 +1,4 @@
-/** How often each key is in use; one that is in use no more takes no room. */
+/** Reference counts by key. A key whose count reaches zero is removed. */
 export class KeyCounts<Key> {
   readonly #counts = new Map<Key, number>();
 

@@ -3,7 +3,7 @@ import { addOffset, isSafeLong, offset, timestampMs } from './numbers';
 import { compareLogEnds } from './offset-and-epoch';
 
 describe('branded numbers', () => {
-  it('refuses what is no offset', () => {
+  it('rejects invalid offsets', () => {
     for (const value of [-1, 0.5, Number.MAX_SAFE_INTEGER + 1, Number.NaN])
       expect(() => offset(value)).toThrow(InvariantViolation);
     expect(addOffset(offset(41), 1)).toBe(42);
@@ -15,7 +15,7 @@ describe('branded numbers', () => {
     expect(() => timestampMs(-2)).toThrow(InvariantViolation);
   });
 
-  it('knows which longs fit', () => {
+  it('detects which 64-bit values are safe integers', () => {
     expect(isSafeLong(2n ** 53n - 1n)).toBe(true);
     expect(isSafeLong(2n ** 53n)).toBe(false);
   });
@@ -29,7 +29,7 @@ describe('log ends', () => {
 });
 
 describe('invariant', () => {
-  it('names the facts', () => {
+  it('includes the facts in its message', () => {
     expect(() => invariant(false, 'broken', { node: 1 })).toThrow('broken {"node":1}');
   });
 });

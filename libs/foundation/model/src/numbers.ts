@@ -6,7 +6,7 @@ type Branded<Name extends string> = number & { readonly [brand]: Name };
 /** Absolute position of a record in a partition's log, or of the next one to be written. A safe integer, 0 or more. */
 export type Offset = Branded<'Offset'>;
 
-/** Milliseconds since 1970-01-01 UTC as a record or checkpoint carries them; -1 where Kafka says "no timestamp". */
+/** Milliseconds since the Unix epoch, as stored in a record or checkpoint. -1 means no timestamp. */
 export type TimestampMs = Branded<'TimestampMs'>;
 
 /** Id of an idempotent or transactional producer; -1 for none. */
@@ -18,19 +18,22 @@ export type ProducerId = Branded<'ProducerId'>;
  */
 export type Int64 = number | bigint;
 
-/** Offset 0, where every log begins. */
+/** Offset 0, the first offset of a new log. */
 export const ZERO_OFFSET = 0 as Offset;
-/** Kafka's "no offset". */
+/** Kafka's sentinel for "no offset": -1. */
 export const NO_OFFSET = -1 as Offset;
-/** Kafka's "no timestamp". */
+/** Kafka's sentinel for "no timestamp": -1. */
 export const NO_TIMESTAMP = -1 as TimestampMs;
-/** Kafka's "no producer id": the batch is not idempotent. */
+/** Kafka's sentinel for "no producer id" (-1), used in batches that are not idempotent. */
 export const NO_PRODUCER_ID = -1 as ProducerId;
-/** Kafka's "no leader epoch". */
+/** Kafka's sentinel for "no leader epoch": -1. */
 export const NO_EPOCH = -1;
-/** Kafka's "no node", used for an absent leader. */
+/** Kafka's sentinel for "no node" (-1), used when a partition has no leader. */
 export const NO_NODE = -1;
-/** Long.MAX_VALUE as config texts write it. A JavaScript number cannot hold it, so arithmetic uses Number.MAX_SAFE_INTEGER. */
+/**
+ * Long.MAX_VALUE as written in config values. A JavaScript number cannot hold it, so arithmetic uses
+ * Number.MAX_SAFE_INTEGER.
+ */
 export const LONG_MAX_TEXT = '9223372036854775807';
 
 function safeInteger(value: number, kind: string, min: number): number {
@@ -38,12 +41,12 @@ function safeInteger(value: number, kind: string, min: number): number {
   return value;
 }
 
-/** Brands a number from inside the process as an offset; a negative or unsafe one is a broken invariant. */
+/** Converts a trusted number to the `Offset` type. A negative or unsafe value violates an invariant. */
 export function offset(value: number): Offset {
   return safeInteger(value, 'offset', 0) as Offset;
 }
 
-/** `base` moved by `delta` records. */
+/** Returns the offset `base + delta`. */
 export function addOffset(base: Offset, delta: number): Offset {
   return offset(base + delta);
 }
@@ -58,17 +61,20 @@ export function maxOffset(left: Offset, right: Offset): Offset {
   return left > right ? left : right;
 }
 
-/** Brands a number as a timestamp; -1 is allowed and means none. */
+/** Converts a number to the `TimestampMs` type. -1 is allowed and means none. */
 export function timestampMs(value: number): TimestampMs {
   return safeInteger(value, 'timestamp', -1) as TimestampMs;
 }
 
-/** Brands a number as a producer id; -1 is allowed and means none. */
+/** Converts a number to the `ProducerId` type. -1 is allowed and means none. */
 export function producerId(value: number): ProducerId {
   return safeInteger(value, 'producer id', -1) as ProducerId;
 }
 
-/** True when a 64-bit value read from outside fits the numbers we compute with. Edges check this before branding. */
+/**
+ * Whether a 64-bit value is a safe integer. Check external input with this before converting it to an offset, timestamp
+ * or id.
+ */
 export function isSafeLong(value: bigint): boolean {
   return value >= BigInt(Number.MIN_SAFE_INTEGER) && value <= BigInt(Number.MAX_SAFE_INTEGER);
 }

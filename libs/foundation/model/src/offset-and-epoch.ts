@@ -1,6 +1,6 @@
 import type { Offset } from './numbers';
 
-/** An end offset together with the leader epoch of the record before it. Orders logs: epoch first, then offset. */
+/** A log end offset and the leader epoch of the record before it. Logs are compared by epoch first, then by offset. */
 export interface OffsetAndEpoch {
   readonly offset: Offset;
   readonly epoch: number;

@@ -1,21 +1,23 @@
 import type { ErrorName } from './error-code';
 
-/** What is wrong with one field of a request. */
+/** A validation error in one field of a request. */
 export interface FieldViolation {
   /** Path of the field as the request spells it, e.g. `topic.partition_count`. */
   readonly field: string;
   readonly description: string;
 }
 
-/** What programs may want to know of a failure besides its code. */
+/** Machine-readable details of a failure, in addition to its code. */
 export interface FailureDetails {
-  /** What it is about, by kind: `{ topic: 'orders' }`. */
+  /** The resources concerned, by kind: `{ topic: 'orders' }`. */
   readonly about?: Readonly<Record<string, string>>;
-  /** Set when fields of the request are to blame. */
+  /** The invalid fields, if request fields caused the failure. */
   readonly violations?: readonly FieldViolation[];
 }
 
-/** An expected failure: a Kafka error by name and one sentence for the caller that names the thing concerned. */
+/**
+ * An expected failure: a Kafka error name and a one-sentence message for the caller that names the affected resource.
+ */
 export interface Failure extends FailureDetails {
   readonly code: ErrorName;
   readonly message: string;
@@ -24,12 +26,12 @@ export interface Failure extends FailureDetails {
 /** Outcome of an operation that can fail in expected ways. Expected failures are values, never exceptions. */
 export type Result<T> = { readonly ok: true; readonly value: T } | { readonly ok: false; readonly error: Failure };
 
-/** A successful outcome. */
+/** Creates a successful `Result`. */
 export function success<T>(value: T): Result<T> {
   return { ok: true, value };
 }
 
-/** A failed outcome, assignable to any Result. */
+/** Creates a failed `Result`, assignable to any result type. */
 export function failure(
   code: ErrorName,
   message: string,

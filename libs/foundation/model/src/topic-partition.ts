@@ -1,18 +1,18 @@
-/** A partition of a topic by name. */
+/** A topic name and a partition index. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
 
-/** Name and only partition of the metadata log (KIP-595). */
+/** The single partition of the metadata log (KIP-595). */
 export const METADATA_PARTITION: TopicPartition = { topic: '__cluster_metadata', partition: 0 };
 
-/** Kafka's text form `topic-partition`: the folder name of a partition and a key for maps. */
+/** Formats Kafka's `topic-partition`, used as the name of a partition directory and as a map key. */
 export function topicPartitionName({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
-/** Parses `topic-partition`; undefined when the text is no such name. */
+/** Parses `topic-partition`. Returns undefined if the text is not in that form. */
 export function parseTopicPartition(text: string): TopicPartition | undefined {
   const match = /^(.+)-(\d{1,9})$/.exec(text);
   if (match?.[1] === undefined || match[2] === undefined) return undefined;

@@ -11,7 +11,7 @@ describe('uuid', () => {
     expect(uuidToBytes(uuidFromBytes(buffer.subarray(8, 24))).toString('hex')).toBe('0123456789abcdef0123456789abcdef');
   });
 
-  it('draws again rather than make an id that looks like an option', () => {
+  it('generates another id if the first looks like a command-line option', () => {
     const draws = [Buffer.alloc(16, 0xff), Buffer.alloc(16, 0x01)];
     const uuid = randomUuid(() => draws.shift() ?? Buffer.alloc(16));
     expect(draws).toHaveLength(1);
@@ -22,7 +22,7 @@ describe('uuid', () => {
   });
 
   it.each(['', 'short', 'AAAAAAAAAAAAAAAAAAAAAAA', 'AAAAAAAAAAAAAAAAAAAAA=', 'AAAAAAAAAAAAAAAAAAAAAB'])(
-    'refuses %p',
+    'rejects %p',
     (text) => {
       expect(isUuid(text)).toBe(false);
     },

@@ -3,33 +3,33 @@ import { invariant } from './invariant';
 /** A 128-bit id in Kafka's text form: 22 characters of unpadded base64url. Topic ids, directory ids, generated cluster ids. */
 export type Uuid = string;
 
-/** Kafka's "no id". */
+/** The all-zero uuid, which means "no id" in Kafka. */
 export const ZERO_UUID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAA';
 /** Topic id of `__cluster_metadata` (low bits 1). */
 export const METADATA_TOPIC_ID: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 
-/** Text form of 16 bytes. */
+/** Converts 16 bytes to a uuid in text form. */
 export function uuidFromBytes(bytes: Uint8Array): Uuid {
-  invariant(bytes.length === 16, 'a uuid has 16 bytes', { length: bytes.length });
+  invariant(bytes.length === 16, 'a uuid must have 16 bytes', { length: bytes.length });
   return Buffer.from(bytes.buffer, bytes.byteOffset, 16).toString('base64url');
 }
 
-/** The 16 bytes of a uuid's text form. */
+/** Converts a uuid in text form to its 16 bytes. */
 export function uuidToBytes(uuid: Uuid): Buffer {
   const bytes = Buffer.from(uuid, 'base64url');
   invariant(bytes.length === 16, 'not a uuid', { uuid });
   return bytes;
 }
 
-/** Whether `text` is the text form of 16 bytes. */
+/** Whether `text` is a valid uuid in Kafka's text form. */
 export function isUuid(text: string): boolean {
-  // Of the last character only two bits belong to the 128; the others are zero.
+  // Only two bits of the last character belong to the 128; the others must be zero.
   return /^[A-Za-z0-9_-]{21}[AQgw]$/.test(text);
 }
 
 /**
- * A random (version 4) uuid from 16 random bytes. A text that begins with '-' is never made, because command lines
- * would take it for an option (Kafka draws again for the same reason).
+ * Generates a random (version 4) uuid. Like Kafka, it never returns one that starts with '-', which command lines would
+ * parse as an option.
  */
 export function randomUuid(randomBytes: (count: number) => Uint8Array): Uuid {
   for (;;) {
