@@ -9,7 +9,7 @@ export interface JavaReplacer {
   replaceAll(text: string): string;
 }
 
-/** The literal texts and the group numbers that a replacement consists of. */
+/** Splits a replacement into its literal texts and group numbers. */
 function replacementParts(replacement: string, pattern: RE2JS): (string | number)[] {
   const groupCount = pattern.groupCount();
   const names = new Map(Object.entries(pattern.namedGroups()));

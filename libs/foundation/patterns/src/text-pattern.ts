@@ -1,10 +1,15 @@
 import { RE2JS, RE2JSException } from 're2js';
 
-/** Largest `compileCost` of a pattern. Compiling takes a few microseconds per unit. Also the largest program size. */
+/**
+ * Maximum `compileCost` of a pattern, and also its maximum program size. Compiling takes a few microseconds per unit.
+ */
 const COMPILE_COST_MAX = 8_000;
-/** Largest program size times text length of one match: tens of milliseconds. Any pattern can be matched against a topic name. */
+/**
+ * Maximum of program size times text length for one match: tens of milliseconds. It lets any pattern match any topic
+ * name.
+ */
 const MATCH_COST_MAX = COMPILE_COST_MAX * 250;
-/** `\pL` and the like have hundreds of ranges. */
+/** Compile cost of a Unicode class such as `\pL`, which has hundreds of ranges. */
 const UNICODE_CLASS_COST = 40;
 /** RE2 folds the case of a range such as `[B-\x{1E942}]` one code point at a time. */
 const FOLDED_RANGE_COST = 2_000;
@@ -16,22 +21,22 @@ const NEVER_MATCHING_BRANCH = '\\b\\B|';
 
 /** A compiled regular expression that matches complete texts. */
 export interface TextPattern {
-  /** The size of the program: the most steps that one character of a text can take. */
+  /** The size of the compiled program: the maximum number of steps per input character. */
   readonly cost: number;
-  /** Length of the longest text that is matched, at least that of a topic name. `matches` returns false for a longer one. */
+  /** Maximum input length, never less than that of a topic name. `matches` returns false for longer input. */
   readonly textLengthMax: number;
   matches(text: string): boolean;
 }
 
-/** Why a text is not a valid pattern; undefined if it is one. */
+/** Returns the reason why a pattern is invalid, or undefined if it is valid. */
 export function patternProblem(text: string): string | undefined {
   const compiled = compile(text);
   return typeof compiled === 'string' ? compiled : undefined;
 }
 
 /**
- * Compiles a pattern as Kafka does, by the rules of RE2: no back references, no looking around, and never more work than the
- * pattern's size for each character. An invalid pattern matches nothing.
+ * Compiles a pattern with RE2, as Kafka does: no backreferences or lookaround, and work per character bounded by the
+ * pattern's size. An invalid pattern matches nothing.
  */
 export function compilePattern(text: string): TextPattern {
   const compiled = compile(text);
