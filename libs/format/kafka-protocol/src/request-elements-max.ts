@@ -27,7 +27,7 @@ const APIS_BY_ELEMENTS_MAX: ReadonlyMap<number, readonly string[]> = new Map([
   ],
 ]);
 
-/** The most elements that a request of an API may have; `compileMessageReader` defines what counts (docs/reference/request-costs.md). */
+/** Returns the maximum number of elements in a request. `compileMessageReader` defines what counts (docs/reference/request-costs.md). */
 export function requestElementsMax(apiName: string): number {
   return [...APIS_BY_ELEMENTS_MAX].find(([, names]) => names.includes(apiName))?.[0] ?? DEFAULT_ELEMENTS_MAX;
 }

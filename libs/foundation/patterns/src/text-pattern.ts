@@ -56,7 +56,7 @@ function compile(text: string): RE2JS | string {
     return compiled.programSize() > COMPILE_COST_MAX ? tooLarge : compiled;
   } catch (error) {
     if (!(error instanceof RE2JSException)) throw error;
-    return `${text} is no pattern: ${error.message.replace(NEVER_MATCHING_BRANCH, '')}`;
+    return `${text} is not a valid regular expression: ${error.message.replace(NEVER_MATCHING_BRANCH, '')}`;
   }
 }
 
