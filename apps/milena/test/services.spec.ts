@@ -124,7 +124,7 @@ describe('the command line and the services, as built', () => {
         stdout: '',
         stderr: `${app}: ${file}:2: node.id: must be an integer of 0 or more, or -1 (got "one")\n`,
       },
-      { code: 2, stdout: '', stderr: `${app}: node.id: is required and not set\n` },
+      { code: 2, stdout: '', stderr: `${app}: node.id: is required but not set\n` },
     ]);
   });
 

@@ -5,33 +5,33 @@ function refusal(entries: Readonly<Record<string, string>>, brokers: 'one' | 'al
   return checked.ok ? undefined : [checked.error.code, checked.error.message];
 }
 
-describe('dynamic configuration of brokers', () => {
-  it('takes keys that brokers follow while they run', () => {
+describe('dynamic broker configs', () => {
+  it('accepts configs that brokers apply at runtime', () => {
     expect(refusal({ 'message.max.bytes': '5', 'log.retention.ms': '-1' })).toBeUndefined();
     expect(refusal({ 'message.max.bytes': '5' }, 'one')).toBeUndefined();
   });
 
-  it('takes what Kafka changes on a running broker though there is nothing to change, and checks it', () => {
+  it('accepts and validates dynamic Kafka configs that have no effect in Milena', () => {
     const entries = { 'num.io.threads': '9', 'log.cleaner.threads': '2', 'leader.replication.throttled.rate': '1000' };
     expect(refusal(entries)).toBeUndefined();
     expect(refusal({ 'num.io.threads': '0' })).toEqual(['INVALID_REQUEST', expect.stringMatching(/of 1 or more/)]);
   });
 
-  it('keeps names that it does not know', () => {
+  it('accepts unknown names', () => {
     expect(refusal({ 'my.own.key': 'v', constructor: '1' })).toBeUndefined();
   });
 
-  it('names each key that cannot change there, and each bad value', () => {
+  it('reports each config that cannot be updated at that level, and each invalid value', () => {
     const entries = { 'num.partitions': '5', 'ssl.provider': 'none', 'message.max.bytes': 'x' };
     expect(refusal(entries)).toEqual([
       'INVALID_REQUEST',
       expect.stringMatching(
-        /num\.partitions is read at start only; ssl.* single broker only; message\.max\.bytes must be/,
+        /num\.partitions cannot be updated dynamically; ssl.* only for a single broker.*; message\.max\.bytes must be/,
       ),
     ]);
     expect(refusal({ 'listener.name.a.ssl.keystore.location': '/x' }, 'one')).toEqual([
       'INVALID_REQUEST',
-      expect.stringMatching(/its file is replaced/),
+      expect.stringMatching(/replace its file/),
     ]);
   });
 
@@ -46,9 +46,12 @@ describe('dynamic configuration of brokers', () => {
     expect(refusal({ [key]: text }, 'one')).toEqual(['INVALID_REQUEST', expect.stringContaining(key)]);
   });
 
-  it('lets one broker have no say of its own in elections', () => {
+  it('rejects unclean.leader.election.enable for a single broker', () => {
     const entries = { 'unclean.leader.election.enable': 'true' };
     expect(refusal(entries)).toBeUndefined();
-    expect(refusal(entries, 'one')).toEqual(['INVALID_REQUEST', expect.stringContaining('for all brokers only')]);
+    expect(refusal(entries, 'one')).toEqual([
+      'INVALID_REQUEST',
+      expect.stringContaining('only as a cluster-wide default'),
+    ]);
   });
 });

@@ -4,16 +4,19 @@ import { parseValue } from './parse-value';
 import { serverKey } from './server-config-layers';
 import { unsupportedSecurity } from './security/unsupported-security';
 
-/** Keys that one controller decides for all brokers, so that one broker cannot have a value of its own. */
+/** Configs that the controller applies cluster-wide, so they cannot be set for a single broker. */
 const CLUSTER_ONLY: ReadonlySet<string> = new Set(['unclean.leader.election.enable']);
 
-/** Kafka lets these change. To keep them here would look as if a listener had been secured by them. */
+/**
+ * Per-listener security configs. Kafka can update them dynamically and Milena cannot, so storing one would falsely
+ * suggest that it secures the listener.
+ */
 const OF_A_LISTENER = /^listener\.name\..*\.(ssl|sasl)\./;
 
 /**
- * Checks all that a broker's dynamic configuration is to have; `brokers` says whether it is one broker's or the default of
- * all. INVALID_REQUEST names bad values and keys that cannot change there at runtime. Names that no table has are kept, as
- * Kafka keeps them for plug-ins and tools.
+ * Validates the complete dynamic configuration of one broker (`brokers` is `one`) or the cluster-wide default (`all`).
+ * Fails with INVALID_REQUEST, listing the invalid values and the configs that cannot be updated at that level. Unknown
+ * names are accepted, because Kafka stores them for plugins and tools.
  */
 export function validateBrokerConfig(
   entries: Iterable<readonly [key: string, text: string]>,
@@ -24,22 +27,28 @@ export function validateBrokerConfig(
 }
 
 function refusal(key: string, text: string, brokers: 'one' | 'all'): string | undefined {
-  if (OF_A_LISTENER.test(key)) return `${key} is read at start only; a store is read again when its file is replaced`;
+  if (OF_A_LISTENER.test(key))
+    return `${key} cannot be updated dynamically; to rotate a keystore or truststore, replace its file`;
   // Providers for dynamic values would let a client read the broker's files and environment (CVE-2024-31141).
-  if (/^config\.providers(\.|$)/.test(key)) return `${key} is read at start only`;
+  if (/^config\.providers(\.|$)/.test(key)) return `${key} cannot be updated dynamically`;
   const definition = serverKey(key);
   const unsupported = unsupportedSecurity(key, text);
   if (definition === undefined) return unsupported && `${key} ${unsupported}`;
   if (hasConfigVariable(text)) return `${key} cannot use a config provider in a dynamic value`;
-  if (definition.update === 'read-only') return `${key} is read at start only`;
-  if (definition.update === 'per-broker' && brokers === 'all') return `${key} can be set for a single broker only`;
-  if (CLUSTER_ONLY.has(key) && brokers === 'one') return `${key} can be set for all brokers only`;
+  if (definition.update === 'read-only') return `${key} cannot be updated dynamically`;
+  if (definition.update === 'per-broker' && brokers === 'all')
+    return `${key} can be set only for a single broker, not as a cluster-wide default`;
+  if (CLUSTER_ONLY.has(key) && brokers === 'one')
+    return `${key} can be set only as a cluster-wide default, not for a single broker`;
   if (unsupported !== undefined) return `${key} ${unsupported}`;
   const parsed = parseValue(definition, text);
   return parsed.ok ? undefined : `${key} ${parsed.message}`;
 }
 
-/** Whether the value of a broker's key is never to be shown: one that is not ours may be anybody's password. */
+/**
+ * Whether the value of a broker config must be hidden. An unknown config counts as sensitive, because it may hold a
+ * plugin's password.
+ */
 export function mayBeSecret(key: string): boolean {
   const definition = serverKey(key);
   return definition === undefined || definition.sensitive === true;

@@ -1,6 +1,6 @@
 import { validateClientMetricsConfig } from './client-metrics-config';
 
-describe('configuration of a subscription to client metrics', () => {
+describe('client metrics subscription configs', () => {
   it.each([
     ['interval.ms', '100', undefined],
     ['interval.ms', '99', 'INVALID_REQUEST'],
@@ -13,7 +13,7 @@ describe('configuration of a subscription to client metrics', () => {
     ['match', 'client_id=a,client_software_name=b=c', 'INVALID_CONFIG'],
     ['match', 'colour=blue', 'INVALID_CONFIG'],
     ['no.such.key', '1', 'INVALID_REQUEST'],
-  ])('%s=%j is answered as by Kafka', (key, text, code) => {
+  ])('validates %s=%j as Kafka does', (key, text, code) => {
     const checked = validateClientMetricsConfig([[key, text]]);
     expect(checked.ok ? undefined : checked.error.code).toBe(code);
   });

@@ -4,7 +4,7 @@ import { CLIENT_METRICS_KEYS } from './config-tables';
 import type { KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
 
-/** What clients can be told apart by (KIP-714). */
+/** The client attributes that a subscription's `match` config can select on (KIP-714). */
 const MATCHED: ReadonlySet<string> = new Set([
   'client_id',
   'client_instance_id',
@@ -15,20 +15,24 @@ const MATCHED: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Checks all that a subscription to client metrics is to carry. As Kafka has it, unknown keys and an interval out of range are
- * INVALID_REQUEST, what cannot be read is INVALID_CONFIG.
+ * Validates the complete configuration of a client metrics subscription. As in Kafka, an unknown config or an
+ * out-of-range interval is INVALID_REQUEST, and an unparsable value is INVALID_CONFIG.
  */
 export function validateClientMetricsConfig(entries: Iterable<readonly [key: string, text: string]>): Result<void> {
   for (const [key, text] of entries) {
     const definition = clientMetricsKey(key);
-    if (definition === undefined) return failure('INVALID_REQUEST', `unknown key of client metrics ${key}`);
+    if (definition === undefined) return failure('INVALID_REQUEST', `unknown client metrics config ${key}`);
     const { min: _min, max: _max, ...unbounded } = definition;
     if (!parseValue(unbounded, text).ok) return failure('INVALID_CONFIG', `${key} must be a number`);
     const parsed = parseValue(definition, text);
     if (!parsed.ok) return failure('INVALID_REQUEST', `${key} ${parsed.message}`);
     const bad =
       key === 'match' && Array.isArray(parsed.value) ? parsed.value.find((item) => !isPattern(item)) : undefined;
-    if (bad !== undefined) return failure('INVALID_CONFIG', `'${bad}' is no pattern such as client_id=a.*`);
+    if (bad !== undefined)
+      return failure(
+        'INVALID_CONFIG',
+        `invalid client match pattern '${bad}'; expected attribute=regex, such as client_id=a.*`,
+      );
   }
   return success(undefined);
 }

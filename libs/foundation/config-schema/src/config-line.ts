@@ -1,6 +1,6 @@
 import type { ValueType } from './key-definition';
 
-/** Kafka's numbers of where a value comes from (ConfigSource). */
+/** The wire values of Kafka's ConfigSource, which DescribeConfigs returns to show where a value was set. */
 export const CONFIG_SOURCES = {
   topic: 1,
   broker: 2,
@@ -12,32 +12,32 @@ export const CONFIG_SOURCES = {
 } as const;
 
 /**
- * Where a value comes from: set on the resource itself, on the broker, for all brokers, at the start of the process, or
- * nowhere.
+ * Where a config value was set: on the resource itself, dynamically for one broker or the cluster, statically at
+ * startup, or nowhere (the default).
  */
 export type ConfigSource = keyof typeof CONFIG_SOURCES;
 
-/** One of the values that are considered for a key. */
+/** A config synonym in DescribeConfigs (KIP-226): one of the values that can apply to a config, with its source. */
 export interface ConfigSynonym {
-  /** The key it was given under, which for a topic's key may be a broker's. */
+  /** The name under which the value was set. For a topic config this can be the name of a broker config. */
   readonly name: string;
-  /** Undefined when it must not be shown. */
+  /** Undefined if the value is sensitive. */
   readonly value: string | undefined;
   readonly source: ConfigSource;
 }
 
-/** A key with the value in force and where it comes from, for describing. */
+/** One config as DescribeConfigs returns it, with its effective value and the source of that value. */
 export interface ConfigLine {
   readonly name: string;
-  /** Undefined when the key has no value or a secret one. */
+  /** Undefined if the config has no value or is sensitive. */
   readonly value: string | undefined;
   readonly source: ConfigSource;
-  /** Whether it can only be changed by a restart. */
+  /** Whether changing the config requires a restart. */
   readonly readOnly: boolean;
   readonly sensitive: boolean;
-  /** Undefined for a name that no table has. */
+  /** Undefined for an unknown config. */
   readonly type: ValueType | undefined;
   readonly doc: string | undefined;
-  /** Every value that was considered, the winning one first. */
+  /** All values that can apply to the config, in order of precedence. */
   readonly synonyms: readonly ConfigSynonym[];
 }

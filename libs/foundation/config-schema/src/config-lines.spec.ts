@@ -8,7 +8,7 @@ import {
 import { resolveServerConfig } from './resolve-server-config';
 import { layeredServerConfig, type ServerConfigLayers } from './server-config-layers';
 
-/** What DescribeConfigs of a topic answers. */
+/** The topic configs that Kafka 4.4 returns in DescribeConfigs. */
 const TOPIC_KEYS_OF_KAFKA = `
 cleanup.policy compression.gzip.level compression.lz4.level compression.type
 compression.zstd.level delete.retention.ms errors.deadletterqueue.group.enable file.delete.delay.ms
@@ -39,8 +39,8 @@ function topicLine(name: string, own: Entries, given?: Parameters<typeof layers>
   return topicConfigLines(map(own), layers(given)).find((line) => line.name === name);
 }
 
-describe('the configuration in force on a broker', () => {
-  it('is its own over that of all brokers over what it was started with', () => {
+describe('the effective broker configuration', () => {
+  it('prefers per-broker configs to cluster-wide ones, and those to static ones', () => {
     const server = { 'message.max.bytes': '1', 'log.segment.bytes': '2000000', 'log.roll.ms': '5' };
     const cluster = { 'message.max.bytes': '2', 'log.segment.bytes': '3000000' };
     const config = layeredServerConfig(layers({ server, cluster, broker: { 'message.max.bytes': '3' } }));
@@ -51,7 +51,7 @@ describe('the configuration in force on a broker', () => {
     expect(config.isGiven('log.segment.bytes')).toBe(true);
   });
 
-  it('passes over what a newer version wrote: keys that do not change at runtime, values that cannot be read', () => {
+  it('ignores read-only configs and unparsable values that a newer version wrote', () => {
     const cluster = { 'num.partitions': '9', 'message.max.bytes': 'many', 'no.such.key': '1', constructor: '1' };
     const config = layeredServerConfig(layers({ cluster }));
     expect(config.number('num.partitions')).toBe(1);
@@ -59,8 +59,8 @@ describe('the configuration in force on a broker', () => {
   });
 });
 
-describe('lines of a topic', () => {
-  it('name every value that was considered, the one in force first', () => {
+describe('described topic configs', () => {
+  it('list all synonyms in order of precedence', () => {
     const server = { 'log.retention.hours': '2' };
     const line = topicLine('retention.ms', { 'retention.ms': '5' }, { server, broker: { 'log.retention.ms': '7' } });
     expect(line).toMatchObject({
@@ -76,12 +76,12 @@ describe('lines of a topic', () => {
     });
   });
 
-  it("give an inherited value in the topic key's unit, from nowhere when only a relative of the broker key was given", () => {
+  it('convert an inherited value to the unit of the topic config, with source default if only a unit variant is set', () => {
     const line = topicLine('retention.ms', {}, { server: { 'log.retention.hours': '2' } });
     expect(line).toMatchObject({ value: '7200000', source: 'default', synonyms: [] });
   });
 
-  it('list the relatives of a broker key behind it, by where they were set', () => {
+  it('list the unit variants of a broker config after it, ordered by source', () => {
     const server = { 'log.roll.ms': '999999', 'log.roll.hours': '5' };
     const line = topicLine('segment.ms', {}, { server, cluster: { 'log.roll.ms': '55555' } });
     expect(line).toMatchObject({
@@ -96,21 +96,21 @@ describe('lines of a topic', () => {
     });
   });
 
-  it('show the value and not its spelling', () => {
+  it('show values in normalized form', () => {
     expect(topicLine('min.cleanable.dirty.ratio', { 'min.cleanable.dirty.ratio': ' 1 ' })).toMatchObject({
       value: '1.0',
       synonyms: [{ value: '1.0' }, { name: 'log.cleaner.min.cleanable.ratio', value: '0.5' }],
     });
   });
 
-  it("are Kafka 4.4's", () => {
+  it('have the same names as in Kafka 4.4', () => {
     const names = topicConfigLines(map(), layers()).map(({ name }) => name);
     expect(names.sort()).toEqual(TOPIC_KEYS_OF_KAFKA);
   });
 });
 
-describe('lines of a group', () => {
-  it('have their own value over the broker key that stands in', () => {
+describe('described group configs', () => {
+  it('prefer the override of the group to the broker synonym', () => {
     const given = layers({ server: { 'group.consumer.session.timeout.ms': '50000' } });
     const lines = groupConfigLines(map({ 'consumer.session.timeout.ms': '55000' }), given);
     expect(lines).toHaveLength(21);
@@ -130,8 +130,8 @@ describe('lines of a group', () => {
   });
 });
 
-describe('lines of a subscription to client metrics', () => {
-  it('are its own and defaults', () => {
+describe('described client metrics configs', () => {
+  it('are the values of the subscription and the defaults', () => {
     expect(clientMetricsConfigLines(map({ metrics: 'a,b' }))).toMatchObject([
       { name: 'interval.ms', value: '300000', source: 'default', synonyms: [] },
       { name: 'match', value: '', source: 'default' },
@@ -140,8 +140,8 @@ describe('lines of a subscription to client metrics', () => {
   });
 });
 
-describe('lines of a broker', () => {
-  it('say what can change while it runs', () => {
+describe('described broker configs', () => {
+  it('show which configs can be updated dynamically', () => {
     const lines = new Map(
       brokerConfigLines(layers({ cluster: { 'num.partitions': '9' } })).map((line) => [line.name, line]),
     );
@@ -151,7 +151,7 @@ describe('lines of a broker', () => {
     expect(lines.get('log.retention.ms')).toMatchObject({ value: undefined, source: 'default', synonyms: [] });
   });
 
-  it('have the names that it keeps for others, and none of their values', () => {
+  it('include unknown dynamic configs but hide their values', () => {
     const lines = brokerConfigLines(layers({ cluster: { 'my.key': 'secret' }, broker: { 'my.key': 'secret' } }));
     expect(lines.at(-1)).toEqual({
       name: 'my.key',
@@ -174,7 +174,7 @@ describe('lines of a broker', () => {
     expect(JSON.stringify(lines)).not.toContain('open sesame');
   });
 
-  it('of all brokers are what was set for them', () => {
+  it('of the default broker resource are only those that are set', () => {
     expect(clusterConfigLines(map({ 'message.max.bytes': '5', 'my.key': '1' }))).toMatchObject([
       { name: 'message.max.bytes', value: '5', source: 'cluster', synonyms: [{ value: '5', source: 'cluster' }] },
       { name: 'my.key', value: undefined, source: 'cluster', sensitive: true },

@@ -12,7 +12,7 @@ import { TOPIC_SYNONYMS } from './topic-synonyms';
 
 const NOT_OF_BROKERS: readonly KeyDefinition['scope'][] = ['gateway', 'zookeeper', 'zookeeper mode'];
 
-/** All keys of a topic; `own` is what was set on it. */
+/** Describes all configs of a topic. `own` holds the overrides set on the topic. */
 export function topicConfigLines(own: ReadonlyMap<string, string>, layers: ServerConfigLayers): readonly ConfigLine[] {
   const config = resolveTopicConfig(own, layeredServerConfig(layers));
   const keys = Object.keys(TOPIC_KEYS) as (keyof typeof TOPIC_KEYS)[];
@@ -23,7 +23,7 @@ export function topicConfigLines(own: ReadonlyMap<string, string>, layers: Serve
   });
 }
 
-/** All keys of a group; `own` is what was set on it. */
+/** Describes all configs of a group. `own` holds the overrides set on the group. */
 export function groupConfigLines(own: ReadonlyMap<string, string>, layers: ServerConfigLayers): readonly ConfigLine[] {
   return Object.entries<KeyDefinition>(GROUP_CONFIG_KEYS).map(([name, definition]) => {
     const key = groupSynonym(name);
@@ -33,14 +33,17 @@ export function groupConfigLines(own: ReadonlyMap<string, string>, layers: Serve
   });
 }
 
-/** All keys of a subscription to client metrics; `own` is what was set on it. */
+/** Describes all configs of a client metrics subscription. `own` holds the values set on the subscription. */
 export function clientMetricsConfigLines(own: ReadonlyMap<string, string>): readonly ConfigLine[] {
   return Object.entries<KeyDefinition>(CLIENT_METRICS_KEYS).map(([name, definition]) =>
     resourceLine(name, definition, { own, source: 'client metrics', inherited: [], value: definition.default }),
   );
 }
 
-/** All keys of a broker and the names it keeps for others; what only gateways, shims or ZooKeeper mode read is none of them. */
+/**
+ * Describes all configs of a broker, including unknown dynamic configs. Configs that only gateways, ZooKeeper shims or
+ * ZooKeeper mode use are omitted.
+ */
 export function brokerConfigLines(layers: ServerConfigLayers): readonly ConfigLine[] {
   const config = layeredServerConfig(layers);
   const all = Object.keys(SERVER_KEYS) as (keyof typeof SERVER_KEYS)[];
@@ -55,7 +58,7 @@ export function brokerConfigLines(layers: ServerConfigLayers): readonly ConfigLi
   ];
 }
 
-/** What was set for all brokers, and nothing else: Kafka's default broker resource. */
+/** Describes the cluster-wide dynamic broker configs that are set (Kafka's default broker resource), and no others. */
 export function clusterConfigLines(cluster: ReadonlyMap<string, string>): readonly ConfigLine[] {
   return [...cluster].map(([name, value]) => {
     const definition = serverKey(name);
@@ -64,7 +67,7 @@ export function clusterConfigLines(cluster: ReadonlyMap<string, string>): readon
   });
 }
 
-/** Keys of groups that no broker key stands in for: Kafka names them as their own. */
+/** The synonyms of a group config that has no broker config as its default: Kafka lists the config itself. */
 function standInItself(name: string, { default: value }: KeyDefinition): readonly ConfigSynonym[] {
   return [{ name, value, source: 'default' }];
 }
@@ -85,7 +88,7 @@ function resourceLine(
     readonly own: ReadonlyMap<string, string>;
     readonly source: ConfigSource;
     readonly inherited: readonly ConfigSynonym[];
-    /** What the key reads as unless the resource has a value of its own. */
+    /** The value that applies if the resource has no override. */
     readonly value: string | undefined;
   },
 ): ConfigLine {
@@ -115,7 +118,10 @@ function line(
   };
 }
 
-/** A name that somebody's tool or plug-in keeps here. It may be a password, so its value is not shown. */
+/**
+ * Describes an unknown dynamic config that a tool or plugin has stored. Its value is hidden, because it may be a
+ * password.
+ */
 function unknownLine(name: string, { broker, cluster }: Pick<ServerConfigLayers, 'broker' | 'cluster'>): ConfigLine {
   const sources = [
     ...(broker.has(name) ? ['broker' as const] : []),

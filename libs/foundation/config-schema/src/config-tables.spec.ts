@@ -10,7 +10,7 @@ import { UNSUPPORTED_KEYS } from './unsupported-keys';
 const all: [string, KeyDefinition][] = [...Object.entries(SERVER_KEYS), ...Object.entries(TOPIC_KEYS)];
 
 describe('the definition table', () => {
-  it.each(all.filter(([, { default: text }]) => text !== undefined))('%s has a default it accepts', (_, definition) => {
+  it.each(all.filter(([, { default: text }]) => text !== undefined))('%s has a valid default', (_, definition) => {
     expect(parseValue(definition, definition.default ?? '')).toMatchObject({ ok: true });
   });
 

@@ -23,7 +23,7 @@ import { WORKER_KEYS } from './keys/worker-keys';
 import { ZOOKEEPER_KEYS } from './keys/zookeeper-keys';
 import { ZOOKEEPER_MODE_KEYS } from './keys/zookeeper-mode-keys';
 
-/** Every key a process reads from its file, environment or command line. */
+/** All configs that a process reads from its properties file, environment or command line. */
 export const SERVER_KEYS = {
   ...IDENTITY_KEYS,
   ...SERVICE_KEYS,

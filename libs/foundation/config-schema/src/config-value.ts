@@ -1,29 +1,35 @@
-/** Where a value comes from: the words of Kafka's ConfigSource that apply, and the place to show in messages. */
+/** Where a config value was set: the kind of source, and the location to show in error messages. */
 export interface ConfigOrigin {
   readonly source: 'default' | 'file' | 'environment' | 'command line' | 'topic' | 'broker' | 'dynamic';
-  /** `server.properties:12`, `environment KAFKA_LOG_DIRS`, `--set`, or the key a topic's value was inherited from, `cluster` or `broker`. */
+  /**
+   * For example `server.properties:12`, `environment KAFKA_LOG_DIRS` or `--set`. For an inherited topic config it is
+   * the broker config's name, and for a dynamic config `cluster` or `broker`.
+   */
   readonly place: string;
   /** Set if a config provider supplied the value or a part of it. */
   readonly isProvided?: true;
 }
 
-/** One key as somebody wrote it. */
+/** One config entry as the user wrote it, before validation. */
 export interface ConfigEntry {
   readonly key: string;
   readonly text: string;
   readonly origin: ConfigOrigin;
 }
 
-/** A key's value, checked. */
+/** The validated value of a config. */
 export interface ConfigValue {
-  /** The text as written, trimmed: the only faithful form of a long beyond 2^53. Undefined: the key has no value. */
+  /**
+   * The value as written, trimmed; undefined if the config has no value. It is the only exact form of a long above
+   * 2^53.
+   */
   readonly text: string | undefined;
-  /** The value in its type; a long beyond 2^53 saturates at Number.MAX_SAFE_INTEGER. */
+  /** The parsed value. A long above 2^53 is clamped to Number.MAX_SAFE_INTEGER. */
   readonly parsed: boolean | number | string | readonly string[] | undefined;
   readonly origin: ConfigOrigin;
 }
 
-/** Something wrong with the configuration, one line for the operator. */
+/** A configuration error or warning, which `problemText` formats as one line for the operator. */
 export interface ConfigProblem {
   readonly origin: ConfigOrigin | undefined;
   readonly key: string;
@@ -36,7 +42,7 @@ export interface ConfigProblem {
 const PROVIDED_VALUE_PROBLEM =
   'cannot be used with the value from its config provider; details are hidden because the value may be a secret';
 
-/** `server.properties:12: log.segment.bytes: must be ...`. */
+/** Formats a problem as one line, such as `server.properties:12: log.segment.bytes: must be ...`. */
 export function problemText(problem: ConfigProblem): string {
   const place = problem.origin === undefined ? '' : `${problem.origin.place}: `;
   const isHidden = problem.origin?.isProvided === true && problem.omitsValue !== true;

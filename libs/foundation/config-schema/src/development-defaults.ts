@@ -1,4 +1,7 @@
-/** What holds where programs are written and tested, in place of the defaults of services: nobody waits for a group. */
+/**
+ * Defaults for development and test clusters, in place of the production defaults. They make consumer groups rebalance
+ * without delay.
+ */
 export const DEVELOPMENT_DEFAULTS = {
   'group.initial.rebalance.delay.ms': '0',
   'group.disconnected.member.timeout.ms': '500',

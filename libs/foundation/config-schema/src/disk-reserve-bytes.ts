@@ -1,11 +1,17 @@
 const DEFAULT_MAX = 1024 * 1024 * 1024;
-/** What part of a small disk is kept by default. */
+/** By default the reserve is the disk size divided by this, up to `DEFAULT_MAX`. */
 const DEFAULT_PART = 10;
 
-/** Producers that were stopped go on once so much of the reserve is free: a deleted file alone does not make them stop and go. */
+/**
+ * Hysteresis for a full disk: produce requests resume once the free space reaches this multiple of the reserve, so that
+ * one deleted file does not cause flapping.
+ */
 export const DISK_REFILLED = 1.25;
 
-/** Bytes that `log.dir.reserve.bytes` keeps free on a disk of this size: as many as it says, or with -1 what its default means. */
+/**
+ * The bytes to keep free on a disk of `totalBytes`, given the value of `log.dir.reserve.bytes`. -1 means 10% of the
+ * disk, up to 1 GiB.
+ */
 export function diskReserveBytes(configured: number, totalBytes: number): number {
   return configured >= 0 ? configured : Math.min(DEFAULT_MAX, Math.floor(totalBytes / DEFAULT_PART));
 }

@@ -12,7 +12,7 @@ function refusal(key: string, text: string, server: Readonly<Record<string, stri
   return checked.ok ? undefined : `${checked.error.code} ${checked.error.message}`;
 }
 
-describe('configuration of a group', () => {
+describe('group configs', () => {
   it.each([
     ['consumer.session.timeout.ms', ['45000', '60000'], ['44999', '60001', 'x', '']],
     ['share.delivery.count.limit', ['2', '10'], ['1', '11']],
@@ -26,12 +26,12 @@ describe('configuration of a group', () => {
     ['streams.num.standby.replicas', ['0', '2'], ['3', '-1']],
     ['errors.deadletterqueue.topic.name', ['', 'dlq.orders'], []],
     ['retention.ms', [], ['5']],
-  ])('takes of %s what Kafka takes', (key, good, bad) => {
+  ])('accepts the same values for %s as Kafka', (key, good, bad) => {
     expect(good.map((text) => refusal(key, text))).toEqual(good.map(() => undefined));
     expect(bad.map((text) => refusal(key, text))).toEqual(bad.map(() => expect.stringMatching(/^INVALID_CONFIG/)));
   });
 
-  it("stays within what the broker's own keys allow", () => {
+  it('enforces the bounds of the broker configs', () => {
     const server = { 'group.consumer.max.session.timeout.ms': '90000' };
     expect(refusal('consumer.session.timeout.ms', '90000', server)).toBeUndefined();
     expect(refusal('consumer.session.timeout.ms', '90001', server)).toContain('group.consumer.max.session.timeout.ms');

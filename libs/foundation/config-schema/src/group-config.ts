@@ -7,19 +7,22 @@ import type { ServerConfig } from './typed-config';
 
 type ServerKey = keyof typeof SERVER_KEYS;
 
-/** Definition of a key that groups carry; undefined for any other name. */
+/** The definition of a group config; undefined for an unknown name. */
 function groupKey(key: string): KeyDefinition | undefined {
   return Object.hasOwn(GROUP_CONFIG_KEYS, key) ? (GROUP_CONFIG_KEYS as Record<string, KeyDefinition>)[key] : undefined;
 }
 
-/** The broker key that stands in for a group's: `group.` before its name, with one exception; undefined when there is none. */
+/**
+ * The broker config that provides the default of a group config, or undefined if there is none. It is the same name
+ * with the prefix `group.`, except for `streams.assignor.name`.
+ */
 export function groupSynonym(key: string): ServerKey | undefined {
   return existing(key === 'streams.assignor.name' ? 'group.streams.assignors' : `group.${key}`);
 }
 
 /**
- * Checks all that a group is to carry. INVALID_CONFIG names unknown keys, bad values, and those outside what the brokers'
- * `group.<protocol>.min.` and `.max.` keys allow.
+ * Validates the complete configuration of a group. Fails with INVALID_CONFIG, listing unknown configs, invalid values,
+ * and values outside the broker's `group.<protocol>.min.*` and `group.<protocol>.max.*` bounds.
  */
 export function validateGroupConfig(
   entries: Iterable<readonly [key: string, text: string]>,
@@ -31,7 +34,7 @@ export function validateGroupConfig(
 
 function refusal(key: string, text: string, server: ServerConfig): string | undefined {
   const definition = groupKey(key);
-  if (definition === undefined) return `unknown group key ${key}`;
+  if (definition === undefined) return `unknown group config ${key}`;
   const parsed = parseValue(definition, text);
   if (!parsed.ok) return `${key} ${parsed.message}`;
   if (key === 'streams.assignor.name') {
@@ -48,7 +51,10 @@ function refusal(key: string, text: string, server: ServerConfig): string | unde
   return undefined;
 }
 
-/** `consumer.session.timeout.ms` is bounded by `group.consumer.min.session.timeout.ms` and its like. */
+/**
+ * The broker config that bounds a group config, such as `group.consumer.min.session.timeout.ms` for
+ * `consumer.session.timeout.ms`.
+ */
 function boundOf(key: string, bound: 'min' | 'max'): ServerKey | undefined {
   const [protocol = '', ...rest] = key.split('.');
   const what = rest[0] === 'num' ? rest.slice(1) : rest;

@@ -1,16 +1,16 @@
 import type { KeyDefinition, UpdateMode } from './key-definition';
 
-/** What has to be known of a key that has no effect. */
+/** The part of a `KeyDefinition` that must be given for a config without effect. */
 type IdleKey = Omit<KeyDefinition, 'scope' | 'update' | 'doc' | 'idle'> & {
-  /** What Kafka does with a changed value, where that is not what it does with most keys of the scope. */
+  /** Kafka's update mode for the config, if it differs from the default for the scope. */
   readonly update?: UpdateMode;
 };
 
 type IdleDefinition = KeyDefinition & { readonly idle: string };
 
 /**
- * Kafka's keys for which there is nothing to do here, all for one reason. They are checked, kept and shown as Kafka does
- * it, so that its files and tools work; passwords are never shown.
+ * Defines Kafka configs that have no effect in Milena, all for the reason `why`. They are validated, stored and
+ * described as in Kafka, so that Kafka's config files and tools work. Passwords are marked sensitive.
  */
 export function idleKeys<Key extends string>(
   why: string,

@@ -1,36 +1,43 @@
 import type { Result } from '@milena/model';
 
 /**
- * How the text of a key is read. `long` is Kafka's 64-bit integer: its text is kept, its number saturates. `class` and
- * `password` are texts that Kafka describes as such.
+ * The type of a config value. `long` is Kafka's 64-bit integer: its text is preserved and its number is clamped to the
+ * safe range. `class` and `password` are strings that DescribeConfigs reports with those types.
  */
 export type ValueType =
   'boolean' | 'short' | 'int' | 'long' | 'double' | 'string' | 'enum' | 'list' | 'class' | 'password';
 
-/** What a running server does with a changed value: Kafka's three update modes. */
+/** Whether and at what level a config can be updated dynamically: Kafka's three update modes (KIP-226). */
 export type UpdateMode = 'read-only' | 'per-broker' | 'cluster-wide';
 
-/** Everything known of one configuration key. Texts are as a properties file writes them. */
+/** The definition of one config, like Kafka's ConfigDef.ConfigKey. Values are written as in a properties file. */
 export interface KeyDefinition {
   readonly type: ValueType;
-  /** Text of the default. Absent: the key has none, and reads as undefined unless it is `required`. */
+  /** The default value. If absent, the config reads as undefined unless it is `required`. */
   readonly default?: string;
-  /** Set where a server cannot start without the key. */
+  /** Set if a node cannot start without this config. */
   readonly required?: true;
   /** Smallest number allowed. */
   readonly min?: number;
   /** Largest number allowed. */
   readonly max?: number;
-  /** A number outside of `min` and `max` that is allowed too, with a meaning of its own. */
+  /** A special value, such as -1, that is allowed although it is outside `min` and `max`. */
   readonly also?: number;
-  /** The only texts allowed, of an enum or of each item of a list. */
+  /** The allowed values of an enum, or of each item of a list. */
   readonly values?: readonly string[];
-  /** What a text looks like, or the items of a list joined by commas. */
+  /**
+   * The required format of a string, or of a list's items joined by commas, with its description for error messages.
+   */
   readonly form?: { readonly pattern: RegExp; readonly text: string };
-  /** Parser of a text with a grammar of its own. Its error message continues a sentence that begins with the key. */
+  /**
+   * Parser for a value with its own grammar. Its error message continues a sentence that begins with the config name.
+   */
   readonly syntax?: (text: string) => Result<unknown>;
   readonly unit?: 'milliseconds' | 'minutes' | 'hours' | 'bytes';
-  /** Who reads the key: `both` are broker and controller, `all` every role, `zookeeper mode` a broker of that mode. */
+  /**
+   * Which role or resource uses the config: `both` is broker and controller, `all` is every role, and `zookeeper mode`
+   * is a broker in ZooKeeper mode.
+   */
   readonly scope:
     | 'broker'
     | 'controller'
@@ -43,9 +50,12 @@ export interface KeyDefinition {
     | 'group'
     | 'client metrics';
   readonly update: UpdateMode;
-  /** Set where the value must never be shown. */
+  /** Set if the value must never be shown, as for a password. */
   readonly sensitive?: true;
-  /** Why there is nothing to do for the key. It is checked, kept and shown all the same, and no code can read it. */
+  /**
+   * Why the config has no effect in Milena. It is still validated, stored and described, but code cannot read its typed
+   * value.
+   */
   readonly idle?: string;
   /** One or two sentences for docs/reference/configuration.md. */
   readonly doc: string;
@@ -56,7 +66,7 @@ export interface KeyDefinition {
 /** Definitions by key. */
 export type KeyTable = Readonly<Record<string, KeyDefinition>>;
 
-/** Keys of a table whose type is one of `Type` and that have an effect. */
+/** The names in a table that have one of the types `Type` and that have an effect. */
 export type KeyOfType<Table extends KeyTable, Type extends ValueType> = {
   [Key in keyof Table & string]: Table[Key] extends { readonly idle: string }
     ? never
@@ -65,7 +75,7 @@ export type KeyOfType<Table extends KeyTable, Type extends ValueType> = {
       : never;
 }[keyof Table & string];
 
-/** `Value`, or undefined too where the key has neither a default nor to be given. */
+/** `Value` if the config has a default or is required, and otherwise `Value | undefined`. */
 export type Present<Definition extends KeyDefinition, Value> = Definition extends
   { readonly default: string } | { readonly required: true }
   ? Value

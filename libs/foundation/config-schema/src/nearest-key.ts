@@ -1,6 +1,7 @@
 /**
- * The candidate a misspelt key was most likely meant to be: the smallest edit distance (insert, delete, replace, swap of
- * neighbours), the first of equals; undefined when even that one shares too little with it.
+ * Suggests the candidate that a misspelt key most likely means: the one with the smallest edit distance (insertions,
+ * deletions, substitutions and transpositions), or the first on a tie. Returns undefined if no candidate is close
+ * enough.
  */
 export function nearestKey(key: string, candidates: readonly string[]): string | undefined {
   const distanceMax = Math.max(2, Math.floor(key.length * 0.4));

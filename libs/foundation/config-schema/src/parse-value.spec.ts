@@ -19,11 +19,11 @@ describe('parseValue', () => {
     ['list', 'a, b', ['a', 'b']],
     ['list', '', []],
     ['string', ' x ', 'x'],
-  ] as const)('reads %s %j', (type, text, value) => {
+  ] as const)('parses %s %j', (type, text, value) => {
     expect(parseValue(definition(type), text)).toEqual({ ok: true, value });
   });
 
-  it('reads a number outside of the range that has a meaning of its own', () => {
+  it('accepts a special value outside the range', () => {
     const level = definition('int', { min: 1, max: 9, also: -1 });
     expect(parseValue(level, '-1')).toEqual({ ok: true, value: -1 });
     const message = 'must be an integer from 1 to 9, or -1 (got "0")';
@@ -40,7 +40,7 @@ describe('parseValue', () => {
     ['double', 'NaN', 'a number'],
     ['double', '', 'a number'],
     ['list', 'a,,b', 'a list separated by commas'],
-  ] as const)('refuses %s %j', (type, text, accepted) => {
+  ] as const)('rejects %s %j', (type, text, accepted) => {
     expect(parseValue(definition(type), text)).toEqual({
       ok: false,
       message: `must be ${accepted} (got ${JSON.stringify(text)})`,

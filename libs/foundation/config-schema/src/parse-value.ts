@@ -1,15 +1,17 @@
 import { unreachable } from '@milena/model';
 import type { KeyDefinition } from './key-definition';
 
-/** Bits of Kafka's integers. */
+/** Bit widths of Kafka's integer config types. */
 const BITS = { short: 16, int: 32, long: 64 } as const;
 
-/** A value read from text, or what is wrong with the text, as the end of a sentence that began with the key. */
+/** A parsed config value, or an error message that continues a sentence beginning with the config name. */
 export type ParsedText =
   | { readonly ok: true; readonly value: boolean | number | string | readonly string[] }
   | { readonly ok: false; readonly message: string };
 
-/** Reads the text of a key by its definition. A long beyond 2^53 saturates; its text stays the faithful form. */
+/**
+ * Parses and validates a config value against its definition. A long above 2^53 is clamped, so only its text is exact.
+ */
 export function parseValue(definition: KeyDefinition, text: string): ParsedText {
   const trimmed = text.trim();
   switch (definition.type) {
@@ -36,12 +38,12 @@ export function parseValue(definition: KeyDefinition, text: string): ParsedText 
   }
 }
 
-/** An integer as it was written, however large. */
+/** Parses an integer of any size without loss of precision. */
 export function exactInteger(text: string): bigint {
   return BigInt(text.startsWith('+') ? text.slice(1) : text);
 }
 
-/** What a key accepts: `an integer of 1048576 or more, in bytes`. */
+/** Describes the valid values of a config, such as `an integer of 1048576 or more, in bytes`. */
 export function acceptedText(definition: KeyDefinition): string {
   const unit = definition.unit === undefined ? '' : `, in ${definition.unit}`;
   switch (definition.type) {

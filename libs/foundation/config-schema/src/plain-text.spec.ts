@@ -21,7 +21,7 @@ describe('plainText', () => {
     ['double', '0.0001', '1.0E-4'],
     ['double', '12500000', '1.25E7'],
     ['double', '1.7976931348623157E308', '1.7976931348623157E308'],
-  ] as const)('shows %s %j as Kafka does', (type, text, value) => {
+  ] as const)('normalizes %s %j as Kafka does', (type, text, value) => {
     expect(shown(type, text)).toBe(value);
   });
 });

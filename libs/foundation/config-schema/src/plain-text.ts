@@ -1,7 +1,10 @@
 import type { KeyDefinition } from './key-definition';
 import { exactInteger } from './parse-value';
 
-/** A text that a key accepts, in the one spelling in which Kafka shows its value: `007` as `7`, `compact , delete` without blanks. */
+/**
+ * Normalizes a valid config value to the form in which Kafka describes it: `007` becomes `7`, and `compact , delete`
+ * loses its spaces.
+ */
 export function plainText(definition: KeyDefinition, text: string): string {
   const trimmed = text.trim();
   switch (definition.type) {
@@ -20,7 +23,10 @@ export function plainText(definition: KeyDefinition, text: string): string {
   }
 }
 
-/** A number as Java writes a double: always with a fraction, with an exponent below 0.001 and from 10,000,000 on. */
+/**
+ * Formats a number as Java formats a double: always with a fraction, and with an exponent below 0.001 and from
+ * 10,000,000 upwards.
+ */
 function doubleText(value: number): string {
   const size = Math.abs(value);
   const [digits = '', exponent] = (

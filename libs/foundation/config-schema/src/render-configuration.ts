@@ -16,13 +16,13 @@ export function renderConfiguration(): string {
     'ends the process with exit code 2; an unknown variable only warns. A [security setting without effect](../security/secure-a-cluster.md#unsupported-security-settings)',
     'always ends the process.',
     '',
-    '## Where we differ from Kafka',
+    '## Differences from Kafka',
     '',
     ...differences({ ...SERVER_KEYS, ...TOPIC_KEYS }),
     '',
-    '## Server keys',
+    '## Server configs',
     '',
-    '| key | default | accepts | read by | update | what it does |',
+    '| name | default | valid values | used by | update mode | description |',
     '|---|---|---|---|---|---|',
     ...rows(withEffect(SERVER_KEYS), ([key, definition]) => [
       `\`${key}\``,
@@ -33,11 +33,11 @@ export function renderConfiguration(): string {
       definition.doc,
     ]),
     '',
-    '## Topic keys',
+    '## Topic configs',
     '',
-    "A topic without a value of its own takes the broker's; the default stands where neither is given.",
+    'A topic that does not set a config inherits the listed broker config. The default applies if neither is set.',
     '',
-    '| key | default | accepts | broker keys | what it does |',
+    '| name | default | valid values | broker configs | description |',
     '|---|---|---|---|---|',
     ...rows(TOPIC_KEYS, ([key, definition]) => [
       `\`${key}\``,
@@ -47,15 +47,15 @@ export function renderConfiguration(): string {
       definition.doc,
     ]),
     '',
-    '## Group keys',
+    '## Group configs',
     '',
-    "Of groups of the KIP-848 protocol. A group without a value of its own takes the broker's, whose key has `group.` before it.",
+    'These configs apply to KIP-848 consumer groups, share groups and streams groups. A group that does not set a config inherits the broker config of the same name with the prefix `group.`, if there is one.',
     '',
     ...plainTable(withEffect(GROUP_CONFIG_KEYS)),
     '',
-    '## Keys of subscriptions to client metrics',
+    '## Client metrics subscription configs',
     '',
-    '`kafka-client-metrics.sh` sets them (KIP-714). What clients push is shown at `/metrics` of the broker they push to.',
+    'Set these with `kafka-client-metrics.sh` (KIP-714). The metrics that a client pushes appear at `/metrics` of the broker that received them.',
     '',
     ...plainTable(CLIENT_METRICS_KEYS),
     '',
@@ -66,9 +66,9 @@ export function renderConfiguration(): string {
     '',
     ...idleReasons({ ...SERVER_KEYS, ...GROUP_CONFIG_KEYS }),
     '',
-    '## Keys of other Kafka versions',
+    '## Configs of other Kafka versions',
     '',
-    "In a server's configuration each is named once in a warning, with the same exception for security settings:",
+    'Each of these causes one warning at startup and has no effect, with the same exception for security settings:',
     '',
     nameList(UNSUPPORTED_KEYS),
     '',
@@ -77,7 +77,7 @@ export function renderConfiguration(): string {
 
 function plainTable(table: KeyTable): readonly string[] {
   return [
-    '| key | default | accepts | what it does |',
+    '| name | default | valid values | description |',
     '|---|---|---|---|',
     ...rows(table, ([key, definition]) => [
       `\`${key}\``,
@@ -98,7 +98,7 @@ function withEffect(table: KeyTable): KeyTable {
   return Object.fromEntries(Object.entries(table).filter(([, { idle }]) => idle === undefined));
 }
 
-/** One paragraph for each reason why keys have no effect. */
+/** Renders the configs without effect as one list item per reason. */
 function idleReasons(table: KeyTable): string[] {
   const reasons = new Map<string, string[]>();
   for (const [key, { idle }] of Object.entries(table)) {

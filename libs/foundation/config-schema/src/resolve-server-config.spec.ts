@@ -33,13 +33,13 @@ describe('resolveServerConfig', () => {
     expect(warnings).toEqual([]);
   });
 
-  it('keeps the text of a long beyond 2^53 and saturates its number', () => {
+  it('preserves the text of a long above 2^53 and clamps its number', () => {
     const { config } = configOf(entries({ ...MINIMAL, 'log.retention.ms': '9223372036854775807' }));
     expect(config.text('log.retention.ms')).toBe('9223372036854775807');
     expect(config.number('log.retention.ms')).toBe(Number.MAX_SAFE_INTEGER);
   });
 
-  it('lets a later entry win', () => {
+  it('lets a later entry override an earlier one', () => {
     const both = [
       ...entries({ ...MINIMAL, 'num.partitions': '3' }),
       ...entries({ 'num.partitions': '6' }, 'environment'),
@@ -49,16 +49,16 @@ describe('resolveServerConfig', () => {
     expect(config.origin('num.partitions').source).toBe('environment');
   });
 
-  it('finds all problems at once and names each place', () => {
+  it('reports all errors at once, each with its location', () => {
     expect(problems({ 'process.roles': 'broker,king', 'node.id': '-2', 'log.segment.bytes': '10k' })).toEqual([
       'server.properties:1: process.roles: must be a list of broker, controller, gateway, zookeeper (got "broker,king")',
       'server.properties:2: node.id: must be an integer of 0 or more, or -1 (got "-2")',
-      'controller.listener.names: is required and not set',
+      'controller.listener.names: is required but not set',
       'server.properties:3: log.segment.bytes: must be an integer from 1048576 to 2147483647, in bytes (got "10k")',
     ]);
   });
 
-  it('names the nearest key of a misspelt one', () => {
+  it('suggests the closest key for a misspelt one', () => {
     expect(problems({ ...MINIMAL, 'log.segmnet.bytes': '1' })).toEqual([
       'server.properties:4: log.segmnet.bytes: unknown key, did you mean log.segment.bytes?',
     ]);
@@ -74,7 +74,7 @@ describe('resolveServerConfig', () => {
     expect(warnings.map(({ key }) => key)).toEqual(['listener.name.internal.num.network.threads', 'num.io.threads']);
   });
 
-  it('only warns about an unknown key of the environment', () => {
+  it('only warns about an unknown key from the environment', () => {
     const { warnings } = configOf([...entries(MINIMAL), ...entries({ opts: '-Xmx1G' }, 'environment')]);
     expect(warnings.map(({ key }) => key)).toEqual(['opts']);
   });

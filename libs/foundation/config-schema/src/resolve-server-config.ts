@@ -9,7 +9,7 @@ import { TypedConfig, type ServerConfig } from './typed-config';
 import { isUnsupportedKey, UNSUPPORTED_KEYS } from './unsupported-keys';
 import { unsupportedSecurity } from './security/unsupported-security';
 
-/** A checked configuration with what is worth a warning, or everything wrong with it. */
+/** A validated server configuration with its warnings, or all of its errors. */
 export type ResolvedServerConfig =
   | { readonly ok: true; readonly config: ServerConfig; readonly warnings: readonly ConfigProblem[] }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };
@@ -18,9 +18,11 @@ const DEFAULT_ORIGIN = { source: 'default', place: 'default' } as const;
 const definitions: ReadonlyMap<string, KeyDefinition> = new Map(Object.entries<KeyDefinition>(SERVER_KEYS));
 
 /**
- * Checks what was written, in rising precedence (a later entry of a key wins), and fills in the defaults. All problems
- * of single keys are found at once. A real Kafka key without effect warns, an unknown key of the environment warns, any other unknown key is
- * a problem that names the nearest real one. A security setting without effect is always a problem.
+ * Validates config entries and fills in the defaults. A later entry overrides an earlier one with the same key, and the
+ * errors of all individual keys are reported together.
+ * - A Kafka config without effect, or an unknown key from the environment, causes a warning.
+ * - Any other unknown key is an error that suggests the closest known key.
+ * - A security setting without effect is always an error.
  */
 export function resolveServerConfig(entries: readonly ConfigEntry[]): ResolvedServerConfig {
   const problems = securityProblems(entries);
@@ -70,7 +72,7 @@ function valueOf(key: string, definition: KeyDefinition, entry: ConfigEntry | un
   const origin = entry?.origin ?? DEFAULT_ORIGIN;
   if (text === undefined || (text === '' && definition.required === true)) {
     if (definition.required !== true) return { text, parsed: undefined, origin };
-    return { origin: entry?.origin, key, message: 'is required and not set' };
+    return { origin: entry?.origin, key, message: 'is required but not set' };
   }
   const parsed = parseValue(definition, text);
   if (parsed.ok) return { text, parsed: parsed.value, origin };
@@ -83,8 +85,8 @@ function idle({ key, origin }: ConfigEntry, why: string): ConfigProblem {
 
 function unsupported({ key, origin }: ConfigEntry): ConfigProblem {
   const message = key.startsWith('listener.name.')
-    ? 'has no effect for a single listener'
-    : 'is a key of other Kafka versions; it has no effect';
+    ? 'has no effect with a listener prefix'
+    : 'is a config of another Kafka version and has no effect';
   return { origin, key, message, omitsValue: true };
 }
 

@@ -4,17 +4,20 @@ import type { KeyDefinition } from './key-definition';
 import { parseValue } from './parse-value';
 import type { ServerConfig } from './typed-config';
 
-/** Everything that decides a broker's configuration: what it was started with, and what was set while the cluster runs. */
+/** The layers of a broker's configuration: the static configuration from startup, and the dynamic configs. */
 export interface ServerConfigLayers {
-  /** As of the start: command line, environment, file, defaults. */
+  /** The static configuration, from the command line, environment, properties file and defaults. */
   readonly server: ServerConfig;
-  /** Keys set for all brokers (Kafka's default broker resource). */
+  /** Cluster-wide dynamic configs (Kafka's default broker resource). They override `server`. */
   readonly cluster: ReadonlyMap<string, string>;
-  /** Keys set for this broker; they win over the cluster's, and those over what it was started with. */
+  /** Dynamic configs of this broker. They override both `cluster` and `server`. */
   readonly broker: ReadonlyMap<string, string>;
 }
 
-/** The configuration in force. A value set for a key that cannot change at runtime, or that does not parse, counts for nothing. */
+/**
+ * The effective configuration of a broker. A dynamic value is ignored if it does not parse or if its config is
+ * read-only.
+ */
 export function layeredServerConfig({ server, cluster, broker }: ServerConfigLayers): ServerConfig {
   const values = new Map<string, ConfigValue>();
   for (const [place, entries] of [
@@ -30,12 +33,15 @@ export function layeredServerConfig({ server, cluster, broker }: ServerConfigLay
   return server.with(values);
 }
 
-/** Definition of a server key; own keys only, because names come from clients and every object has a `constructor`. */
+/**
+ * The definition of a server config; undefined for an unknown name. Only own properties count, because names come from
+ * clients and could be `constructor`.
+ */
 export function serverKey(key: string): KeyDefinition | undefined {
   return Object.hasOwn(SERVER_KEYS, key) ? (SERVER_KEYS as Record<string, KeyDefinition>)[key] : undefined;
 }
 
-/** Definition of a server key that can change while a broker runs. */
+/** The definition of a server config that can be updated dynamically; undefined for any other name. */
 export function dynamicKey(key: string): KeyDefinition | undefined {
   const definition = serverKey(key);
   return definition?.update === 'read-only' ? undefined : definition;

@@ -7,15 +7,18 @@ import { TOPIC_SYNONYMS } from './topic-synonyms';
 
 type ServerKey = keyof typeof SERVER_KEYS;
 
-/** Keys that say the same in other units, the first given one wins: `log.retention.ms`, `.minutes`, `.hours`. */
+/**
+ * Groups of configs that set the same value in different units, in order of precedence: `log.retention.ms`, `.minutes`,
+ * `.hours`.
+ */
 const FAMILIES: readonly (readonly ServerKey[])[] = Object.values(TOPIC_SYNONYMS)
   .filter((synonyms) => synonyms.length > 1)
   .map((synonyms) => synonyms.map(({ key }) => key));
 
 /**
- * The values considered for a server key, the winning one first, as Kafka lists them: by where they were set, and for each
- * place through the key's family. What stands before the key's own first value is left out, so that a key that was not given
- * has no synonyms, even where a relative decides.
+ * The synonyms of a server config in order of precedence, as Kafka lists them: by source, and within each source by
+ * unit variant. Entries before the first value of `name` itself are omitted, so a config without any value has no
+ * synonyms even if one of its unit variants is set.
  */
 export function serverSynonyms(name: ServerKey, layers: ServerConfigLayers): readonly ConfigSynonym[] {
   const family = FAMILIES.find((keys) => keys.includes(name)) ?? [name];

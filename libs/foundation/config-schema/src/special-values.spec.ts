@@ -52,10 +52,7 @@ describe('-1, 0 and the largest value of a numeric key', () => {
     const undocumented = Object.values(TABLES)
       .flatMap((table) => Object.entries(table))
       .filter(([, { type, idle }]) => ['short', 'int', 'long', 'double'].includes(type) && idle === undefined)
-      .filter(
-        ([, definition]) =>
-          parseValue(definition, '-1').ok && !/-1|negative|or less|default of the topic key/i.test(definition.doc),
-      );
+      .filter(([, definition]) => parseValue(definition, '-1').ok && !/-1|negative|or less/i.test(definition.doc));
     expect(undocumented.map(([key]) => key)).toEqual([]);
   });
 
@@ -69,7 +66,7 @@ describe('-1, 0 and the largest value of a numeric key', () => {
     ['log.retention.minutes', '0'],
     ['replica.lag.time.max.ms', '0'],
     ['replica.lag.time.max.ms', '-1'],
-  ])('%s=%s stops the start, as in Kafka', (key, text) => {
+  ])('%s=%s fails startup, as in Kafka', (key, text) => {
     expect(resolve({ [key]: text })).toMatchObject({ ok: false, problems: [{ key }] });
   });
 

@@ -23,10 +23,10 @@ describe('validateTopicConfig', () => {
 
   it.each([
     [[['retention.ms', '-2']], 'retention.ms must be an integer of -1 or more, in milliseconds (got "-2")'],
-    [[['retention.msec', '1']], 'unknown topic key retention.msec, did you mean retention.ms?'],
+    [[['retention.msec', '1']], 'unknown topic config retention.msec, did you mean retention.ms?'],
     [[['remote.storage.enable', 'true']], 'remote.storage.enable must be false (got "true")'],
-    [[['constructor', '1']], 'unknown topic key constructor'],
-    [[['__proto__', '1']], 'unknown topic key __proto__'],
+    [[['constructor', '1']], 'unknown topic config constructor'],
+    [[['__proto__', '1']], 'unknown topic config __proto__'],
     [
       [
         ['min.compaction.lag.ms', '10'],
@@ -34,12 +34,12 @@ describe('validateTopicConfig', () => {
       ],
       'min.compaction.lag.ms must not be greater than max.compaction.lag.ms',
     ],
-  ] as const)('answers %j with INVALID_CONFIG', (entries, message) => {
+  ] as const)('rejects %j with INVALID_CONFIG', (entries, message) => {
     expect(validateTopicConfig(entries)).toEqual({ ok: false, error: { code: 'INVALID_CONFIG', message } });
   });
 });
 
-describe('what Kafka takes of a topic key', () => {
+describe('topic config values that Kafka accepts', () => {
   it.each([
     ['cleanup.policy', ['', 'compact,delete', 'delete,delete', 'delete ,compact'], ['a', 'compact,', ',']],
     ['compression.gzip.level', ['-1', '1', '9', '+5'], ['-2', '0', '10', '']],
@@ -64,14 +64,14 @@ describe('what Kafka takes of a topic key', () => {
 });
 
 describe('topicKeyAccepts', () => {
-  it('knows the keys of a topic and nothing that every object has', () => {
+  it('knows the topic configs, and no properties of Object.prototype', () => {
     expect(topicKeyAccepts('retention.ms')).toBe('an integer of -1 or more, in milliseconds');
     expect(topicKeyAccepts('toString')).toBeUndefined();
   });
 });
 
 describe('resolveTopicConfig', () => {
-  it("takes the topic's value, then the broker's synonym, then the default", () => {
+  it('uses the topic override, then the broker synonym, then the default', () => {
     const own = new Map([['segment.bytes', '2097152']]);
     const config = resolveTopicConfig(own, server({ 'log.segment.bytes': '4194304', 'message.max.bytes': '2000' }));
     expect(config.number('segment.bytes')).toBe(2097152);
@@ -80,7 +80,7 @@ describe('resolveTopicConfig', () => {
     expect(config.number('index.interval.bytes')).toBe(4096);
   });
 
-  it('turns hours and minutes into milliseconds, the finer key first', () => {
+  it('converts hours and minutes to milliseconds, and prefers the finer unit', () => {
     const hours = resolveTopicConfig(new Map(), server({ 'log.retention.hours': '2' }));
     expect(hours.number('retention.ms')).toBe(7_200_000);
     const minutes = resolveTopicConfig(new Map(), server({ 'log.retention.hours': '2', 'log.retention.minutes': '5' }));
@@ -88,7 +88,7 @@ describe('resolveTopicConfig', () => {
     expect(resolveTopicConfig(new Map(), server({ 'log.retention.hours': '-1' })).number('retention.ms')).toBe(-1);
   });
 
-  it('falls back to the broker where a stored value cannot be read', () => {
+  it('falls back to the broker config if a stored value does not parse', () => {
     const config = resolveTopicConfig(new Map([['segment.bytes', 'new-syntax']]), server());
     expect(config.number('segment.bytes')).toBe(1073741824);
   });

@@ -11,14 +11,14 @@ type TopicKey = keyof typeof TOPIC_KEYS;
 
 const definitions = Object.entries<KeyDefinition>(TOPIC_KEYS) as readonly (readonly [TopicKey, KeyDefinition])[];
 
-/** Parsed once: topics are resolved far more often than there are keys. */
+/** The parsed defaults, computed once because topic configurations are resolved very often. */
 const DEFAULTS = Object.fromEntries(
   definitions.map(([key, definition]) => [key, defaultValue(definition)]),
 ) as Readonly<Record<TopicKey, ConfigValue>>;
 
 /**
- * Checks the keys a topic is created or altered with; INVALID_CONFIG names every bad key and what it accepts. A value of
- * null (Kafka's "use the default") is accepted for every known key.
+ * Validates the configs with which a topic is created or altered. Fails with INVALID_CONFIG, listing every invalid
+ * config and its valid values. A null value (Kafka's "use the default") is accepted for every known config.
  */
 export function validateTopicConfig(entries: Iterable<readonly [key: string, text: string | null]>): Result<void> {
   const messages: string[] = [];
@@ -26,7 +26,7 @@ export function validateTopicConfig(entries: Iterable<readonly [key: string, tex
   for (const [key, text] of entries) {
     const definition = topicKey(key);
     if (definition === undefined)
-      messages.push(messages.length === 0 ? unknownTopicKey(key) : `unknown topic key ${key}`);
+      messages.push(messages.length === 0 ? unknownTopicKey(key) : `unknown topic config ${key}`);
     else if (text !== null) {
       const parsed = parseValue(definition, text);
       if (!parsed.ok) messages.push(`${key} ${parsed.message}`);
@@ -41,15 +41,15 @@ export function validateTopicConfig(entries: Iterable<readonly [key: string, tex
   return messages.length === 0 ? success(undefined) : failure('INVALID_CONFIG', messages.join('; '));
 }
 
-/** What a topic key accepts, for error texts and describes; undefined for a key no topic has. */
+/** Describes the valid values of a topic config; undefined for an unknown name. */
 export function topicKeyAccepts(key: string): string | undefined {
   const definition = topicKey(key);
   return definition === undefined ? undefined : acceptedText(definition);
 }
 
 /**
- * Every key of a topic: its own value, else the broker's synonym that was given, else the default. An own value that does
- * not parse (written by a newer version) falls back to the broker's.
+ * Resolves every config of a topic: the topic's override, else the broker synonym if it is set, else the default. An
+ * override that does not parse (written by a newer version) falls back to the broker's value.
  */
 export function resolveTopicConfig(own: ReadonlyMap<string, string>, server: ServerConfig): TopicConfig {
   const values = new Map<string, ConfigValue>();
@@ -59,7 +59,10 @@ export function resolveTopicConfig(own: ReadonlyMap<string, string>, server: Ser
   return new TypedConfig(values);
 }
 
-/** Definition of a topic key; own keys only, because names come from clients and every object has a `constructor`. */
+/**
+ * The definition of a topic config; undefined for an unknown name. Only own properties count, because names come from
+ * clients and could be `constructor`.
+ */
 export function topicKey(key: string): KeyDefinition | undefined {
   return Object.hasOwn(TOPIC_KEYS, key) ? (TOPIC_KEYS as Record<string, KeyDefinition>)[key] : undefined;
 }
@@ -82,7 +85,7 @@ function inheritedValue(key: TopicKey, definition: KeyDefinition, server: Server
   return DEFAULTS[key];
 }
 
-/** Converts minutes or hours. Every negative time means no limit, which topic keys write as -1. */
+/** Converts minutes or hours to milliseconds. Any negative time means no limit, which topic configs express as -1. */
 function inMilliseconds(text: string, factor: number): string {
   const milliseconds = BigInt(text) * BigInt(factor);
   return milliseconds < 0n ? '-1' : String(milliseconds);
@@ -98,12 +101,17 @@ function defaultValue(definition: KeyDefinition): ConfigValue {
   };
 }
 
-/** Edit distances to all keys take half a millisecond, and a request may have 10,000 topics: only the likeliest key is compared. */
+/**
+ * The error message for an unknown topic config. Computing the edit distance to all configs takes half a millisecond,
+ * and a request may have 10,000 topics, so only the likeliest config is compared.
+ */
 function unknownTopicKey(key: string): string {
   const shared = definitions.map(([name]) => sharedEndsLength(key, name));
   const [likeliest = ''] = definitions[shared.indexOf(Math.max(...shared))] ?? [];
   const nearest = nearestKey(key, [likeliest]);
-  return nearest === undefined ? `unknown topic key ${key}` : `unknown topic key ${key}, did you mean ${nearest}?`;
+  return nearest === undefined
+    ? `unknown topic config ${key}`
+    : `unknown topic config ${key}, did you mean ${nearest}?`;
 }
 
 /** Length of the common prefix plus that of the common suffix. */

@@ -1,6 +1,8 @@
 import type { SERVER_KEYS, TOPIC_KEYS } from './config-tables';
 
-/** A broker key that stands in for a topic key; `factor` turns its unit into the topic key's. */
+/**
+ * A broker config that provides the default of a topic config. `factor` converts its unit to that of the topic config.
+ */
 export interface TopicSynonym {
   readonly key: keyof typeof SERVER_KEYS;
   readonly factor: number;
@@ -9,7 +11,7 @@ export interface TopicSynonym {
 const HOUR_MS = 3_600_000;
 const MINUTE_MS = 60_000;
 
-/** Broker keys by the topic key they stand in for, the first given one wins (Kafka's ServerTopicConfigSynonyms). */
+/** The broker synonyms of each topic config, in order of precedence (Kafka's ServerTopicConfigSynonyms). */
 export const TOPIC_SYNONYMS: Readonly<Partial<Record<keyof typeof TOPIC_KEYS, readonly TopicSynonym[]>>> = {
   'cleanup.policy': [{ key: 'log.cleanup.policy', factor: 1 }],
   'compression.gzip.level': [{ key: 'compression.gzip.level', factor: 1 }],

@@ -4,12 +4,13 @@ import type { ConfigOrigin, ConfigValue } from './config-value';
 import type { KeyOfType, KeyTable, Present } from './key-definition';
 
 /**
- * Checked values by key. Each accessor takes only keys of its type, and is undefined only for a key that has neither a
- * default nor to be given. Longs beyond 2^53 read as Number.MAX_SAFE_INTEGER; `text` gives them faithfully.
+ * Typed access to validated config values. Each accessor accepts only configs of its type, and returns undefined only
+ * for an optional config without a default. A long above 2^53 reads as Number.MAX_SAFE_INTEGER; `text` returns it
+ * exactly.
  */
 export class TypedConfig<Table extends KeyTable> {
   readonly #values: ReadonlyMap<string, ConfigValue>;
-  /** What gives the keys that `#values` lacks. */
+  /** The fallback for configs that are not in `#values`. */
   readonly #base: TypedConfig<Table> | undefined;
 
   constructor(values: ReadonlyMap<string, ConfigValue>, base?: TypedConfig<Table>) {
@@ -17,7 +18,7 @@ export class TypedConfig<Table extends KeyTable> {
     this.#base = base;
   }
 
-  /** A number of type short, int, long or double. */
+  /** The value of a config of type short, int, long or double. */
   number<Key extends KeyOfType<Table, 'short' | 'int' | 'long' | 'double'>>(key: Key): Present<Table[Key], number> {
     return this.#parsed(key) as Present<Table[Key], number>;
   }
@@ -26,7 +27,7 @@ export class TypedConfig<Table extends KeyTable> {
     return this.#parsed(key) as Present<Table[Key], boolean>;
   }
 
-  /** A text or one of an enum's values. */
+  /** The value of a config of type string or enum. */
   string<Key extends KeyOfType<Table, 'string' | 'enum'>>(key: Key): Present<Table[Key], string> {
     return this.#parsed(key) as Present<Table[Key], string>;
   }
@@ -35,7 +36,7 @@ export class TypedConfig<Table extends KeyTable> {
     return this.#parsed(key) as Present<Table[Key], readonly string[]>;
   }
 
-  /** The value's text, for any key. */
+  /** The unparsed value of a config of any type. */
   text<Key extends keyof Table & string>(key: Key): Present<Table[Key], string> {
     return this.#value(key).text as Present<Table[Key], string>;
   }
@@ -44,12 +45,15 @@ export class TypedConfig<Table extends KeyTable> {
     return this.#value(key).origin;
   }
 
-  /** Whether somebody gave the key, rather than its default. */
+  /** Whether the config was set explicitly, as opposed to having its default. */
   isGiven(key: keyof Table & string): boolean {
     return this.#value(key).origin.source !== 'default';
   }
 
-  /** The same configuration with other values for some keys. Nothing is copied: each partition that opens asks for one. */
+  /**
+   * Returns this configuration with some values overridden. It copies nothing, because it is called for every partition
+   * that opens.
+   */
   with(values: ReadonlyMap<string, ConfigValue>): TypedConfig<Table> {
     return values.size === 0 ? this : new TypedConfig(values, this);
   }
@@ -61,7 +65,7 @@ export class TypedConfig<Table extends KeyTable> {
   #value(key: string): ConfigValue {
     const value = this.#values.get(key);
     if (value === undefined && this.#base !== undefined) return this.#base.#value(key);
-    invariant(value !== undefined, 'key is not in the configuration table', { key });
+    invariant(value !== undefined, 'the key must be in the configuration table', { key });
     return value;
   }
 }
@@ -69,5 +73,5 @@ export class TypedConfig<Table extends KeyTable> {
 /** The configuration of a process. */
 export type ServerConfig = TypedConfig<typeof SERVER_KEYS>;
 
-/** The configuration of one topic, every key resolved. */
+/** The effective configuration of one topic, with inherited values and defaults filled in. */
 export type TopicConfig = TypedConfig<typeof TOPIC_KEYS>;

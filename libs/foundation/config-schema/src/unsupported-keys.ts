@@ -1,4 +1,7 @@
-/** Server keys of older Kafkas, and of its own tests, without effect here: each is named once in a warning, because people bring their files. */
+/**
+ * Server configs of older Kafka versions, and Kafka's internal test configs. They have no effect and cause one warning
+ * each instead of an error, so that existing Kafka config files work.
+ */
 export const UNSUPPORTED_KEYS: readonly string[] = `
 advertised.host.name advertised.port auto.include.jmx.reporter
 broker.session.uuid control.plane.listener.name controlled.shutdown.max.retries
@@ -21,7 +24,10 @@ zookeeper.ssl.truststore.password zookeeper.sync.time.ms
 
 const unsupported = new Set(UNSUPPORTED_KEYS);
 
-/** Whether Kafka knows the key and we do not yet; per-listener overrides (`listener.name.<listener>.<key>`) among them. */
+/**
+ * Whether the name is a Kafka config that Milena does not support. This includes per-listener overrides
+ * (`listener.name.<listener>.<key>`).
+ */
 export function isUnsupportedKey(key: string): boolean {
   return unsupported.has(key) || key.startsWith('listener.name.');
 }

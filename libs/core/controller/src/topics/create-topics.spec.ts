@@ -173,7 +173,7 @@ describe('creating topics', () => {
   });
 
   it('validates the topic configuration', () => {
-    const refusal = failure('INVALID_CONFIG', 'unknown topic key nosuch').error;
+    const refusal = failure('INVALID_CONFIG', 'unknown topic config nosuch').error;
     const topicConfigs = { refusal: () => refusal, effective: () => [] };
     const [topic] = cluster(1).createTopics([{ configs: [{ name: 'nosuch', value: '1' }] }], { topicConfigs }).topics;
     expect(topic?.result).toEqual({ ok: false, error: refusal });

@@ -1,6 +1,6 @@
 import type { KeyTable } from '../key-definition';
 
-/** Keys of a subscription to the metrics of clients (Kafka's resources of type CLIENT_METRICS, KIP-714). */
+/** Configs of a client metrics subscription (config resource type CLIENT_METRICS, KIP-714). */
 export const CLIENT_METRICS_KEYS = {
   'interval.ms': {
     type: 'int',
@@ -10,20 +10,20 @@ export const CLIENT_METRICS_KEYS = {
     unit: 'milliseconds',
     scope: 'client metrics',
     update: 'cluster-wide',
-    doc: 'How often clients push.',
+    doc: 'Interval in milliseconds at which the clients that match this subscription push their metrics to a broker.',
   },
   match: {
     type: 'list',
     default: '',
     scope: 'client metrics',
     update: 'cluster-wide',
-    doc: 'Which clients are meant, as `client_id=a.*` and the like; each pattern must match as a whole. Empty means all.',
+    doc: 'Selects the clients that this metrics subscription applies to, as a list of attribute=regex items such as `client_id=a.*`. Each regular expression must match the entire attribute value. An empty list selects all clients.',
   },
   metrics: {
     type: 'list',
     default: '',
     scope: 'client metrics',
     update: 'cluster-wide',
-    doc: 'First parts of the names of the metrics that are wanted; `*` stands for all.',
+    doc: 'Name prefixes of the client metrics that this subscription collects. `*` collects all metrics.',
   },
 } as const satisfies KeyTable;

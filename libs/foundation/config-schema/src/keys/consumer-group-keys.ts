@@ -4,7 +4,7 @@ const INT_MAX = 2 ** 31 - 1;
 
 const ofBroker = { type: 'int', min: 1, unit: 'milliseconds', scope: 'broker', update: 'read-only' } as const;
 
-/** Groups of the KIP-848 protocol (`group.protocol=consumer` in clients). */
+/** Broker configs for consumer groups that use the KIP-848 protocol (`group.protocol=consumer` in clients). */
 export const CONSUMER_GROUP_KEYS = {
   'group.coordinator.rebalance.protocols': {
     type: 'list',
@@ -12,62 +12,62 @@ export const CONSUMER_GROUP_KEYS = {
     values: ['classic', 'consumer', 'share', 'streams'],
     scope: 'broker',
     update: 'read-only',
-    doc: 'Protocols that groups may follow. Without `consumer` members of the KIP-848 protocol are refused, without `streams` those of streams groups; the others are not looked at.',
+    doc: 'Group protocols that the group coordinator accepts. Without `consumer` it rejects members that use the KIP-848 protocol, and without `streams` it rejects members of streams groups. Listing or omitting `classic` and `share` has no effect.',
   },
   'group.consumer.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'How long a member of the KIP-848 protocol may be silent before the others get its partitions.',
+    doc: 'Session timeout in milliseconds for consumer groups that use the KIP-848 protocol. The coordinator removes a member that sends no heartbeat for this long and reassigns its partitions.',
   },
   'group.consumer.min.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'Shortest session timeout a group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config consumer.session.timeout.ms (KIP-848 consumer groups).',
   },
   'group.consumer.max.session.timeout.ms': {
     ...ofBroker,
     default: '60000',
-    doc: 'Longest session timeout a group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config consumer.session.timeout.ms (KIP-848 consumer groups).',
   },
   'group.consumer.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'How often members of the KIP-848 protocol are told to send heartbeats, by which they also learn of new partitions.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of KIP-848 consumer groups. Members receive new partition assignments in heartbeat responses.',
   },
   'group.consumer.min.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'Shortest heartbeat interval a group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config consumer.heartbeat.interval.ms (KIP-848 consumer groups).',
   },
   'group.consumer.max.heartbeat.interval.ms': {
     ...ofBroker,
     default: '15000',
-    doc: 'Longest heartbeat interval a group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config consumer.heartbeat.interval.ms (KIP-848 consumer groups).',
   },
   'group.consumer.assignment.interval.ms': {
     ...ofBroker,
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'A group of the KIP-848 protocol shares its partitions no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two target assignment computations for a KIP-848 consumer group, however often members join or leave. 0 means no delay.',
   },
   'group.consumer.min.assignment.interval.ms': {
     ...ofBroker,
     default: '0',
     min: 0,
-    doc: 'Shortest assignment interval a group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config consumer.assignment.interval.ms (KIP-848 consumer groups).',
   },
   'group.consumer.max.assignment.interval.ms': {
     ...ofBroker,
     default: '15000',
     min: 0,
-    doc: 'Longest assignment interval a group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config consumer.assignment.interval.ms (KIP-848 consumer groups).',
   },
   'group.consumer.regex.refresh.interval.ms': {
     ...ofBroker,
     default: '600000',
     min: 10_000,
-    doc: 'What a regular expression means that members subscribe to is looked up again after this time. New topics are found sooner.',
+    doc: 'Interval in milliseconds at which the coordinator re-evaluates the regular expression subscriptions of KIP-848 consumer groups. Newly created topics are picked up sooner than this.',
   },
   'group.consumer.max.size': {
     type: 'int',
@@ -75,7 +75,7 @@ export const CONSUMER_GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most members a group of the KIP-848 protocol may have.',
+    doc: 'Maximum number of members in one consumer group that uses the KIP-848 protocol.',
   },
   'group.consumer.assignors': {
     type: 'list',
@@ -83,8 +83,8 @@ export const CONSUMER_GROUP_KEYS = {
     values: ['uniform', 'range'],
     scope: 'broker',
     update: 'read-only',
-    doc: 'How partitions may be shared. The first is for groups whose members name none.',
-    differs: 'Classes of Java cannot be named.',
+    doc: 'Server-side partition assignors that KIP-848 consumer groups may use. The first is the default for groups whose members request no assignor.',
+    differs: 'Only the built-in assignors are available; Java class names are not accepted.',
   },
   'group.consumer.migration.policy': {
     type: 'enum',
@@ -92,6 +92,6 @@ export const CONSUMER_GROUP_KEYS = {
     values: ['disabled', 'upgrade', 'downgrade', 'bidirectional'],
     scope: 'broker',
     update: 'read-only',
-    doc: 'Whether classic groups become groups of the KIP-848 protocol with their first member that speaks it, and classic ones again when the last one has gone.',
+    doc: 'Controls online migration between the classic and the KIP-848 consumer protocol. `upgrade` converts a classic group when its first KIP-848 member joins, `downgrade` converts it back when the last such member leaves, `bidirectional` allows both and `disabled` neither.',
   },
 } as const satisfies KeyTable;

@@ -1,13 +1,13 @@
 import type { KeyTable } from '../key-definition';
 
-/** What the active controller does of its own accord. */
+/** Configs for the periodic background tasks of the active controller. */
 export const CONTROLLER_KEYS = {
   'auto.leader.rebalance.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether leaderships go back to preferred leaders by themselves.',
+    doc: 'Whether the controller periodically moves partition leadership back to the preferred replica (the first in the replica list).',
   },
   'leader.imbalance.check.interval.seconds': {
     type: 'long',
@@ -15,7 +15,7 @@ export const CONTROLLER_KEYS = {
     min: 1,
     scope: 'controller',
     update: 'read-only',
-    doc: 'Seconds between two looks at who leads partitions that another broker should lead.',
+    doc: 'Interval in seconds at which the controller checks for partitions that are not led by their preferred replica. Applies if auto.leader.rebalance.enable is true.',
   },
   'leader.imbalance.per.broker.percentage': {
     type: 'int',
@@ -24,8 +24,8 @@ export const CONTROLLER_KEYS = {
     max: 100,
     scope: 'controller',
     update: 'read-only',
-    doc: 'Share of the partitions a broker is the preferred leader of that others may lead before they are given back.',
-    differs: 'Kafka in KRaft mode knows the key and ignores it: it gives back every leadership.',
+    doc: 'Threshold for automatic leader rebalancing, in percent. If other brokers lead more than this share of the partitions whose preferred leader is a given broker, the controller moves their leadership back to that broker.',
+    differs: 'Kafka in KRaft mode accepts this config but ignores it, and always restores every preferred leader.',
   },
   'metadata.max.idle.interval.ms': {
     type: 'int',
@@ -34,8 +34,8 @@ export const CONTROLLER_KEYS = {
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
-    doc: 'While nothing else is written, the active controller writes a record that does nothing this often, so that lag can be measured; 0 for never.',
+    doc: 'Interval in milliseconds at which the active controller writes a no-op record to an otherwise idle metadata log, so that metadata lag can be measured. 0 disables no-op records.',
     differs:
-      'Kafka: 500. Each is a sync on every controller and wakes every node twice: most of what an idle cluster costs.',
+      "Kafka's default is 500. Each no-op record costs an fsync on every controller and wakes every node twice, which is most of the load of an idle cluster.",
   },
 } as const satisfies KeyTable;

@@ -3,43 +3,43 @@ import { STREAMS_CONFIG_KEYS } from './streams-group-keys';
 
 const ofConsumers = { type: 'int', min: 1, unit: 'milliseconds', scope: 'group', update: 'cluster-wide' } as const;
 
-/** Keys that groups of the KIP-848 protocol can carry. */
+/** Group configs of consumer groups that use the KIP-848 protocol. */
 const CONSUMER_KEYS = {
   'consumer.assignment.interval.ms': {
     ...ofConsumers,
     default: '1000',
     min: 0,
-    doc: 'The group shares its partitions no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two target assignment computations for this KIP-848 consumer group, however often members join or leave. 0 means no delay.',
   },
   'consumer.heartbeat.interval.ms': {
     ...ofConsumers,
     default: '5000',
-    doc: 'How often members are told to send heartbeats.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to the members of this KIP-848 consumer group.',
   },
   'consumer.session.timeout.ms': {
     ...ofConsumers,
     default: '45000',
-    doc: 'How long a member may be silent before the others get its partitions.',
+    doc: 'Session timeout in milliseconds for this KIP-848 consumer group. The coordinator removes a member that sends no heartbeat for this long and reassigns its partitions.',
   },
 } as const satisfies KeyTable;
 
-/** Keys that share groups can carry. */
+/** Group configs of share groups (KIP-932). */
 const SHARE_KEYS = {
   'share.assignment.interval.ms': {
     ...ofConsumers,
     default: '1000',
     min: 0,
-    doc: 'The group gives out its partitions no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two target assignment computations for this share group, however often members join or leave. 0 means no delay.',
   },
   'share.heartbeat.interval.ms': {
     ...ofConsumers,
     default: '5000',
-    doc: 'How often members are told to send heartbeats.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to the members of this share group.',
   },
   'share.session.timeout.ms': {
     ...ofConsumers,
     default: '45000',
-    doc: 'How long a member may be silent before it is taken out.',
+    doc: 'Session timeout in milliseconds for this share group. The coordinator removes a member that sends no heartbeat for this long.',
   },
   'share.auto.offset.reset': {
     type: 'string',
@@ -50,7 +50,7 @@ const SHARE_KEYS = {
     },
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Where the group begins in a partition it has not read before.',
+    doc: 'Offset at which this share group starts in a partition that it has not consumed before: `earliest`, `latest`, or `by_duration:` with an ISO 8601 duration to go back from the current time.',
   },
   'share.isolation.level': {
     type: 'enum',
@@ -58,20 +58,20 @@ const SHARE_KEYS = {
     values: ['read_committed', 'read_uncommitted'],
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Whether members are only given records of transactions that were committed.',
+    doc: 'Controls which transactional records this share group receives: `read_committed` delivers only those of committed transactions, `read_uncommitted` delivers all.',
   },
   'share.record.lock.duration.ms': {
     ...ofConsumers,
     default: '30000',
     min: 1000,
-    doc: 'How long a member has records for itself; others get what it has said nothing of by then.',
+    doc: 'Duration in milliseconds of the acquisition lock on records delivered to a member of this share group. Records that the member has not acknowledged by then become available for redelivery.',
   },
   'share.renew.acknowledge.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Whether members may ask for more time with records they have.',
+    doc: 'Whether members of this share group may extend their acquisition locks on records with the RENEW acknowledgement.',
   },
   'share.delivery.count.limit': {
     type: 'int',
@@ -79,7 +79,7 @@ const SHARE_KEYS = {
     min: 2,
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'How often a record may be given to members. One that nobody accepts is given up after that.',
+    doc: 'Maximum number of delivery attempts for a record in this share group. A record that no member has accepted by then is archived and not delivered again.',
   },
   'share.partition.max.record.locks': {
     type: 'int',
@@ -87,7 +87,7 @@ const SHARE_KEYS = {
     min: 100,
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Most records of a partition that the group may work on at a time.',
+    doc: 'Maximum number of in-flight records (record locks) per partition for this share group.',
   },
 } as const satisfies KeyTable;
 
@@ -97,18 +97,18 @@ const DEAD_LETTER_KEYS = {
     default: '',
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Where a share group has a record told of that it gives up. Needs share.version 2, and a topic that takes dead letters.',
+    doc: 'Dead-letter queue topic of this share group (KIP-1191), which receives an entry for each record that is rejected or exceeds the delivery count limit. Empty disables the queue. Requires share.version 2, and errors.deadletterqueue.group.enable=true on the topic.',
   },
   'errors.deadletterqueue.copy.record.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Whether a dead letter has the key and the value of its record; its headers say where that is, in any case.',
+    doc: "Whether this share group's dead-letter queue entries include the key and value of the original record. Their headers always identify the original record.",
   },
 } as const satisfies KeyTable;
 
-/** Keys a group can carry (Kafka's resources of type GROUP). */
+/** All group configs (config resource type GROUP). */
 export const GROUP_CONFIG_KEYS = {
   ...CONSUMER_KEYS,
   ...SHARE_KEYS,

@@ -2,7 +2,7 @@ import type { KeyTable } from '../key-definition';
 
 const INT_MAX = 2147483647;
 
-/** Consumer groups: who may be a member, how long the coordinators wait, and where groups and offsets are kept. */
+/** Broker configs for classic consumer groups, the group coordinator and the __consumer_offsets topic. */
 export const GROUP_KEYS = {
   'group.min.session.timeout.ms': {
     type: 'int',
@@ -10,7 +10,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Shortest session timeout a member may ask for. 0 or less sets no lower limit.',
+    doc: 'Lowest session timeout, in milliseconds, that a member of a classic group may request in JoinGroup. 0 or less sets no lower limit.',
   },
   'group.max.session.timeout.ms': {
     type: 'int',
@@ -19,7 +19,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Longest session timeout a member may ask for.',
+    doc: 'Highest session timeout, in milliseconds, that a member of a classic group may request in JoinGroup.',
   },
   'group.initial.rebalance.delay.ms': {
     type: 'int',
@@ -27,7 +27,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'How long an empty group waits for further members before its first generation forms. 0 or less disables the delay.',
+    doc: 'Time in milliseconds that the coordinator waits for more members to join an empty classic group before it completes the first rebalance. 0 or less disables the delay.',
   },
   'group.disconnected.member.timeout.ms': {
     type: 'int',
@@ -36,8 +36,8 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A member whose connection closed without a goodbye is let go after this time, unless it is static or heard of again; -1 waits for the end of its session. For development: on a network it turns every broken connection into a rebalance.',
-    differs: 'Kafka has no such key.',
+    doc: 'Time in milliseconds after which the coordinator removes a group member whose connection closed without leaving the group. Static members and members that reconnect in time stay. -1 disables this, so the session timeout applies. Meant for development: in production every broken connection could cause a rebalance.',
+    differs: 'Not a Kafka config.',
   },
   'group.max.size': {
     type: 'int',
@@ -45,7 +45,7 @@ export const GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most members a group may have.',
+    doc: 'Maximum number of members in one classic consumer group.',
   },
   'offsets.topic.num.partitions': {
     type: 'int',
@@ -53,7 +53,7 @@ export const GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Partitions of __consumer_offsets when it is created; must not change afterwards.',
+    doc: 'Number of partitions with which the __consumer_offsets topic is created. Do not change it after the topic exists.',
   },
   'offsets.topic.replication.factor': {
     type: 'short',
@@ -61,7 +61,7 @@ export const GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Replication factor of __consumer_offsets when it is created.',
+    doc: 'Replication factor with which the __consumer_offsets topic is created.',
     differs:
       'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
@@ -72,7 +72,7 @@ export const GROUP_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'segment.bytes of __consumer_offsets when it is created.',
+    doc: 'Segment size in bytes (segment.bytes) with which the __consumer_offsets topic is created.',
   },
   'offsets.retention.minutes': {
     type: 'int',
@@ -81,7 +81,7 @@ export const GROUP_KEYS = {
     unit: 'minutes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'How long committed offsets are kept once their group has no members that read the topic.',
+    doc: 'Time in minutes for which committed offsets are retained once their group is empty or no longer subscribes to the topic.',
   },
   'offsets.retention.check.interval.ms': {
     type: 'long',
@@ -90,7 +90,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two looks for offsets that are kept long enough.',
+    doc: 'Interval in milliseconds at which the group coordinator deletes expired committed offsets.',
   },
   'offsets.commit.timeout.ms': {
     type: 'int',
@@ -99,7 +99,7 @@ export const GROUP_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'How long a coordinator waits for all in-sync replicas to have what it wrote.',
+    doc: 'Time in milliseconds that the group coordinator waits for all in-sync replicas of __consumer_offsets to replicate an offset commit or other write before the write fails.',
   },
   'offset.metadata.max.bytes': {
     type: 'int',
@@ -108,6 +108,6 @@ export const GROUP_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Longest text a client may commit beside an offset.',
+    doc: 'Maximum length of the metadata string that a client may attach to a committed offset. As in Kafka, the length is counted in UTF-16 code units.',
   },
 } as const satisfies KeyTable;

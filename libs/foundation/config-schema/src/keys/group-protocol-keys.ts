@@ -1,9 +1,9 @@
 import { idleKeys } from '../idle-keys';
 import type { KeyTable } from '../key-definition';
 
-/** How Kafka's share coordinator works, and plugins of Java. */
+/** Kafka configs for share coordinator tuning and for Java group plugins, which have no effect in Milena. */
 export const GROUP_PROTOCOL_KEYS = idleKeys(
-  'shares are kept as all coordinators keep their state, without plugins of Java.',
+  'the share coordinator has no tuning settings in Milena, and Java plugins such as custom assignors cannot be loaded.',
   {
     'group.share.assignors': { type: 'list', default: 'simple' },
     'group.streams.topology.description.plugin.class': { type: 'class' },
@@ -23,62 +23,62 @@ export const GROUP_PROTOCOL_KEYS = idleKeys(
 const ofBroker = { type: 'int', min: 1, scope: 'broker', update: 'read-only' } as const;
 const time = { ...ofBroker, unit: 'milliseconds' } as const;
 
-/** Share groups (KIP-932): their members and the records they are given. */
+/** Broker configs for the membership of share groups (KIP-932). */
 const MEMBER_KEYS = {
   'group.share.session.timeout.ms': {
     ...time,
     default: '45000',
-    doc: 'How long a member of a share group may be silent before it is taken out.',
+    doc: 'Session timeout in milliseconds for share groups. The coordinator removes a member that sends no heartbeat for this long.',
   },
   'group.share.min.session.timeout.ms': {
     ...time,
     default: '45000',
-    doc: 'Shortest session timeout a share group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config share.session.timeout.ms.',
   },
   'group.share.max.session.timeout.ms': {
     ...time,
     default: '60000',
-    doc: 'Longest session timeout a share group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config share.session.timeout.ms.',
   },
   'group.share.heartbeat.interval.ms': {
     ...time,
     default: '5000',
-    doc: 'How often members of share groups are told to send heartbeats, by which they also learn of new partitions.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of share groups. Members receive new partition assignments in heartbeat responses.',
   },
   'group.share.min.heartbeat.interval.ms': {
     ...time,
     default: '5000',
-    doc: 'Shortest heartbeat interval a share group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config share.heartbeat.interval.ms.',
   },
   'group.share.max.heartbeat.interval.ms': {
     ...time,
     default: '15000',
-    doc: 'Longest heartbeat interval a share group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config share.heartbeat.interval.ms.',
   },
   'group.share.assignment.interval.ms': {
     ...time,
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'A share group gives out its partitions no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two target assignment computations for a share group, however often members join or leave. 0 means no delay.',
   },
   'group.share.min.assignment.interval.ms': {
     ...time,
     default: '0',
     min: 0,
-    doc: 'Shortest assignment interval a share group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config share.assignment.interval.ms.',
   },
   'group.share.max.assignment.interval.ms': {
     ...time,
     default: '15000',
     min: 0,
-    doc: 'Longest assignment interval a share group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config share.assignment.interval.ms.',
   },
-  'group.share.max.size': { ...ofBroker, default: '200', doc: 'Most members a share group may have.' },
+  'group.share.max.size': { ...ofBroker, default: '200', doc: 'Maximum number of members in one share group.' },
   'group.share.max.share.sessions': {
     ...ofBroker,
     default: '2000',
-    doc: 'Most members of share groups that may fetch from one broker at a time.',
+    doc: 'Maximum number of share sessions on one broker. Each share group member that fetches from the broker needs one; further members get SHARE_SESSION_LIMIT_REACHED.',
   },
 } as const satisfies KeyTable;
 
@@ -86,86 +86,86 @@ const RECORD_KEYS = {
   'group.share.record.lock.duration.ms': {
     ...time,
     default: '30000',
-    doc: 'How long a member of a share group has records for itself; others get what it has said nothing of by then.',
+    doc: 'Duration in milliseconds of the acquisition lock on records delivered to a share group member. Records that the member has not acknowledged by then become available for redelivery.',
   },
   'group.share.min.record.lock.duration.ms': {
     ...time,
     default: '15000',
-    doc: 'Shortest lock a share group may set for its records.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config share.record.lock.duration.ms.',
   },
   'group.share.max.record.lock.duration.ms': {
     ...time,
     default: '60000',
-    doc: 'Longest lock a share group may set for its records.',
+    doc: 'Highest value, in milliseconds, allowed for the group config share.record.lock.duration.ms.',
   },
   'group.share.delivery.count.limit': {
     ...ofBroker,
     default: '5',
     min: 2,
-    doc: 'How often a record may be given to members of a share group. One that nobody accepts is given up after that.',
+    doc: 'Maximum number of delivery attempts for a record in a share group. A record that no member has accepted by then is archived and not delivered again.',
   },
   'group.share.min.delivery.count.limit': {
     ...ofBroker,
     default: '2',
     min: 2,
-    doc: 'Lowest delivery count limit a share group may set for itself.',
+    doc: 'Lowest value allowed for the group config share.delivery.count.limit, the number of delivery attempts per record.',
   },
   'group.share.max.delivery.count.limit': {
     ...ofBroker,
     default: '10',
     min: 2,
-    doc: 'Highest delivery count limit a share group may set for itself.',
+    doc: 'Highest value allowed for the group config share.delivery.count.limit, the number of delivery attempts per record.',
   },
   'group.share.partition.max.record.locks': {
     ...ofBroker,
     default: '2000',
     min: 100,
-    doc: 'Most records of a partition that a share group may work on at a time.',
+    doc: 'Maximum number of in-flight records (record locks) per partition for one share group.',
   },
   'group.share.min.partition.max.record.locks': {
     ...ofBroker,
     default: '100',
     min: 100,
-    doc: 'Lowest number of record locks a share group may set for its partitions.',
+    doc: 'Lowest value allowed for the group config share.partition.max.record.locks, the number of in-flight records per partition.',
   },
   'group.share.max.partition.max.record.locks': {
     ...ofBroker,
     default: '4000',
     min: 100,
-    doc: 'Highest number of record locks a share group may set for its partitions.',
+    doc: 'Highest value allowed for the group config share.partition.max.record.locks, the number of in-flight records per partition.',
   },
 } as const satisfies KeyTable;
 
-/** Where share groups have records told of that they give up (KIP-1191). */
+/** Broker configs for the dead-letter queues of share groups (KIP-1191). */
 const DEAD_LETTER_KEYS = {
   'errors.deadletterqueue.topic.name.prefix': {
     type: 'string',
     default: 'dlq.',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Only topics whose names begin with it take dead letters.',
+    doc: "Prefix that the name of a share group's dead-letter queue topic must have. Empty allows any name that does not start with two underscores.",
   },
   'errors.deadletterqueue.auto.create.topics.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Whether a topic for dead letters that is missing is made when the first one comes.',
+    doc: "Whether the broker creates a share group's missing dead-letter queue topic when it first writes to it.",
   },
 } as const satisfies KeyTable;
 
-/** The topic in which brokers keep what became of the records of share groups. */
+/** Broker configs for the share coordinator and its __share_group_state topic. */
 const STATE_KEYS = {
   'share.coordinator.state.topic.num.partitions': {
     ...ofBroker,
     default: '50',
-    doc: 'Partitions of __share_group_state when it is created; must not change afterwards.',
+    doc: 'Number of partitions with which the __share_group_state topic is created. Do not change it after the topic exists.',
   },
   'share.coordinator.state.topic.replication.factor': {
     ...ofBroker,
     type: 'short',
     default: '3',
-    doc: 'Replication factor of __share_group_state when it is created.',
+    doc: 'Replication factor with which the __share_group_state topic is created.',
     differs:
       'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
@@ -173,26 +173,26 @@ const STATE_KEYS = {
     ...ofBroker,
     type: 'short',
     default: '2',
-    doc: 'min.insync.replicas of __share_group_state when it is created.',
+    doc: 'Value of min.insync.replicas with which the __share_group_state topic is created.',
   },
   'share.coordinator.state.topic.segment.bytes': {
     ...ofBroker,
     default: '104857600',
     unit: 'bytes',
-    doc: 'segment.bytes of __share_group_state when it is created.',
+    doc: 'Segment size in bytes (segment.bytes) with which the __share_group_state topic is created.',
   },
   'share.coordinator.snapshot.update.records.per.snapshot': {
     ...ofBroker,
     default: '500',
     min: 0,
-    doc: 'Updates of the state of a shared partition between two snapshots.',
+    doc: 'Number of update records that the share coordinator writes for a share-partition between two snapshot records of its state.',
   },
   'share.coordinator.write.timeout.ms': {
     ...time,
     default: '5000',
-    doc: 'How long the state of a shared partition may take to be kept before members are told that it was not.',
+    doc: 'Time in milliseconds that the share coordinator waits for a write to __share_group_state to be replicated before it reports the write as failed.',
   },
 } as const satisfies KeyTable;
 
-/** Everything about share groups that brokers look at. */
+/** All broker configs for share groups that have an effect. */
 export const SHARE_GROUP_KEYS = { ...MEMBER_KEYS, ...RECORD_KEYS, ...DEAD_LETTER_KEYS, ...STATE_KEYS } as const;

@@ -1,6 +1,6 @@
 import type { KeyTable } from '../key-definition';
 
-/** Who a node is, where it keeps its data, and which quorum it belongs to. */
+/** Configs for a node's identity, its data directories and its KRaft controller quorum. */
 export const IDENTITY_KEYS = {
   'process.roles': {
     type: 'list',
@@ -8,8 +8,8 @@ export const IDENTITY_KEYS = {
     values: ['broker', 'controller', 'gateway', 'zookeeper'],
     scope: 'all',
     update: 'read-only',
-    doc: 'Roles of this process, separated by commas: broker, controller, gateway (admin API), zookeeper (ZooKeeper shim).',
-    differs: 'gateway and zookeeper are ours.',
+    doc: 'Comma-separated roles of this process: broker, controller, gateway (serves the admin API) and zookeeper (the ZooKeeper shim, which serves ZooKeeper clients).',
+    differs: 'The roles gateway and zookeeper exist only in Milena.',
   },
   'node.id': {
     type: 'int',
@@ -18,60 +18,60 @@ export const IDENTITY_KEYS = {
     also: -1,
     scope: 'all',
     update: 'read-only',
-    doc: 'Id of this node, unique over all nodes of the cluster, whatever their roles; -1 in ZooKeeper mode only, as broker.id.',
+    doc: 'ID of this node. It must be unique among all nodes of the cluster, whatever their roles. -1 is allowed only in ZooKeeper mode, where it requests a generated broker ID.',
   },
   'broker.rack': {
     type: 'string',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Rack of this broker. Replicas of a partition are spread over racks.',
+    doc: 'Rack or availability zone of this broker. The controller spreads the replicas of each partition across racks.',
   },
   'log.dir': {
     type: 'list',
     default: '/tmp/kafka-logs',
     scope: 'all',
     update: 'read-only',
-    doc: 'Folders of the logs, used while log.dirs is not set.',
+    doc: 'Comma-separated log directories in which the node stores its data. Used only if log.dirs is not set.',
   },
   'log.dirs': {
     type: 'list',
     scope: 'all',
     update: 'read-only',
-    doc: 'Folders of the logs, one for each disk. Takes precedence over log.dir.',
+    doc: 'Comma-separated log directories in which the node stores its data, usually one per disk (JBOD). Takes precedence over log.dir.',
   },
   'metadata.log.dir': {
     type: 'string',
     scope: 'all',
     update: 'read-only',
-    doc: 'Folder of the metadata log, without which no node can go on; the first of log.dirs when not set.',
+    doc: 'Directory that holds the KRaft metadata log. Defaults to the first entry of log.dirs. The node cannot keep running if this directory fails.',
   },
   'controller.listener.names': {
     type: 'list',
     required: true,
     scope: 'all',
     update: 'read-only',
-    doc: 'Names of the listeners that controllers serve. The first one is used to reach the quorum.',
+    doc: 'Comma-separated names of the listeners that KRaft controllers serve. Nodes use the first name to connect to the controller quorum.',
   },
   'controller.quorum.voters': {
     type: 'list',
     default: '',
     scope: 'all',
     update: 'read-only',
-    doc: 'The static voter set, as id@host:port separated by commas.',
+    doc: 'Voters of a static KRaft controller quorum, as a comma-separated list of id@host:port. For a dynamic quorum, leave it empty and set controller.quorum.bootstrap.servers.',
   },
   'controller.quorum.bootstrap.servers': {
     type: 'list',
     default: '',
     scope: 'all',
     update: 'read-only',
-    doc: 'Addresses (host:port) at which controllers are looked for first.',
+    doc: 'Comma-separated host:port addresses of controllers that this node contacts to discover the KRaft quorum leader. If empty, the addresses in controller.quorum.voters are used.',
   },
   'controller.quorum.auto.join.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether a controller that is no voter asks to become one. One that lost its disk first has its former self removed.',
+    doc: 'Whether a controller that is not a voter adds itself to the KRaft voter set. A controller whose disk was replaced first removes its old voter entry.',
   },
   'controller.quorum.election.timeout.ms': {
     type: 'int',
@@ -80,7 +80,7 @@ export const IDENTITY_KEYS = {
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Longest wait of a voter without a leader before it asks for votes; each wait is drawn from one to two times this.',
+    doc: 'Time in milliseconds that a KRaft voter without a known leader waits before it starts an election. Each wait is chosen at random between one and two times this value.',
   },
   'controller.quorum.fetch.timeout.ms': {
     type: 'int',
@@ -89,7 +89,7 @@ export const IDENTITY_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Longest time without a fetch: for a voter before it doubts its leader, for a leader before it doubts its majority.',
+    doc: 'Time in milliseconds without a successful metadata fetch after which a KRaft follower looks for a new leader. The leader resigns if a majority of the voters has not fetched for 1.5 times this value.',
   },
   'controller.quorum.election.backoff.max.ms': {
     type: 'int',
@@ -98,7 +98,7 @@ export const IDENTITY_KEYS = {
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Longest delay before a voter that was not first choice of a leaving leader asks for votes.',
+    doc: 'Maximum time in milliseconds that a KRaft voter waits before it starts an election after the leader has resigned. The preferred successor of the leader starts at once.',
   },
   'controller.quorum.request.timeout.ms': {
     type: 'int',
@@ -107,7 +107,7 @@ export const IDENTITY_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Longest wait for an answer of the quorum before the request counts as lost.',
+    doc: 'Time in milliseconds that a node waits for the response to a KRaft quorum request before it treats the request as failed.',
   },
   'controller.quorum.retry.backoff.ms': {
     type: 'int',
@@ -116,7 +116,7 @@ export const IDENTITY_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'First pause before a failed request to the quorum is sent again.',
+    doc: 'Initial backoff in milliseconds before a node retries a failed KRaft quorum request.',
   },
   'controller.quorum.fetch.max.bytes': {
     type: 'int',
@@ -125,6 +125,6 @@ export const IDENTITY_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Bytes of metadata records in one fetch. A first batch larger than this is still sent.',
+    doc: 'Maximum bytes of metadata records in one KRaft fetch response. The first batch is returned even if it is larger.',
   },
 } as const satisfies KeyTable;

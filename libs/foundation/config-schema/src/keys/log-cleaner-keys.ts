@@ -1,9 +1,9 @@
 import type { KeyTable } from '../key-definition';
 import { idleKeys } from '../idle-keys';
 
-/** The cleaner that compacts logs. */
+/** Broker configs for the log cleaner, which compacts logs. */
 export const LOG_CLEANER_KEYS = {
-  ...idleKeys('logs are read and written in pieces of a fixed size.', {
+  ...idleKeys('the log cleaner reads and writes logs in chunks of a fixed size.', {
     'log.cleaner.io.buffer.size': { type: 'int', default: '524288', min: 0, update: 'cluster-wide' },
   }),
   'log.cleaner.backoff.ms': {
@@ -13,7 +13,7 @@ export const LOG_CLEANER_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time between two looks for logs to compact, while there are none.',
+    doc: 'Time in milliseconds that the log cleaner waits before it checks again when no log needs compaction.',
   },
   'log.cleaner.dedupe.buffer.size': {
     type: 'long',
@@ -22,21 +22,21 @@ export const LOG_CLEANER_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Memory for the keys of the logs that are compacted at one time, 24 bytes a key. A log with more new keys is compacted in several rounds. One log uses at most 2 GiB.',
+    doc: "Total memory in bytes for the log cleaner's key-to-offset maps, divided by log.cleaner.threads. Each record key takes 24 bytes, and one log uses at most 2 GiB. A log with more uncompacted keys than fit is compacted in several passes.",
   },
   'log.cleaner.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Whether topics with cleanup.policy=compact are compacted.',
+    doc: 'Whether the log cleaner runs. If false, topics with cleanup.policy=compact are never compacted and keep growing.',
   },
   'log.cleaner.io.buffer.load.factor': {
     type: 'double',
     default: '0.9',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Share of log.cleaner.dedupe.buffer.size that may be in use; more holds more keys and takes longer to search. With 0 or less a round compacts one key.',
+    doc: "Fraction of the log cleaner's deduplication buffer (log.cleaner.dedupe.buffer.size) that may be filled. A higher value fits more keys per pass but slows lookups. With 0 or less, each pass compacts one key.",
   },
   'log.cleaner.io.max.bytes.per.second': {
     type: 'double',
@@ -44,7 +44,7 @@ export const LOG_CLEANER_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'What compaction may read and write in a second, all logs together. A negative value sets no limit.',
+    doc: 'Limit on the bytes per second that the log cleaner reads and writes, summed over all logs. A negative value sets no limit.',
   },
   'log.cleaner.threads': {
     type: 'int',
@@ -52,7 +52,7 @@ export const LOG_CLEANER_KEYS = {
     min: 0,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Logs that are compacted at one time.',
-    differs: 'They take turns on the event loop.',
+    doc: 'Number of logs that the log cleaner compacts concurrently. 0 stops compaction.',
+    differs: "Compactions run as concurrent tasks on the broker's event loop, not as threads.",
   },
 } as const satisfies KeyTable;

@@ -3,7 +3,7 @@ import type { KeyTable } from '../key-definition';
 
 const INT_MAX = 2147483647;
 
-/** Topics as they are created by default, and how logs roll, expire and reach the disk. */
+/** Broker configs for topic defaults and for log rolling, retention and flushing. */
 export const LOG_KEYS = {
   'num.partitions': {
     type: 'int',
@@ -11,7 +11,7 @@ export const LOG_KEYS = {
     min: 1,
     scope: 'both',
     update: 'read-only',
-    doc: 'Partitions of a topic created without a number.',
+    doc: 'Default number of partitions for a topic that is created automatically or without a partition count.',
   },
   'default.replication.factor': {
     type: 'int',
@@ -20,7 +20,7 @@ export const LOG_KEYS = {
     max: 32767,
     scope: 'both',
     update: 'read-only',
-    doc: 'Replication factor of a topic created without one.',
+    doc: 'Default replication factor for a topic that is created automatically or without a replication factor.',
   },
   'min.insync.replicas': {
     type: 'int',
@@ -28,21 +28,21 @@ export const LOG_KEYS = {
     min: 1,
     scope: 'both',
     update: 'cluster-wide',
-    doc: 'Replicas that must be in the ISR for a write with acks=all to be accepted.',
+    doc: 'Minimum number of in-sync replicas, including the leader, that a partition needs to accept a produce request with acks=all. With fewer, the producer gets NOT_ENOUGH_REPLICAS. The value is capped at the replication factor. A topic can override it.',
   },
   'auto.create.topics.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Whether asking for a topic that does not exist creates it.',
+    doc: 'Whether the broker automatically creates a topic when a client requests metadata for one that does not exist.',
   },
   'delete.topic.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether topics can be deleted.',
+    doc: 'Whether topics can be deleted. If false, the controller rejects DeleteTopics requests.',
   },
   'message.max.bytes': {
     type: 'int',
@@ -51,7 +51,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Largest record batch accepted (default of the topic key max.message.bytes).',
+    doc: 'Maximum size in bytes of a record batch that the broker accepts from a producer. Default for the topic config max.message.bytes.',
   },
   'log.segment.bytes': {
     type: 'int',
@@ -61,7 +61,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Size at which a segment is closed and the next begun.',
+    doc: 'Maximum size in bytes of a log segment file, at which the broker rolls a new segment. Default for the topic config segment.bytes.',
   },
   'log.roll.ms': {
     type: 'long',
@@ -69,7 +69,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Age at which a segment is closed even if it is not full; log.roll.hours when not set.',
+    doc: 'Age in milliseconds at which the broker rolls a new log segment even if the active one is not full. If not set, log.roll.hours applies. Default for the topic config segment.ms.',
   },
   'log.roll.hours': {
     type: 'int',
@@ -78,7 +78,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age at which a segment is closed even if it is not full.',
+    doc: 'Age in hours at which the broker rolls a new log segment even if the active one is not full. Used only if log.roll.ms is not set.',
   },
   'log.roll.jitter.ms': {
     type: 'long',
@@ -86,7 +86,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Most by which log.roll.ms is shortened for a segment; log.roll.jitter.hours when not set.',
+    doc: 'Maximum jitter in milliseconds subtracted from the segment roll time, so that logs do not all roll at once. If not set, log.roll.jitter.hours applies. Default for the topic config segment.jitter.ms.',
   },
   'log.roll.jitter.hours': {
     type: 'int',
@@ -95,7 +95,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most by which the age at which a segment is closed is shortened, so that not all logs begin a new one at once.',
+    doc: 'Maximum jitter in hours subtracted from the segment roll time, so that logs do not all roll at once. Used only if log.roll.jitter.ms is not set.',
   },
   'log.index.interval.bytes': {
     type: 'int',
@@ -104,7 +104,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Bytes of records between two entries of the offset index.',
+    doc: "Bytes of records between two entries of a log segment's offset index. A smaller value speeds up offset lookups and makes the index larger. Default for the topic config index.interval.bytes.",
   },
   'log.index.size.max.bytes': {
     type: 'int',
@@ -113,7 +113,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Largest size of an index file; a full index closes its segment.',
+    doc: "Maximum size in bytes of a log segment's index file. The broker rolls a new segment when an index is full. Default for the topic config segment.index.bytes.",
   },
   'log.retention.ms': {
     type: 'long',
@@ -122,14 +122,14 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Age at which closed segments are deleted; -1 for never; log.retention.minutes when not set.',
+    doc: 'Time in milliseconds to retain records: a log segment is deleted once its newest record is older than this. -1 sets no time limit. If not set, log.retention.minutes applies. Default for the topic config retention.ms.',
   },
   'log.retention.minutes': {
     type: 'int',
     unit: 'minutes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age at which closed segments are deleted; log.retention.hours when not set. A negative value sets no limit.',
+    doc: 'Time in minutes to retain records before their log segment is deleted. A negative value sets no time limit. Used only if log.retention.ms is not set; if neither is set, log.retention.hours applies.',
   },
   'log.retention.hours': {
     type: 'int',
@@ -137,7 +137,7 @@ export const LOG_KEYS = {
     unit: 'hours',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Age at which closed segments are deleted. A negative value sets no limit.',
+    doc: 'Time in hours to retain records before their log segment is deleted. A negative value sets no time limit. Used only if neither log.retention.ms nor log.retention.minutes is set.',
   },
   'log.retention.bytes': {
     type: 'long',
@@ -145,7 +145,7 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted. A negative value sets no limit.',
+    doc: "Size in bytes of a partition's log above which the broker deletes its oldest segments. A negative value sets no size limit. Default for the topic config retention.bytes.",
   },
   'log.retention.check.interval.ms': {
     type: 'long',
@@ -154,7 +154,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two looks for segments to delete.',
+    doc: 'Interval in milliseconds at which the broker checks for log segments that exceed their retention time or size, and deletes them.',
   },
   'log.cleanup.policy': {
     type: 'list',
@@ -162,7 +162,7 @@ export const LOG_KEYS = {
     values: ['delete', 'compact'],
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'What happens to old segments: deleted, compacted, or both (default of the topic key cleanup.policy).',
+    doc: 'How old records are removed: `delete` drops segments beyond the retention limits, `compact` retains only the latest record of each key, and listing both does both. Default for the topic config cleanup.policy.',
   },
   'log.segment.delete.delay.ms': {
     type: 'long',
@@ -171,7 +171,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time between the deletion of a partition and that of its files (default of the topic key file.delete.delay.ms).',
+    doc: 'Time in milliseconds that the broker waits before it removes the files of a deleted partition from disk. Default for the topic config file.delete.delay.ms.',
   },
   'log.dir.reserve.bytes': {
     type: 'long',
@@ -180,8 +180,8 @@ export const LOG_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Room that producers must leave on the disk of the log directory: below it they get KAFKA_STORAGE_ERROR, while reads, offsets, deletion and metadata go on. -1 is a tenth of the disk, at most 1 GiB; 0 is none.',
-    differs: 'Not a Kafka key; there a full disk ends the broker.',
+    doc: 'Free space in bytes that the broker reserves on the disk of each log directory. With less free space, produce requests fail with KAFKA_STORAGE_ERROR, while fetches, offset commits, deletions and metadata updates continue. -1 reserves 10% of the disk, up to 1 GiB; 0 reserves nothing.',
+    differs: 'Not a Kafka config. In Kafka a full disk stops the broker.',
   },
   'log.flush.interval.messages': {
     type: 'long',
@@ -189,7 +189,7 @@ export const LOG_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Records after which a log is synced to disk; 1 syncs before every acknowledgement.',
+    doc: "Number of records after which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. Default for the topic config flush.messages.",
   },
   'log.flush.interval.ms': {
     type: 'long',
@@ -197,7 +197,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Longest time a record stays unsynced; log.flush.scheduler.interval.ms when not set.',
+    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk. If not set, log.flush.scheduler.interval.ms applies. Default for the topic config flush.ms.',
   },
   'log.flush.scheduler.interval.ms': {
     type: 'long',
@@ -206,7 +206,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two looks for logs to sync.',
+    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk, if neither log.flush.interval.ms nor the topic config flush.ms is set. The default disables time-based flushing.',
   },
   'log.flush.offset.checkpoint.interval.ms': {
     type: 'int',
@@ -215,7 +215,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two writes of the recovery points to disk. 0 disables the periodic write.',
+    doc: 'Interval in milliseconds at which the broker checkpoints the recovery point (last flushed offset) and the log start offset of each partition. 0 disables the periodic checkpoint.',
   },
   'log.message.timestamp.type': {
     type: 'enum',
@@ -223,7 +223,7 @@ export const LOG_KEYS = {
     values: ['CreateTime', 'LogAppendTime'],
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Whether records keep the time their producer gave or get the time of the append.',
+    doc: 'Which timestamp records carry: `CreateTime` is the one set by the producer, `LogAppendTime` is the time at which the leader appends the record. Default for the topic config message.timestamp.type.',
   },
   'log.message.timestamp.before.max.ms': {
     type: 'long',
@@ -232,7 +232,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "How far a record's timestamp may lie in the past.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected. Default for the topic config message.timestamp.before.max.ms.",
   },
   'log.message.timestamp.after.max.ms': {
     type: 'long',
@@ -241,7 +241,7 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: "How far a record's timestamp may lie in the future.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected. Default for the topic config message.timestamp.after.max.ms.",
   },
   'compression.type': {
     type: 'enum',
@@ -249,7 +249,7 @@ export const LOG_KEYS = {
     values: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Compression of stored batches; others than that are compressed anew, producer keeps them as they arrive.',
+    doc: 'Compression codec with which the broker stores record batches. `producer` stores each batch as the producer sent it; any other value recompresses batches that use a different codec. A topic can override it.',
   },
   'producer.id.expiration.ms': {
     type: 'int',
@@ -258,6 +258,6 @@ export const LOG_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Time without a write after which the sequence numbers of an idempotent producer are forgotten.',
+    doc: 'Time in milliseconds without a write after which a partition discards the state (producer ID and sequence numbers) of an idempotent producer.',
   },
 } as const satisfies KeyTable;

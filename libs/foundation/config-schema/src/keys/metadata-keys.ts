@@ -1,6 +1,6 @@
 import type { KeyTable } from '../key-definition';
 
-/** The metadata log on this node's disk: its segments, its snapshots and how long both are kept. */
+/** Configs for the segments, snapshots and retention of a node's KRaft metadata log. */
 export const METADATA_KEYS = {
   'metadata.log.segment.bytes': {
     type: 'int',
@@ -9,7 +9,7 @@ export const METADATA_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Size at which a segment of the metadata log is closed. The log is cleaned in whole segments.',
+    doc: 'Maximum size in bytes of a segment of the KRaft metadata log, at which the node rolls a new segment. Retention deletes only entire segments.',
   },
   'metadata.log.segment.ms': {
     type: 'long',
@@ -18,7 +18,7 @@ export const METADATA_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Age at which a segment of the metadata log is closed.',
+    doc: 'Age in milliseconds at which the node rolls a new segment of the KRaft metadata log even if the active one is not full.',
   },
   'metadata.log.max.record.bytes.between.snapshots': {
     type: 'long',
@@ -27,7 +27,7 @@ export const METADATA_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Bytes of metadata records after which this node writes a snapshot of the metadata.',
+    doc: 'Bytes of records appended to the KRaft metadata log since the last snapshot, after which this node writes a new metadata snapshot.',
   },
   'metadata.log.max.snapshot.interval.ms': {
     type: 'long',
@@ -36,7 +36,7 @@ export const METADATA_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Longest time between two snapshots while metadata changes; 0 leaves it to the bytes alone.',
+    doc: 'Maximum time in milliseconds between two metadata snapshots while the metadata changes. 0 disables time-based snapshots, so only metadata.log.max.record.bytes.between.snapshots applies.',
   },
   'metadata.max.retention.bytes': {
     type: 'long',
@@ -45,7 +45,7 @@ export const METADATA_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Bytes of metadata log and snapshots above which the oldest snapshots, and the log before the next ones, are deleted; the newest always stays. -1 for no limit.',
+    doc: 'Combined size in bytes of the KRaft metadata log and its snapshots above which the node deletes the oldest snapshots, and the log segments that precede the remaining ones. The latest snapshot is always retained. -1 sets no size limit.',
   },
   'metadata.max.retention.ms': {
     type: 'long',
@@ -54,7 +54,7 @@ export const METADATA_KEYS = {
     unit: 'milliseconds',
     scope: 'all',
     update: 'read-only',
-    doc: 'Age at which snapshots, and the log before the next ones, are deleted; the newest always stays. -1 for no limit.',
+    doc: 'Age in milliseconds at which the node deletes a KRaft metadata snapshot, and the log segments that precede the next snapshot. The latest snapshot is always retained. -1 sets no time limit.',
   },
   'controller.quorum.fetch.snapshot.max.bytes': {
     type: 'int',
@@ -63,6 +63,6 @@ export const METADATA_KEYS = {
     unit: 'bytes',
     scope: 'all',
     update: 'read-only',
-    doc: 'Bytes of a snapshot in one fetch.',
+    doc: 'Maximum bytes of a KRaft metadata snapshot that a node requests in one FetchSnapshot request.',
   },
 } as const satisfies KeyTable;

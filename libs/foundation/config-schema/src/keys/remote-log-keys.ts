@@ -1,7 +1,7 @@
 import { idleKeys } from '../idle-keys';
 
-/** Tiered storage (KIP-405). */
-export const REMOTE_LOG_KEYS = idleKeys('there is no tiered storage.', {
+/** Broker configs for tiered storage (KIP-405), which have no effect in Milena. */
+export const REMOTE_LOG_KEYS = idleKeys('Milena does not support tiered storage.', {
   'follower.fetch.last.tiered.offset.enable': { type: 'boolean', default: 'false', update: 'cluster-wide' },
   'remote.fetch.max.wait.ms': { type: 'int', default: '500', min: 1, update: 'cluster-wide' },
   'remote.list.offsets.request.timeout.ms': { type: 'long', default: '30000', min: 1, update: 'cluster-wide' },

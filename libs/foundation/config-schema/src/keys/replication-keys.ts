@@ -1,6 +1,6 @@
 import type { KeyTable } from '../key-definition';
 
-/** How brokers replicate, and how the controller watches over them. */
+/** Configs for replication, fetching, and the broker heartbeats that the controller monitors. */
 export const REPLICATION_KEYS = {
   'broker.heartbeat.interval.ms': {
     type: 'int',
@@ -9,7 +9,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between the heartbeats of a broker to the active controller.',
+    doc: 'Interval in milliseconds at which a broker sends heartbeats to the active controller.',
   },
   'broker.session.timeout.ms': {
     type: 'int',
@@ -18,14 +18,14 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'both',
     update: 'read-only',
-    doc: 'A broker not heard of for this long is fenced: it leads nothing and leaves every ISR.',
+    doc: 'Time in milliseconds without a heartbeat after which the controller fences a broker. A fenced broker loses its partition leaderships and is removed from the ISRs.',
   },
   'controlled.shutdown.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Whether a stopping broker first hands its leaderships over.',
+    doc: 'Whether a broker performs a controlled shutdown, which moves its partition leaderships to other brokers before it stops.',
   },
   'replica.lag.time.max.ms': {
     type: 'long',
@@ -33,7 +33,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A follower that has not caught up for this long leaves the ISR. Must be at least replica.fetch.wait.max.ms, so it can be negative only if that is.',
+    doc: 'Time in milliseconds after which the leader removes a follower from the ISR if it has not caught up with the log end offset. Must be at least replica.fetch.wait.max.ms, so it can be negative only if that is.',
   },
   'replica.fetch.max.bytes': {
     type: 'int',
@@ -42,7 +42,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Bytes a follower asks for per partition. A first batch larger than this is still sent.',
+    doc: 'Maximum bytes per partition that a follower requests in one replica fetch. The first batch is returned even if it is larger.',
   },
   'replica.fetch.response.max.bytes': {
     type: 'int',
@@ -51,7 +51,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Bytes a follower asks for per answer.',
+    doc: 'Maximum bytes that a follower requests in one replica fetch response, summed over all partitions.',
   },
   'replica.fetch.wait.max.ms': {
     type: 'int',
@@ -59,7 +59,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: "How long a leader holds a follower's fetch while there is nothing new. With 0 or less the leader responds at once.",
+    doc: "Maximum time in milliseconds that the leader delays a follower's fetch while it waits for replica.fetch.min.bytes of new data. With 0 or less the leader responds at once.",
   },
   'replica.fetch.min.bytes': {
     type: 'int',
@@ -67,7 +67,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: "Bytes a leader waits for before it answers a follower's fetch, up to replica.fetch.wait.max.ms. With 0 or less the leader responds at once.",
+    doc: "Minimum bytes of new data that the leader waits for before it responds to a follower's fetch, for at most replica.fetch.wait.max.ms. With 0 or less the leader responds at once.",
   },
   'replica.alter.log.dirs.io.max.bytes.per.second': {
     type: 'long',
@@ -75,7 +75,7 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Bytes a second that moves of replicas between log directories may copy, all together. Unlimited when not set.',
+    doc: "Limit on the bytes per second copied when replicas move between this broker's log directories, summed over all moves. If not set, there is no limit.",
   },
   'replica.fetch.backoff.ms': {
     type: 'int',
@@ -84,7 +84,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Pause of a follower after a fetch of a partition failed.',
+    doc: 'Maximum backoff in milliseconds before a follower retries a failed replica fetch. The backoff doubles with each failure until it reaches this value.',
   },
   'replica.high.watermark.checkpoint.interval.ms': {
     type: 'long',
@@ -92,7 +92,7 @@ export const REPLICATION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two writes of the high watermarks to disk. 0 or less disables the periodic write.',
+    doc: 'Interval in milliseconds at which the broker checkpoints the high watermark of each partition to disk. 0 or less disables the periodic checkpoint.',
   },
   'max.incremental.fetch.session.cache.slots': {
     type: 'int',
@@ -100,7 +100,7 @@ export const REPLICATION_KEYS = {
     min: 0,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most fetch sessions of clients; who gets none names all its partitions in every fetch. Followers need no slot.',
+    doc: 'Maximum number of incremental fetch sessions (KIP-227) that the broker caches for consumers. A consumer without a session lists all its partitions in every fetch. Followers do not use these slots.',
   },
   'fetch.max.bytes': {
     type: 'int',
@@ -109,13 +109,13 @@ export const REPLICATION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most bytes in the answer to one fetch, whatever the client asks for.',
+    doc: 'Maximum bytes that the broker returns in one fetch response, even if the client requests more.',
   },
   'unclean.leader.election.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'both',
     update: 'cluster-wide',
-    doc: 'Whether a replica outside the ISR may lead when none of the ISR is left; acknowledged records may be lost then.',
+    doc: 'Whether the controller may elect an out-of-sync replica as leader when no in-sync replica is available. This restores availability but can lose acknowledged records. A topic can override it.',
   },
 } as const satisfies KeyTable;

@@ -1,8 +1,8 @@
 import { idleKeys } from '../idle-keys';
 
-/** What Kafka's security has and ours has not. */
+/** Kafka security configs for features that Milena does not have. */
 export const SECURITY_IDLE_KEYS = idleKeys(
-  'there are no Java classes, no Kerberos and no delegation tokens here, and services know each other by certificates.',
+  'Milena does not support Kerberos, delegation tokens or Java security classes, and its nodes authenticate each other with TLS certificates, not with SASL.',
   {
     'delegation.token.expiry.check.interval.ms': { type: 'long', default: '3600000' },
     'delegation.token.expiry.time.ms': { type: 'long', default: '86400000' },

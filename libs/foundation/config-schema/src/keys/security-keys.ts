@@ -2,36 +2,39 @@ import { parseJaasConfig } from '../security/jaas-config';
 import type { KeyTable } from '../key-definition';
 
 const AT_START = { scope: 'all', update: 'read-only' } as const;
-const NOT_DYNAMIC = { ...AT_START, differs: 'Read at start only.' } as const;
-const OURS = { ...AT_START, differs: 'Not a Kafka key.' } as const;
+const NOT_DYNAMIC = { ...AT_START, differs: 'Read only at startup; it cannot be updated dynamically.' } as const;
+const OURS = { ...AT_START, differs: 'Not a Kafka config.' } as const;
 
-/** The values of an endpoint identification algorithm. */
+/** Allowed values of an `endpoint.identification.algorithm` config: `https` in any case, or empty. */
 export const HOSTNAME_VERIFICATION = { pattern: /^(https)?$/i, text: 'https or empty' } as const;
 
-/** Encryption, logins and permission. Those of ssl, sasl and connections may follow `listener.name.<listener>.`. */
+/**
+ * Configs for TLS, authentication and authorization. The `ssl.*`, `sasl.*` and `connections.max.reauth.ms` configs can
+ * be set per listener with the prefix `listener.name.<listener>.`.
+ */
 export const SECURITY_KEYS = {
   'allow.everyone.if.no.acl.found': {
     ...AT_START,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether everybody may do everything with a resource that no ACL is about.',
+    doc: 'Whether the authorizer allows all principals to access a resource that has no ACL. If false, only super users can access such a resource.',
   },
   'super.users': {
     ...AT_START,
     type: 'string',
     default: '',
-    doc: 'Principals who may do everything, separated by semicolons. In the ZooKeeper shim, they pass every znode ACL after authenticating with a certificate or SASL.',
+    doc: 'Semicolon-separated principals that bypass all ACL checks, such as `User:admin;User:ops`. In the ZooKeeper shim they also bypass znode ACLs, after authenticating with a certificate or SASL.',
   },
   'allow.unauthenticated.network.access': {
     ...OURS,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether a listener that asks nobody who they are may be bound to anything but loopback.',
+    doc: 'Whether a listener that does not authenticate its clients may bind to an address other than loopback. If false, a node with such a listener fails to start.',
   },
   'audit.log.file': {
     ...OURS,
     type: 'string',
-    doc: 'File for failed authentications, denials and administrative changes, chained by hash. Each node needs its own file, and locks it.',
+    doc: 'Path of the hash-chained audit log, which records failed authentications, authorization denials and administrative changes. Each node needs its own file, and locks it. If not set, no audit log is written.',
   },
   'audit.log.principal.bytes.per.hour': {
     ...OURS,
@@ -39,20 +42,20 @@ export const SECURITY_KEYS = {
     default: '4194304',
     min: 65536,
     unit: 'bytes',
-    doc: 'Audit budget of one principal at one node: how much its administrative changes may write to audit.log.file, at once and per hour. Further changes fail with THROTTLING_QUOTA_EXCEEDED. The budgets for denials and failed authentications are fractions of it.',
+    doc: 'Maximum bytes that the administrative changes of one principal may write to audit.log.file on one node, both as a burst and per hour. Further changes fail with THROTTLING_QUOTA_EXCEEDED. The limits for denials and failed authentications are fractions of this value.',
   },
   'inter.service.plaintext': {
     ...OURS,
     type: 'enum',
     default: 'refused',
     values: ['spoken', 'accepted', 'refused'],
-    doc: 'The steps by which running services change over to TLS among themselves, a rolling restart each.',
+    doc: 'Whether nodes still use plaintext with each other on listeners that are configured for TLS. `spoken`: this node connects in plaintext and accepts both. `accepted`: it connects with TLS and accepts both. `refused`: TLS only. To enable TLS in a running cluster, go through the values in this order with one rolling restart each.',
   },
   'authorizer.class.name': {
     ...AT_START,
     type: 'string',
     default: '',
-    doc: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer has every request of a client checked against the ACLs; empty allows everything. For brokers and gateways alike.',
+    doc: 'Enables authorization on brokers and gateways. With org.apache.kafka.metadata.authorizer.StandardAuthorizer, the only supported class, every client request is checked against the ACLs. Empty allows all requests.',
   },
   'config.providers': {
     scope: 'all',
@@ -67,13 +70,13 @@ export const SECURITY_KEYS = {
     type: 'int',
     default: '100',
     min: 0,
-    doc: 'How long a failed login waits for its answer.',
+    doc: 'Time in milliseconds for which the node delays its response to a failed SASL authentication, to slow down password guessing.',
   },
   'connections.max.reauth.ms': {
     ...AT_START,
     type: 'long',
     default: '0',
-    doc: 'SASL sessions expire after this time, or when their token does (KIP-368); 0 or less sets no limit.',
+    doc: 'Maximum lifetime of a SASL session in milliseconds, after which the client must re-authenticate or is disconnected (KIP-368). A session also expires when its OAuth token does. 0 or less sets no limit.',
   },
   'sasl.allow.cleartext.credentials': {
     ...OURS,
@@ -85,49 +88,49 @@ export const SECURITY_KEYS = {
     ...NOT_DYNAMIC,
     type: 'list',
     default: 'GSSAPI',
-    doc: 'Of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER.',
+    doc: 'Comma-separated SASL mechanisms that clients may authenticate with. Milena supports PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER. It does not support the default, GSSAPI, so a SASL listener for Kafka clients requires this config.',
   },
   'sasl.jaas.config': {
     ...NOT_DYNAMIC,
     type: 'password',
     sensitive: true,
     syntax: parseJaasConfig,
-    doc: 'Its user_NAME options are users of PLAIN, beside those who have a SCRAM credential, and those of DIGEST-MD5 at the listener ZOOKEEPER. No login module is loaded.',
+    doc: 'JAAS configuration whose `user_NAME="PASSWORD"` options define the users for SASL/PLAIN (in addition to users with SCRAM credentials) and for DIGEST-MD5 on the ZOOKEEPER listener. Milena reads the options but does not load the login module class.',
   },
   'sasl.oauthbearer.clock.skew.seconds': {
     ...AT_START,
     type: 'int',
     default: '30',
-    doc: 'How far the clock of the issuer of tokens may be off. A negative value makes tokens expire that much earlier.',
+    doc: "Tolerated difference in seconds between the clocks of the OAuth token issuer and this node when a token's validity period is checked. A negative value makes tokens expire that much earlier.",
   },
   'sasl.oauthbearer.expected.audience': {
     ...AT_START,
     type: 'list',
     default: '',
-    doc: 'A token has to be for one of these; required for OAUTHBEARER.',
+    doc: 'Comma-separated audiences, of which the `aud` claim of an OAuth token must contain at least one. Required for OAUTHBEARER.',
   },
   'sasl.oauthbearer.expected.issuer': {
     ...AT_START,
     type: 'string',
-    doc: 'Whose tokens count; required for OAUTHBEARER.',
+    doc: 'Issuer that the `iss` claim of an OAuth token must match exactly. Required for OAUTHBEARER.',
   },
   'sasl.oauthbearer.jwks.endpoint.refresh.ms': {
     ...AT_START,
     type: 'long',
     default: '3600000',
     min: 1,
-    doc: 'How long its keys are kept; they are asked for again, too, when a token names a new one.',
+    doc: "Time in milliseconds for which the node caches the OAuth issuer's signing keys (JWKS). It also fetches them again when a token refers to an unknown key.",
   },
   'sasl.oauthbearer.jwks.endpoint.url': {
     ...AT_START,
     type: 'string',
-    doc: 'Where the keys of the issuer are: https:, file:, or http: on loopback; required for OAUTHBEARER.',
+    doc: "URL of the OAuth issuer's JSON Web Key Set (JWKS), used to verify token signatures. Must be https:, file:, or http: with a loopback host. Required for OAUTHBEARER.",
   },
   'sasl.oauthbearer.sub.claim.name': {
     ...AT_START,
     type: 'string',
     default: 'sub',
-    doc: 'The claim that names the user.',
+    doc: 'Name of the OAuth token (JWT) claim whose value becomes the user name of the principal.',
   },
   'sasl.server.max.receive.size': {
     ...AT_START,
@@ -135,34 +138,34 @@ export const SECURITY_KEYS = {
     default: '524288',
     min: 0,
     also: -1,
-    doc: 'Largest request before authentication; -1 leaves only socket.request.max.bytes.',
+    doc: 'Maximum size in bytes of a request that a client may send before SASL authentication has completed. With -1, only socket.request.max.bytes applies.',
   },
   'ssl.cipher.suites': {
     ...NOT_DYNAMIC,
     type: 'list',
     default: '',
     form: { pattern: /^((TLS|SSL)_\w+(,|$))*$/, text: 'a list of standard names such as TLS_AES_256_GCM_SHA384' },
-    doc: 'Suites that may be used; empty for those of Node.',
+    doc: 'Comma-separated TLS cipher suites to enable, by their standard names such as TLS_AES_256_GCM_SHA384. Empty enables the default suites of Node.js.',
   },
   'ssl.client.auth': {
     ...NOT_DYNAMIC,
     type: 'enum',
     default: 'none',
     values: ['required', 'requested', 'none'],
-    doc: 'Whether clients show a certificate. For SASL_SSL it counts only when set for the listener. Services always do.',
+    doc: 'Whether clients must present a TLS certificate (mutual TLS): `required`, `requested` (optional) or `none`. On a SASL_SSL listener it applies only if set with the prefix `listener.name.<listener>.`. Nodes always present certificates to each other.',
   },
   'ssl.enabled.protocols': {
     ...NOT_DYNAMIC,
     type: 'list',
     default: 'TLSv1.2,TLSv1.3',
-    doc: 'Versions of TLS for clients; services speak TLSv1.3.',
+    doc: 'Comma-separated TLS versions that clients may use. Connections between nodes always use TLSv1.3.',
   },
   'ssl.endpoint.identification.algorithm': {
     ...NOT_DYNAMIC,
     type: 'string',
     default: 'https',
     form: HOSTNAME_VERIFICATION,
-    doc: 'https has the name of a peer checked against its certificate; empty does not.',
+    doc: 'Controls host name verification when this node connects to another node with TLS. `https` checks that the certificate of the other node matches its host name; empty disables the check.',
   },
   'ssl.key.password': {
     ...NOT_DYNAMIC,
@@ -174,43 +177,58 @@ export const SECURITY_KEYS = {
     ...NOT_DYNAMIC,
     type: 'password',
     sensitive: true,
-    doc: 'The own certificates as PEM, in place of a file.',
+    doc: "This node's TLS certificate chain as PEM text. Use it with ssl.keystore.key instead of a keystore file.",
   },
   'ssl.keystore.key': {
     ...NOT_DYNAMIC,
     type: 'password',
     sensitive: true,
-    doc: 'The private key as PEM, in place of a file.',
+    doc: "This node's TLS private key as PEM text. Use it with ssl.keystore.certificate.chain instead of a keystore file.",
   },
   'ssl.keystore.location': {
     ...NOT_DYNAMIC,
     type: 'string',
-    doc: 'A PEM, PKCS#12 or JKS file with the private key and its certificates. It is read again when it changes.',
+    doc: "Path of the keystore file (PEM, PKCS#12 or JKS) that holds this node's TLS private key and certificate chain. The node reloads the file when it changes.",
   },
-  'ssl.keystore.password': { ...NOT_DYNAMIC, type: 'password', sensitive: true, doc: 'Of that file.' },
+  'ssl.keystore.password': {
+    ...NOT_DYNAMIC,
+    type: 'password',
+    sensitive: true,
+    doc: 'Password of the keystore file (ssl.keystore.location).',
+  },
   'ssl.principal.mapping.rules': {
     ...AT_START,
     type: 'string',
     default: 'DEFAULT',
-    doc: 'RULE:pattern/replacement/[LU] and DEFAULT, the first that fits: what the subject of a certificate is called.',
+    doc: 'Rules that map the distinguished name of a TLS client certificate to a principal name. Each rule is `RULE:pattern/replacement/[LU]` or `DEFAULT` (the full distinguished name), and the first matching rule applies.',
   },
   'ssl.truststore.certificates': {
     ...NOT_DYNAMIC,
     type: 'password',
     sensitive: true,
-    doc: 'The trusted authorities as PEM, in place of a file.',
+    doc: 'Certificates of the trusted certificate authorities (CAs) as PEM text, instead of a truststore file.',
   },
   'ssl.truststore.location': {
     ...NOT_DYNAMIC,
     type: 'string',
-    doc: 'A PEM, PKCS#12 or JKS file with the certificate authorities of clients and peers. It is read again when it changes.',
+    doc: 'Path of the truststore file (PEM, PKCS#12 or JKS) with the certificate authorities (CAs) that verify the certificates of clients and other nodes. The node reloads the file when it changes.',
   },
-  'ssl.truststore.password': { ...NOT_DYNAMIC, type: 'password', sensitive: true, doc: 'Of that file.' },
+  'ssl.truststore.password': {
+    ...NOT_DYNAMIC,
+    type: 'password',
+    sensitive: true,
+    doc: 'Password of the truststore file (ssl.truststore.location).',
+  },
   'ssl.keystore.type': {
     ...NOT_DYNAMIC,
     type: 'string',
     default: 'JKS',
     doc: 'Format of the keystore file: PEM, PKCS12 or JKS. As in Java, PKCS12 and JKS each accept a file of the other format.',
   },
-  'ssl.truststore.type': { ...NOT_DYNAMIC, type: 'string', default: 'JKS', doc: 'The same of the truststore.' },
+  'ssl.truststore.type': {
+    ...NOT_DYNAMIC,
+    type: 'string',
+    default: 'JKS',
+    doc: 'Format of the truststore file: PEM, PKCS12 or JKS. As in Java, PKCS12 and JKS each accept a file of the other format.',
+  },
 } as const satisfies KeyTable;

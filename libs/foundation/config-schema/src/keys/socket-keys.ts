@@ -3,40 +3,40 @@ import type { KeyTable } from '../key-definition';
 const OCTET = String.raw`(?:25[0-5]|2[0-4]\d|1?\d?\d)`;
 const GROUP = String.raw`[\da-f]{1,4}`;
 const GROUPS = `(?:${GROUP}(?::${GROUP}){0,6})?`;
-/** An IPv4 or IPv6 address and a number of connections. */
+/** Regular expression for `IP:COUNT`: an IPv4 or IPv6 address and a connection count. */
 const IP_AND_COUNT = String.raw`(?:(?:${OCTET}\.){3}${OCTET}|(?:${GROUP}:){7}${GROUP}|${GROUPS}::${GROUPS}):\d{1,10}`;
 
-/** Where a node listens, and what it accepts from a connection. */
+/** Configs for listeners, connection limits, request sizes and the client quota window. */
 export const SOCKET_KEYS = {
   listeners: {
     type: 'list',
     scope: 'both',
     update: 'read-only',
-    doc: 'What this node listens on, as NAME://host:port separated by commas. An empty host stands for all interfaces.',
+    doc: 'Comma-separated listeners that this node binds, as NAME://host:port. An empty host binds all interfaces.',
     differs:
-      'Without it a broker listens on localhost only: PLAINTEXT://localhost:9092 for clients and INTERNAL://localhost:9094 for its peers; a controller on CONTROLLER://localhost:9093. Nothing is published before there is security.',
+      'By default a node binds only localhost, so that an unsecured cluster is not exposed. A broker uses PLAINTEXT://localhost:9092 for clients and INTERNAL://localhost:9094 for other brokers; a controller uses CONTROLLER://localhost:9093.',
   },
   'advertised.listeners': {
     type: 'list',
     scope: 'both',
     update: 'read-only',
-    doc: 'The addresses that clients and other nodes connect to, as NAME://host:port separated by commas; a listener not named here is advertised as it listens. The host name of the machine replaces an empty host, and the wildcard address of a controller listener.',
+    doc: "Comma-separated addresses that clients and other nodes use to connect to this node, as NAME://host:port. A listener that is not listed is advertised with its bind address. The machine's host name replaces an empty host, and the wildcard address of a controller listener.",
   },
   'listener.security.protocol.map': {
     type: 'string',
     default: 'PLAINTEXT:PLAINTEXT,INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT',
     scope: 'both',
     update: 'read-only',
-    doc: 'Security protocol of each listener, as NAME:PROTOCOL separated by commas.',
+    doc: 'Maps each listener name to its security protocol (PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL), as comma-separated NAME:PROTOCOL pairs.',
     differs:
-      'Names the listeners of our own defaults; also takes GRPC and HTTP of a gateway, ZOOKEEPER and MONITOR. Read at start only.',
+      "The default covers Milena's default listeners. The map also applies to the gateway's GRPC and HTTP listeners, and to ZOOKEEPER and MONITOR. Read only at startup.",
   },
   'inter.broker.listener.name': {
     type: 'string',
     default: 'INTERNAL',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Listener that brokers use among themselves. It also serves Kafka clients.',
+    doc: 'Name of the listener that brokers use to communicate with each other, for example for replication. It also serves Kafka clients.',
     differs:
       'Brokers use gRPC on this listener, and authenticate each other with TLS certificates, never with SASL. The default is INTERNAL if the broker has such a listener, and otherwise `security.inter.broker.protocol`.',
   },
@@ -54,7 +54,7 @@ export const SOCKET_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Largest request a client may send; a larger one closes its connection.',
+    doc: 'Maximum size in bytes of a client request. The broker closes a connection that sends a larger one.',
   },
   'quota.window.num': {
     type: 'int',
@@ -62,7 +62,7 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'With `quota.window.size.seconds`: how much of what its quota allows a client may use at once.',
+    doc: 'Number of samples in the client quota window, which is quota.window.num times quota.window.size.seconds long. A client may use the quota of one full window in a burst, and is never throttled for longer than one window at a time.',
   },
   'quota.window.size.seconds': {
     type: 'int',
@@ -70,7 +70,7 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'See `quota.window.num`.',
+    doc: 'Length in seconds of one sample of the client quota window. The window, over which a client may burst, is this value times quota.window.num.',
   },
   'telemetry.max.bytes': {
     type: 'int',
@@ -79,7 +79,7 @@ export const SOCKET_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Largest push of metrics a client may send, compressed as it comes.',
+    doc: 'Maximum size in bytes, as sent (after compression), of the metrics that a client may push in one PushTelemetry request (KIP-714).',
   },
   'max.connections': {
     type: 'int',
@@ -87,8 +87,8 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Most client connections at one time, per listener; all together never more than a quarter of what `ulimit -n` allows. At the limit, a new connection evicts an unauthenticated one. Gateways read this key at start.',
-    differs: 'Kafka sets no bound; here everything is bounded.',
+    doc: 'Maximum number of concurrent client connections per listener. All listeners together are also limited to a quarter of the open files limit (`ulimit -n`). At the limit, a new connection evicts an unauthenticated one. Gateways read this config only at startup.',
+    differs: 'Kafka has no limit by default.',
   },
   'max.connections.per.ip': {
     type: 'int',
@@ -96,8 +96,8 @@ export const SOCKET_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Most client connections at one time from one address, per listener. Gateways go by it too, as it was when they started.',
-    differs: 'Kafka sets no bound; here everything is bounded.',
+    doc: 'Maximum number of concurrent client connections from one IP address, per listener. Gateways read this config only at startup.',
+    differs: 'Kafka has no limit by default.',
   },
   'max.connections.per.ip.overrides': {
     type: 'string',
@@ -108,7 +108,7 @@ export const SOCKET_KEYS = {
     },
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Replaces `max.connections.per.ip` for the given IP addresses, as in `10.0.0.7:2000,::1:50`. A count of 0 rejects every connection from the address.',
+    doc: 'Overrides the connection limit `max.connections.per.ip` for the given IP addresses, as in `10.0.0.7:2000,::1:50`. A count of 0 rejects every connection from the address.',
     differs: 'Kafka also accepts host names.',
   },
   'max.connection.creation.rate': {
@@ -117,7 +117,7 @@ export const SOCKET_KEYS = {
     min: 0,
     scope: 'broker',
     update: 'cluster-wide',
-    doc: 'Most new connections per second on a listener; 0 counts as 1. A connection above the rate waits, or is closed if it would wait more than 10 seconds. The controller listener and an inter-broker listener next to other listeners are exempt. Gateways and the ZooKeeper shim read this key at start.',
+    doc: 'Maximum number of new connections per second on a listener; 0 counts as 1. A connection above the rate is delayed, or closed if the delay would exceed 10 seconds. The controller listener is exempt, and so is the inter-broker listener if the broker has other listeners. Gateways and the ZooKeeper shim read this config only at startup.',
     differs: 'The rate applies to each listener; in Kafka it applies to all listeners of a broker together.',
   },
   'connections.max.idle.ms': {
@@ -126,6 +126,6 @@ export const SOCKET_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A client connection without a request for this long is closed; a negative value disables the timeout. A new connection must still send its first byte within 30 seconds.',
+    doc: 'Time in milliseconds without a request after which the broker closes an idle client connection. A negative value disables the timeout. A new connection must always send its first byte within 30 seconds.',
   },
 } as const satisfies KeyTable;

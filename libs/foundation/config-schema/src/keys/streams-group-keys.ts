@@ -2,62 +2,62 @@ import type { KeyTable } from '../key-definition';
 
 const ofBroker = { type: 'int', min: 1, unit: 'milliseconds', scope: 'broker', update: 'read-only' } as const;
 
-/** Groups of Kafka Streams by their own protocol (`group.protocol=streams` in applications). */
+/** Broker configs for streams groups (KIP-1071, `group.protocol=streams` in Kafka Streams applications). */
 export const STREAMS_GROUP_KEYS = {
   'group.streams.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'How long a member of a streams group may be silent before the others get its tasks.',
+    doc: 'Session timeout in milliseconds for streams groups. The coordinator removes a member that sends no heartbeat for this long and reassigns its tasks.',
   },
   'group.streams.min.session.timeout.ms': {
     ...ofBroker,
     default: '45000',
-    doc: 'Shortest session timeout a streams group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config streams.session.timeout.ms.',
   },
   'group.streams.max.session.timeout.ms': {
     ...ofBroker,
     default: '60000',
-    doc: 'Longest session timeout a streams group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config streams.session.timeout.ms.',
   },
   'group.streams.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'How often members of streams groups are told to send heartbeats, by which they also learn of new tasks.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to members of streams groups. Members receive new task assignments in heartbeat responses.',
   },
   'group.streams.min.heartbeat.interval.ms': {
     ...ofBroker,
     default: '5000',
-    doc: 'Shortest heartbeat interval a streams group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config streams.heartbeat.interval.ms.',
   },
   'group.streams.max.heartbeat.interval.ms': {
     ...ofBroker,
     default: '15000',
-    doc: 'Longest heartbeat interval a streams group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config streams.heartbeat.interval.ms.',
   },
   'group.streams.assignment.interval.ms': {
     ...ofBroker,
     default: '1000',
     min: 0,
     update: 'cluster-wide',
-    doc: 'A streams group shares its tasks no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two task assignment computations for a streams group, however often members join or leave. 0 means no delay.',
   },
   'group.streams.min.assignment.interval.ms': {
     ...ofBroker,
     default: '0',
     min: 0,
-    doc: 'Shortest assignment interval a streams group may set for itself.',
+    doc: 'Lowest value, in milliseconds, allowed for the group config streams.assignment.interval.ms.',
   },
   'group.streams.max.assignment.interval.ms': {
     ...ofBroker,
     default: '15000',
     min: 0,
-    doc: 'Longest assignment interval a streams group may set for itself.',
+    doc: 'Highest value, in milliseconds, allowed for the group config streams.assignment.interval.ms.',
   },
   'group.streams.initial.rebalance.delay.ms': {
     ...ofBroker,
     default: '3000',
     min: 0,
-    doc: 'How long the first member of a streams group waits for others before tasks are shared.',
+    doc: 'Time in milliseconds that the coordinator waits for more members to join an empty streams group before it assigns tasks for the first time. 0 disables the delay.',
   },
   'group.streams.max.size': {
     type: 'int',
@@ -65,7 +65,7 @@ export const STREAMS_GROUP_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most members a streams group may have.',
+    doc: 'Maximum number of members in one streams group.',
   },
   'group.streams.num.standby.replicas': {
     type: 'int',
@@ -73,7 +73,7 @@ export const STREAMS_GROUP_KEYS = {
     min: 0,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Copies of each store that other instances of an application keep.',
+    doc: 'Default number of standby replicas for each stateful task of a streams group. A standby replica maintains a copy of the state stores on another application instance.',
   },
   'group.streams.max.standby.replicas': {
     type: 'int',
@@ -81,7 +81,7 @@ export const STREAMS_GROUP_KEYS = {
     min: 0,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Most copies of its stores a streams group may set for itself.',
+    doc: 'Highest value allowed for the group config streams.num.standby.replicas, the number of standby replicas per stateful task.',
   },
   'group.streams.assignors': {
     type: 'list',
@@ -89,45 +89,45 @@ export const STREAMS_GROUP_KEYS = {
     values: ['sticky'],
     scope: 'broker',
     update: 'read-only',
-    doc: 'How tasks may be shared.',
-    differs: 'Classes of Java cannot be named.',
+    doc: 'Task assignors that streams groups may use. Only `sticky` is available.',
+    differs: 'Only the built-in assignor is available; Java class names are not accepted.',
   },
   'group.streams.rack.aware.assignment.tags': {
     type: 'list',
     default: '',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Tags that members of streams groups have to have: those that lack some are told. Where copies of stores go does not depend on them yet, as in Kafka 4.4.',
+    doc: 'Client tags that members of streams groups are expected to have for rack-aware assignment. The coordinator notifies members that lack a tag. As in Kafka 4.4, the tags do not yet affect where standby tasks are placed.',
   },
 } as const satisfies KeyTable;
 
 const ofStreams = { type: 'int', min: 1, unit: 'milliseconds', scope: 'group', update: 'cluster-wide' } as const;
 
-/** Keys that groups of Kafka Streams can carry. */
+/** Group configs of streams groups (KIP-1071). */
 export const STREAMS_CONFIG_KEYS = {
   'streams.assignment.interval.ms': {
     ...ofStreams,
     default: '1000',
     min: 0,
-    doc: 'The group shares its tasks no more often, however many members come and go.',
+    doc: 'Minimum time in milliseconds between two task assignment computations for this streams group, however often members join or leave. 0 means no delay.',
   },
   'streams.assignor.name': {
     type: 'string',
     default: 'sticky',
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'How tasks are shared. There is one way.',
+    doc: 'Task assignor of this streams group. It must be listed in the broker config group.streams.assignors; only `sticky` is available.',
   },
   'streams.heartbeat.interval.ms': {
     ...ofStreams,
     default: '5000',
-    doc: 'How often members are told to send heartbeats.',
+    doc: 'Heartbeat interval in milliseconds that the coordinator gives to the members of this streams group.',
   },
   'streams.initial.rebalance.delay.ms': {
     ...ofStreams,
     default: '3000',
     min: 0,
-    doc: 'How long the first member waits for others before tasks are shared.',
+    doc: 'Time in milliseconds that the coordinator waits for more members to join this streams group, when it was empty, before it assigns tasks. 0 disables the delay.',
   },
   'streams.num.standby.replicas': {
     type: 'int',
@@ -135,18 +135,18 @@ export const STREAMS_CONFIG_KEYS = {
     min: 0,
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Copies of each store that other instances of the application keep.',
+    doc: 'Number of standby replicas for each stateful task of this streams group. A standby replica maintains a copy of the state stores on another application instance.',
   },
   'streams.rack.aware.assignment.tags': {
     type: 'list',
     default: '',
     scope: 'group',
     update: 'cluster-wide',
-    doc: 'Tags that members have to have: those that lack some are told.',
+    doc: 'Client tags that members of this streams group are expected to have for rack-aware assignment. The coordinator notifies members that lack a tag. The tags do not yet affect where standby tasks are placed.',
   },
   'streams.session.timeout.ms': {
     ...ofStreams,
     default: '45000',
-    doc: 'How long a member may be silent before the others get its tasks.',
+    doc: 'Session timeout in milliseconds for this streams group. The coordinator removes a member that sends no heartbeat for this long and reassigns its tasks.',
   },
 } as const satisfies KeyTable;

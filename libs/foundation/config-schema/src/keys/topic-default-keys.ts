@@ -1,7 +1,7 @@
 import type { KeyTable } from '../key-definition';
 import { TOPIC_KEYS } from './topic-keys';
 
-/** Server keys that do nothing but stand in for a topic key: what that one takes, they take. */
+/** Broker configs that only provide the default of a topic config, and accept the same values. */
 export const TOPIC_DEFAULT_KEYS = {
   'compression.gzip.level': defaultOf('compression.gzip.level'),
   'compression.lz4.level': defaultOf('compression.lz4.level'),
@@ -19,5 +19,6 @@ export const TOPIC_DEFAULT_KEYS = {
 } satisfies KeyTable;
 
 function defaultOf<Key extends keyof typeof TOPIC_KEYS>(key: Key) {
-  return { ...TOPIC_KEYS[key], scope: 'broker' as const, doc: `Default of the topic key ${key}.` };
+  const doc = `${TOPIC_KEYS[key].doc} Default for the topic config ${key}.`;
+  return { ...TOPIC_KEYS[key], scope: 'broker' as const, doc };
 }

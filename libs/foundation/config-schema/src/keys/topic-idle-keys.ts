@@ -6,10 +6,10 @@ const THROTTLED_REPLICAS = {
   form: { pattern: /^(\*|(\d+:\d+)?(,(\d+:\d+)?)*)$/, text: '* or partition:broker pairs separated by commas' },
 } as const;
 
-/** Topic keys of Kafka that belong to what this program does not do, or does without them. */
+/** Kafka topic configs that have no effect in Milena. */
 export const TOPIC_IDLE_KEYS = {
   ...idleKeys(
-    'there is no tiered storage.',
+    'Milena does not support tiered storage.',
     {
       'local.retention.bytes': { type: 'long', default: '-2', min: -2, unit: 'bytes' },
       'local.retention.ms': { type: 'long', default: '-2', min: -2, unit: 'milliseconds' },
@@ -22,7 +22,7 @@ export const TOPIC_IDLE_KEYS = {
     'topic',
   ),
   ...idleKeys(
-    'replicas fetch without a quota.',
+    'Milena does not throttle replication.',
     {
       'follower.replication.throttled.replicas': THROTTLED_REPLICAS,
       'leader.replication.throttled.replicas': THROTTLED_REPLICAS,
@@ -30,7 +30,7 @@ export const TOPIC_IDLE_KEYS = {
     'topic',
   ),
   ...idleKeys(
-    'files grow as they are written, on every file system alike.',
+    'Milena does not preallocate segment files; they grow as records are appended.',
     { preallocate: { type: 'boolean', default: 'false' } },
     'topic',
   ),

@@ -2,7 +2,7 @@ import { LONG_MAX_TEXT } from '@milena/model';
 import type { KeyTable } from '../key-definition';
 import { TOPIC_IDLE_KEYS } from './topic-idle-keys';
 
-/** Keys a topic can carry. Where a topic has none of its own, the broker's synonym decides (topic-synonyms.ts). */
+/** All topic configs. A topic that does not set one inherits the synonymous broker config (see topic-synonyms.ts). */
 export const TOPIC_KEYS = {
   ...TOPIC_IDLE_KEYS,
   'cleanup.policy': {
@@ -11,7 +11,7 @@ export const TOPIC_KEYS = {
     values: ['delete', 'compact'],
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'What happens to old segments: deleted, compacted, or both.',
+    doc: 'How old records of the topic are removed: `delete` drops segments beyond the retention limits, `compact` retains only the latest record of each key, and listing both does both.',
   },
   'compression.gzip.level': {
     type: 'int',
@@ -21,7 +21,7 @@ export const TOPIC_KEYS = {
     also: -1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How hard gzip compresses where compression.type is gzip; -1 for its own default.',
+    doc: "Compression level that the broker uses if compression.type is gzip, from 1 (fastest) to 9 (smallest). -1 selects gzip's default level.",
   },
   'compression.lz4.level': {
     type: 'int',
@@ -30,8 +30,8 @@ export const TOPIC_KEYS = {
     max: 17,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How hard lz4 compresses where compression.type is lz4.',
-    differs: "Without effect: lz4 always compresses in its fast mode, which is Kafka's at the default level.",
+    doc: 'Compression level for compression.type=lz4. Milena accepts the value but always compresses with the fast mode of lz4.',
+    differs: 'The level is ignored: Milena always uses the fast mode of lz4, as Kafka does at the default level.',
   },
   'compression.type': {
     type: 'enum',
@@ -39,7 +39,7 @@ export const TOPIC_KEYS = {
     values: ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'producer'],
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Compression of stored batches; others than that are compressed anew, producer keeps them as they arrive.',
+    doc: "Compression codec with which the broker stores the topic's record batches. `producer` stores each batch as the producer sent it; any other value recompresses batches that use a different codec.",
   },
   'compression.zstd.level': {
     type: 'int',
@@ -48,7 +48,7 @@ export const TOPIC_KEYS = {
     max: 22,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How hard zstd compresses where compression.type is zstd. Negative levels are faster and compress less.',
+    doc: 'Compression level that the broker uses if compression.type is zstd. Higher levels compress more; negative levels are faster and compress less.',
   },
   'delete.retention.ms': {
     type: 'long',
@@ -57,7 +57,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'How long a tombstone of a compacted topic is kept.',
+    doc: 'Time in milliseconds for which the log cleaner retains a tombstone (a record with a null value) in a compacted topic, so that consumers can see the deletion.',
   },
   'file.delete.delay.ms': {
     type: 'long',
@@ -66,8 +66,9 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Time between the deletion of a partition and that of its files.',
-    differs: 'Files of deleted segments go at once: nobody reads them any more.',
+    doc: 'Time in milliseconds that the broker waits before it removes the files of a deleted partition from disk.',
+    differs:
+      'The delay applies only to deleted partitions. The files of a deleted segment are removed at once, because no reader uses them any more.',
   },
   'flush.messages': {
     type: 'long',
@@ -75,7 +76,7 @@ export const TOPIC_KEYS = {
     min: 1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Records after which the log is synced to disk; 1 syncs before every acknowledgement.',
+    doc: "Number of records after which the broker flushes (fsyncs) a partition's log to disk. 1 flushes before every acknowledgement. The default disables count-based flushing.",
   },
   'flush.ms': {
     type: 'long',
@@ -84,7 +85,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Longest time a record stays unsynced.',
+    doc: 'Maximum time in milliseconds before the broker flushes (fsyncs) an appended record to disk. The default disables time-based flushing.',
   },
   'index.interval.bytes': {
     type: 'int',
@@ -93,7 +94,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Bytes of records between two entries of the offset index.',
+    doc: "Bytes of records between two entries of a log segment's offset index. A smaller value speeds up offset lookups and makes the index larger.",
   },
   'max.compaction.lag.ms': {
     type: 'long',
@@ -102,14 +103,14 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Longest time a record of a compacted topic stays uncompacted.',
+    doc: 'Maximum time in milliseconds before a record in a compacted topic becomes eligible for compaction, regardless of min.cleanable.dirty.ratio.',
   },
   'errors.deadletterqueue.group.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Whether the topic takes what share groups give up: nobody may have them write where he may not write himself.',
+    doc: 'Whether share groups may use this topic as their dead-letter queue (KIP-1191). This opt-in prevents a user from having the broker write to a topic that the user may not write to.',
   },
   'max.decompressed.message.bytes': {
     type: 'int',
@@ -119,8 +120,8 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Largest size a compressed batch may have once it is decompressed.',
-    differs: 'Never more than 64 MiB, or eight times max.message.bytes if that is more.',
+    doc: 'Maximum size in bytes of a compressed record batch after decompression. The broker rejects larger batches, which protects it against decompression bombs.',
+    differs: 'The effective limit is capped at 64 MiB or eight times max.message.bytes, whichever is larger.',
   },
   'max.message.bytes': {
     type: 'int',
@@ -129,7 +130,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Largest record batch accepted.',
+    doc: 'Maximum size in bytes of a record batch that the broker accepts for this topic, after compression.',
   },
   'message.timestamp.after.max.ms': {
     type: 'long',
@@ -138,7 +139,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "How far a record's timestamp may lie in the future.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be later than the broker's clock. Later records are rejected.",
   },
   'message.timestamp.before.max.ms': {
     type: 'long',
@@ -147,7 +148,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: "How far a record's timestamp may lie in the past.",
+    doc: "Maximum time in milliseconds by which a produced record's CreateTime timestamp may be earlier than the broker's clock. Older records are rejected.",
   },
   'message.timestamp.type': {
     type: 'enum',
@@ -155,7 +156,7 @@ export const TOPIC_KEYS = {
     values: ['CreateTime', 'LogAppendTime'],
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Whether records keep the time their producer gave or get the time of the append.',
+    doc: "Which timestamp the topic's records carry: `CreateTime` is the one set by the producer, `LogAppendTime` is the time at which the leader appends the record.",
   },
   'min.cleanable.dirty.ratio': {
     type: 'double',
@@ -164,7 +165,7 @@ export const TOPIC_KEYS = {
     max: 1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Share of uncompacted bytes at which a compacted topic is compacted.',
+    doc: "Fraction of a compacted partition's log, from 0 to 1, that must be uncompacted (dirty) before the log cleaner compacts it. A lower value compacts more often.",
   },
   'min.compaction.lag.ms': {
     type: 'long',
@@ -173,7 +174,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Shortest time a record of a compacted topic stays uncompacted.',
+    doc: 'Minimum time in milliseconds for which a record in a compacted topic is exempt from compaction.',
   },
   'min.insync.replicas': {
     type: 'int',
@@ -181,7 +182,7 @@ export const TOPIC_KEYS = {
     min: 1,
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Replicas that must be in the ISR for a write with acks=all to be accepted.',
+    doc: 'Minimum number of in-sync replicas, including the leader, that a partition needs to accept a produce request with acks=all. With fewer, the producer gets NOT_ENOUGH_REPLICAS. The value is capped at the replication factor.',
   },
   'retention.bytes': {
     type: 'long',
@@ -189,7 +190,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Size of a partition above which its oldest closed segments are deleted. A negative value sets no limit.',
+    doc: "Size in bytes of a partition's log above which the broker deletes its oldest segments, if cleanup.policy includes delete. A negative value sets no size limit.",
   },
   'retention.ms': {
     type: 'long',
@@ -198,7 +199,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Age at which closed segments are deleted; -1 for never.',
+    doc: 'Time in milliseconds to retain records, if cleanup.policy includes delete: a log segment is deleted once its newest record is older than this. -1 sets no time limit.',
   },
   'segment.bytes': {
     type: 'int',
@@ -207,7 +208,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Size at which a segment is closed and the next begun.',
+    doc: 'Maximum size in bytes of a log segment file, at which the broker rolls a new segment.',
   },
   'segment.index.bytes': {
     type: 'int',
@@ -216,7 +217,7 @@ export const TOPIC_KEYS = {
     unit: 'bytes',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Largest size of an index file; a full index closes its segment.',
+    doc: "Maximum size in bytes of a log segment's index file. The broker rolls a new segment when an index is full.",
   },
   'segment.jitter.ms': {
     type: 'long',
@@ -225,7 +226,7 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Most by which segment.ms is shortened for a segment, so that not all logs begin a new one at once.',
+    doc: 'Maximum jitter in milliseconds subtracted from segment.ms for each segment, so that logs do not all roll at once.',
   },
   'segment.ms': {
     type: 'long',
@@ -234,13 +235,13 @@ export const TOPIC_KEYS = {
     unit: 'milliseconds',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Age at which a segment is closed even if it is not full.',
+    doc: 'Age in milliseconds at which the broker rolls a new log segment even if the active one is not full.',
   },
   'unclean.leader.election.enable': {
     type: 'boolean',
     default: 'false',
     scope: 'topic',
     update: 'cluster-wide',
-    doc: 'Whether a replica outside the ISR may lead when none of the ISR is left; acknowledged records may be lost then.',
+    doc: 'Whether the controller may elect an out-of-sync replica as leader when no in-sync replica is available. This restores availability but can lose acknowledged records.',
   },
 } as const satisfies KeyTable;

@@ -1,7 +1,7 @@
 import { idleKeys } from '../idle-keys';
 import type { KeyTable } from '../key-definition';
 
-/** Transactions: how long they and their ids may last, and where they are kept. */
+/** Broker configs for the transaction coordinator and its __transaction_state topic. */
 export const TRANSACTION_KEYS = {
   'transaction.max.timeout.ms': {
     type: 'int',
@@ -10,7 +10,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Longest timeout a producer may ask for; a transaction that is open for longer than its timeout is aborted.',
+    doc: 'Highest transaction timeout, in milliseconds, that a producer may request. The coordinator aborts a transaction that stays open for longer than its timeout.',
   },
   'transactional.id.expiration.ms': {
     type: 'int',
@@ -19,7 +19,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'A transactional id that has not been used for so long is forgotten.',
+    doc: 'Time in milliseconds after which the transaction coordinator expires a transactional ID that has not been used.',
   },
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': {
     type: 'int',
@@ -28,7 +28,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two looks for transactions that have been open for too long.',
+    doc: 'Interval in milliseconds at which the transaction coordinator checks for transactions that have exceeded their timeout, and aborts them.',
   },
   'transaction.remove.expired.transaction.cleanup.interval.ms': {
     type: 'int',
@@ -37,7 +37,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Time between two looks for transactional ids that nobody uses any more.',
+    doc: 'Interval in milliseconds at which the transaction coordinator removes transactional IDs that have expired (see transactional.id.expiration.ms).',
   },
   'add.partitions.to.txn.retry.backoff.ms': {
     type: 'int',
@@ -46,7 +46,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'Wait before a leader asks again to add a partition to a transaction whose producer is still ending the one before.',
+    doc: "Backoff in milliseconds before a partition leader retries adding a partition to a transaction while the producer's previous transaction is still completing (CONCURRENT_TRANSACTIONS).",
   },
   'add.partitions.to.txn.retry.backoff.max.ms': {
     type: 'int',
@@ -55,7 +55,7 @@ export const TRANSACTION_KEYS = {
     unit: 'milliseconds',
     scope: 'broker',
     update: 'read-only',
-    doc: 'For how long a leader asks again before the producer has to.',
+    doc: "Total time in milliseconds for which a partition leader retries adding a partition to a transaction while the producer's previous transaction is still completing. After that the producer gets the error and must retry. 0 disables these retries.",
   },
   'transaction.state.log.num.partitions': {
     type: 'int',
@@ -63,7 +63,7 @@ export const TRANSACTION_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Partitions of __transaction_state when it is created; must not change afterwards.',
+    doc: 'Number of partitions with which the __transaction_state topic is created. Do not change it after the topic exists.',
   },
   'transaction.state.log.replication.factor': {
     type: 'short',
@@ -71,7 +71,7 @@ export const TRANSACTION_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'Replication factor of __transaction_state when it is created.',
+    doc: 'Replication factor with which the __transaction_state topic is created.',
     differs:
       'If the key is not set and fewer than 3 brokers are registered, the topic gets one replica per broker and a warning is logged; Kafka does not create the topic. A value that is set is never lowered.',
   },
@@ -81,7 +81,7 @@ export const TRANSACTION_KEYS = {
     min: 1,
     scope: 'broker',
     update: 'read-only',
-    doc: 'min.insync.replicas of __transaction_state when it is created.',
+    doc: 'Value of min.insync.replicas with which the __transaction_state topic is created.',
   },
   'transaction.state.log.segment.bytes': {
     type: 'int',
@@ -90,15 +90,21 @@ export const TRANSACTION_KEYS = {
     unit: 'bytes',
     scope: 'broker',
     update: 'read-only',
-    doc: 'segment.bytes of __transaction_state when it is created.',
+    doc: 'Segment size in bytes (segment.bytes) with which the __transaction_state topic is created.',
   },
-  ...idleKeys('transactional ids are read from a store and the end of the log.', {
-    'transaction.state.log.load.buffer.size': { type: 'int', default: '5242880' },
-  }),
-  ...idleKeys('transactions of older clients are always verified (KIP-890).', {
-    'transaction.partition.verification.enable': { type: 'boolean', default: 'true', update: 'cluster-wide' },
-  }),
-  ...idleKeys('two-phase commit (KIP-939) is not served.', {
+  ...idleKeys(
+    'the transaction coordinator loads its state from a local state store and the tail of the log, without a configurable buffer.',
+    {
+      'transaction.state.log.load.buffer.size': { type: 'int', default: '5242880' },
+    },
+  ),
+  ...idleKeys(
+    'Milena always verifies that a partition was added to a transaction before an older client writes to it (KIP-890).',
+    {
+      'transaction.partition.verification.enable': { type: 'boolean', default: 'true', update: 'cluster-wide' },
+    },
+  ),
+  ...idleKeys('Milena does not support two-phase commit (KIP-939).', {
     'transaction.two.phase.commit.enable': { type: 'boolean', default: 'false' },
   }),
 } as const satisfies KeyTable;

@@ -1,8 +1,11 @@
 import type { KeyTable } from '../key-definition';
 
-const differs = "ZooKeeper's key of zoo.cfg, under a prefix.";
+const differs = 'A ZooKeeper server setting (zoo.cfg), renamed and prefixed with `zookeeper.`.';
 
-/** What ZooKeeper clients are allowed, by the shim and by the controller that decides their writes; the names in the texts are those of ZooKeeper's own configuration. */
+/**
+ * Configs for the ZooKeeper shim and for the controller, which executes the writes of ZooKeeper clients. The names in
+ * parentheses in the descriptions are ZooKeeper's own settings.
+ */
 export const ZOOKEEPER_KEYS = {
   'zookeeper.kafka.chroot': {
     type: 'string',
@@ -13,8 +16,8 @@ export const ZOOKEEPER_KEYS = {
     },
     scope: 'zookeeper',
     update: 'read-only',
-    doc: "Where the shim shows Kafka's metadata as read-only znodes (/brokers/ids, /controller and so on); none shows no metadata and reserves no path for Kafka. Set the same value on every shim.",
-    differs: 'Not a Kafka or ZooKeeper key.',
+    doc: "Path under which the ZooKeeper shim exposes Kafka's metadata as read-only znodes (/brokers/ids, /controller and so on). `none` exposes no metadata and reserves no path for Kafka. Set the same value on every shim.",
+    differs: 'Not a Kafka or ZooKeeper config.',
   },
   'zookeeper.tick.time.ms': {
     type: 'int',
@@ -24,7 +27,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'milliseconds',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'The unit of ZooKeeper times (tickTime): session timeouts are 2 to 20 ticks unless said otherwise.',
+    doc: "Length in milliseconds of a tick, the basic time unit of the ZooKeeper shim (ZooKeeper's tickTime). By default, session timeouts are limited to between 2 and 20 ticks.",
     differs,
   },
   'zookeeper.min.session.timeout.ms': {
@@ -34,7 +37,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'milliseconds',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Shortest session timeout a client can have (minSessionTimeout); 2 ticks when not set or -1.',
+    doc: "Lowest session timeout, in milliseconds, that the ZooKeeper shim grants to a client (ZooKeeper's minSessionTimeout). If not set or -1, it is 2 ticks.",
     differs,
   },
   'zookeeper.max.session.timeout.ms': {
@@ -44,7 +47,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'milliseconds',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Longest session timeout a client can have (maxSessionTimeout); 20 ticks when not set or -1.',
+    doc: "Highest session timeout, in milliseconds, that the ZooKeeper shim grants to a client (ZooKeeper's maxSessionTimeout). If not set or -1, it is 20 ticks.",
     differs,
   },
   'zookeeper.sync.limit': {
@@ -53,7 +56,7 @@ export const ZOOKEEPER_KEYS = {
     min: 1,
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Most ticks for which the shim goes on answering reads after it lost the metadata quorum (syncLimit); it drops a client earlier when a third of its session timeout is over.',
+    doc: "Number of ticks for which the ZooKeeper shim continues to serve possibly stale reads after it loses contact with the controller quorum (ZooKeeper's syncLimit). It disconnects a client sooner, once a third of that client's session timeout has passed.",
     differs,
   },
   'zookeeper.max.client.cnxns': {
@@ -61,7 +64,7 @@ export const ZOOKEEPER_KEYS = {
     default: '60',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Most connections at one time from one address (maxClientCnxns); 0 or less sets no bound of its own.',
+    doc: "Maximum number of concurrent connections to the ZooKeeper shim from one IP address (ZooKeeper's maxClientCnxns). 0 or less sets no per-address limit.",
     differs,
   },
   'zookeeper.max.cnxns': {
@@ -69,8 +72,9 @@ export const ZOOKEEPER_KEYS = {
     default: '10000',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Most connections at one time (maxCnxns); never more than a quarter of what `ulimit -n` allows. 0 or less leaves only that bound.',
-    differs: "ZooKeeper's key of zoo.cfg, under a prefix; ZooKeeper sets no bound, here everything is bounded.",
+    doc: "Maximum number of concurrent connections to the ZooKeeper shim (ZooKeeper's maxCnxns). Connections are also limited to a quarter of the open files limit (`ulimit -n`); with 0 or less, only that limit applies.",
+    differs:
+      'A ZooKeeper server setting (zoo.cfg), renamed and prefixed with `zookeeper.`. ZooKeeper has no limit by default.',
   },
   'zookeeper.jute.maxbuffer': {
     type: 'int',
@@ -80,7 +84,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'bytes',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Largest packet a client may send (jute.maxbuffer); a larger one closes its connection. Controllers read it too: set the same value on every shim and controller.',
+    doc: "Maximum size in bytes of a packet from a ZooKeeper client (ZooKeeper's jute.maxbuffer). The shim closes a connection that sends a larger one. Controllers also read this config: set the same value on every shim and controller.",
     differs,
   },
   'zookeeper.watch.bytes.max': {
@@ -90,8 +94,8 @@ export const ZOOKEEPER_KEYS = {
     unit: 'bytes',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Most memory for all watches of one shim. A watch counts as 208 bytes plus 2 per character of its path, so the default allows about 2 million. A read that would set one more fails with ThrottledOp.',
-    differs: 'Not a ZooKeeper key: there the heap is the bound.',
+    doc: 'Maximum memory in bytes for all watches on one ZooKeeper shim. A watch counts as 208 bytes plus 2 per character of its path, so the default allows about 2 million. A read whose watch would exceed the limit fails with ThrottledOp.',
+    differs: 'Not a ZooKeeper config. In ZooKeeper only the heap size limits watches.',
   },
   'zookeeper.watch.bytes.per.connection.max': {
     type: 'int',
@@ -100,16 +104,16 @@ export const ZOOKEEPER_KEYS = {
     unit: 'bytes',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Most memory for the watches of one connection, counted as for zookeeper.watch.bytes.max. The default allows about 1 million.',
-    differs: 'Not a ZooKeeper key: there the heap is the bound.',
+    doc: 'Maximum memory in bytes for the watches of one connection to the ZooKeeper shim. A watch counts as 208 bytes plus 2 per character of its path, so the default allows about 1 million.',
+    differs: 'Not a ZooKeeper config. In ZooKeeper only the heap size limits watches.',
   },
   'zookeeper.session.require.client.sasl.auth': {
     type: 'boolean',
     default: 'true',
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Where the listener ZOOKEEPER has SASL: whether clients have to log in, or only may (sessionRequireClientSASLAuth).',
-    differs: "ZooKeeper's system property, which is false there.",
+    doc: "Whether clients of the ZooKeeper shim must authenticate on a listener that has SASL enabled (ZooKeeper's sessionRequireClientSASLAuth). If false, authentication is optional.",
+    differs: 'In ZooKeeper this is a system property, and its default is false.',
   },
   'zookeeper.4lw.commands.whitelist': {
     type: 'list',
@@ -117,16 +121,16 @@ export const ZOOKEEPER_KEYS = {
     values: '* conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs'.split(' '),
     scope: 'zookeeper',
     update: 'read-only',
-    doc: 'Four-letter words that the shim executes in addition to srvr and isro (4lw.commands.whitelist); * enables all that Milena supports. They bypass ACLs: dump, wchc and wchp show znode paths, and cons and stat show client addresses.',
+    doc: 'Four-letter word commands that the ZooKeeper shim executes in addition to srvr and isro (4lw.commands.whitelist); `*` enables all that Milena supports. They bypass ACLs: dump, wchc and wchp show znode paths, and cons and stat show client addresses.',
     differs:
-      "ZooKeeper's key of zoo.cfg, under a prefix. ZooKeeper's default does not include ruok, and ZooKeeper ignores unknown words.",
+      "A ZooKeeper server setting (zoo.cfg), prefixed with `zookeeper.`. ZooKeeper's default does not include ruok, and ZooKeeper ignores unknown words.",
   },
   'zookeeper.enforce.quota': {
     type: 'boolean',
     default: 'false',
     scope: 'controller',
     update: 'read-only',
-    doc: 'Whether a change that exceeds a hard quota under /zookeeper/quota fails with QuotaExceeded (enforceQuota). Set the same value on every controller, and restrict the ACL of /zookeeper/quota first.',
+    doc: "Whether a znode write that exceeds a hard quota under /zookeeper/quota fails with QuotaExceeded (ZooKeeper's enforceQuota). Set the same value on every controller, and restrict the ACL of /zookeeper/quota first.",
     differs,
   },
   'zookeeper.tree.bytes.max': {
@@ -136,8 +140,8 @@ export const ZOOKEEPER_KEYS = {
     unit: 'bytes',
     scope: 'controller',
     update: 'read-only',
-    doc: 'What all znodes of clients may take together, some 400 bytes each beside path and data: every node holds them in memory. What would exceed it is answered QuotaExceeded.',
-    differs: 'Not a ZooKeeper key: there the heap is the bound.',
+    doc: 'Maximum total size in bytes of the znodes that ZooKeeper clients create, which every node holds in memory. A znode counts as its path and data plus about 400 bytes. A write that would exceed the limit fails with QuotaExceeded.',
+    differs: 'Not a ZooKeeper config. In ZooKeeper only the heap size limits the data tree.',
   },
   'zookeeper.znode.container.check.interval.ms': {
     type: 'int',
@@ -146,7 +150,7 @@ export const ZOOKEEPER_KEYS = {
     unit: 'milliseconds',
     scope: 'controller',
     update: 'read-only',
-    doc: 'How often the active controller looks for empty containers and for znodes whose time to live is over (znode.container.checkIntervalMs).',
-    differs: "ZooKeeper's system property, under a prefix.",
+    doc: "Interval in milliseconds at which the active controller deletes empty container znodes and expired TTL znodes (ZooKeeper's znode.container.checkIntervalMs).",
+    differs: 'A ZooKeeper system property, renamed and prefixed with `zookeeper.`.',
   },
 } as const satisfies KeyTable;

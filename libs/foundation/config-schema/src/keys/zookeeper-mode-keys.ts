@@ -1,27 +1,30 @@
 import type { KeyTable } from '../key-definition';
 import { ZOOKEEPER_SECURITY_KEYS } from './zookeeper-security-keys';
 
-/** What Kafka 3.x knows of a ZooKeeper that has the metadata; a configuration with these and without process.roles is in ZooKeeper mode. */
+/**
+ * Broker configs for ZooKeeper mode, as in Kafka 3.x. A node runs in ZooKeeper mode if `zookeeper.connect` is set and
+ * `process.roles` is not.
+ */
 export const ZOOKEEPER_MODE_KEYS = {
   'zookeeper.connect': {
     type: 'string',
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Servers of the ZooKeeper that has the metadata, as host:port separated by commas, and a path below which everything lies. Without process.roles it makes this node a broker in ZooKeeper mode.',
+    doc: 'Connection string of the ZooKeeper ensemble that stores the cluster metadata: comma-separated host:port pairs, optionally followed by a chroot path. If it is set and process.roles is not, the node runs as a broker in ZooKeeper mode.',
   },
   'broker.id': {
     type: 'int',
     min: -1,
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Id of the node when node.id is not set, also in KRaft mode. In ZooKeeper mode without an id, or with -1, ZooKeeper gives a new one, which the log folder keeps.',
+    doc: 'ID of this broker, used if node.id is not set (also in KRaft mode). In ZooKeeper mode, a broker with no ID or with -1 gets a generated ID from ZooKeeper and stores it in its log directory.',
   },
   'broker.id.generation.enable': {
     type: 'boolean',
     default: 'true',
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Whether a broker without an id gets one from ZooKeeper. Then the ids above reserved.broker.max.id cannot be configured.',
+    doc: 'Whether a broker in ZooKeeper mode that has no configured ID gets a generated one from ZooKeeper. If true, configured IDs must not exceed reserved.broker.max.id.',
   },
   'reserved.broker.max.id': {
     type: 'int',
@@ -29,7 +32,7 @@ export const ZOOKEEPER_MODE_KEYS = {
     min: 0,
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Largest id that can be configured while ids are generated: those begin above it.',
+    doc: 'Highest broker ID that may be configured in ZooKeeper mode while broker.id.generation.enable is true. Generated IDs start above this value.',
   },
   'zookeeper.session.timeout.ms': {
     type: 'int',
@@ -38,7 +41,7 @@ export const ZOOKEEPER_MODE_KEYS = {
     unit: 'milliseconds',
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'How long a broker may be silent before ZooKeeper takes it for dead. ZooKeeper sets bounds to it.',
+    doc: 'Session timeout in milliseconds that a broker in ZooKeeper mode requests. If ZooKeeper receives no heartbeat for this long, the session expires and the broker counts as failed. ZooKeeper may adjust the value to its own minimum and maximum.',
   },
   'zookeeper.connection.timeout.ms': {
     type: 'int',
@@ -46,7 +49,7 @@ export const ZOOKEEPER_MODE_KEYS = {
     unit: 'milliseconds',
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'How long requests wait for a connection to ZooKeeper; the session timeout when not set.',
+    doc: "Time in milliseconds that a broker's requests wait for a connection to ZooKeeper to be established. Defaults to zookeeper.session.timeout.ms.",
   },
   'zookeeper.max.in.flight.requests': {
     type: 'int',
@@ -54,7 +57,7 @@ export const ZOOKEEPER_MODE_KEYS = {
     min: 1,
     scope: 'zookeeper mode',
     update: 'read-only',
-    doc: 'Requests to ZooKeeper that may be under way at a time.',
+    doc: 'Maximum number of requests that a broker in ZooKeeper mode sends to ZooKeeper without having received their responses.',
   },
   ...ZOOKEEPER_SECURITY_KEYS,
 } as const satisfies KeyTable;

@@ -2,69 +2,69 @@ import type { KeyDefinition, KeyTable } from '../key-definition';
 import { HOSTNAME_VERIFICATION } from './security-keys';
 
 const common = { scope: 'zookeeper mode', update: 'read-only' } as const satisfies Partial<KeyDefinition>;
-const onlyPem = 'PEM only.';
+const onlyPem = 'Only PEM is supported.';
 
-/** Whom a broker in ZooKeeper mode speaks for at ZooKeeper, how it proves it, and who may change its znodes. */
+/** Configs for how a broker in ZooKeeper mode authenticates to ZooKeeper, uses TLS and sets znode ACLs. */
 export const ZOOKEEPER_SECURITY_KEYS = {
   'zookeeper.set.acl': {
     ...common,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether only brokers may change the znodes that brokers make, and read those that may hold passwords. All brokers have to say the same of who they are: by zookeeper.digest.credentials or a TLS certificate.',
-    differs: 'SASL is not supported.',
+    doc: 'Whether a broker in ZooKeeper mode sets ACLs on the znodes that it creates, so that only brokers can modify them or read those that may contain passwords. All brokers must authenticate as the same identity, with zookeeper.digest.credentials or a TLS certificate.',
+    differs: 'SASL authentication to ZooKeeper is not supported.',
   },
   'zookeeper.digest.credentials': {
     ...common,
     type: 'password',
     form: { pattern: /^[^:]+:.+$/, text: 'user:password' },
     sensitive: true,
-    doc: "Whom the broker speaks for at ZooKeeper, as user:password of ZooKeeper's scheme digest.",
-    differs: 'Not a Kafka key: there a JAAS file says it, for SASL.',
+    doc: 'Credentials, as user:password, with which a broker in ZooKeeper mode authenticates to ZooKeeper using the `digest` scheme.',
+    differs: 'Not a Kafka config. Kafka authenticates to ZooKeeper with SASL, configured in a JAAS file.',
   },
   'zookeeper.ssl.client.enable': {
     ...common,
     type: 'boolean',
     default: 'false',
-    doc: 'Whether connections to ZooKeeper use TLS.',
+    doc: 'Whether a broker in ZooKeeper mode uses TLS for its connections to ZooKeeper.',
   },
   'zookeeper.clientCnxnSocket': {
     ...common,
     type: 'class',
-    doc: "Class of ZooKeeper's own client for its connections. With TLS it has to be org.apache.zookeeper.ClientCnxnSocketNetty where it is given.",
+    doc: 'Socket class of the Java ZooKeeper client, accepted for compatibility with Kafka. If it is set and zookeeper.ssl.client.enable is true, it must be org.apache.zookeeper.ClientCnxnSocketNetty.',
   },
   'zookeeper.ssl.truststore.location': {
     ...common,
     type: 'string',
-    doc: "File with the certificates that ZooKeeper's are checked against; those of the runtime when not set.",
+    doc: "Path of the PEM file with the certificate authorities (CAs) that a broker uses to verify ZooKeeper's TLS certificate. If not set, the default CAs of Node.js are used.",
   },
   'zookeeper.ssl.truststore.type': {
     ...common,
     type: 'string',
-    doc: 'What kind of file it is; told by its ending when not set.',
+    doc: 'Format of the truststore file for connections to ZooKeeper; only PEM is supported. If not set, the format is derived from the file name extension.',
     differs: onlyPem,
   },
   'zookeeper.ssl.keystore.location': {
     ...common,
     type: 'string',
-    doc: "File with the broker's private key and its certificates, for a ZooKeeper that asks for them.",
+    doc: 'Path of the PEM file with the private key and certificate chain that a broker presents to ZooKeeper for mutual TLS.',
   },
   'zookeeper.ssl.keystore.type': {
     ...common,
     type: 'string',
-    doc: 'What kind of file it is; told by its ending when not set.',
+    doc: 'Format of the keystore file for connections to ZooKeeper; only PEM is supported. If not set, the format is derived from the file name extension.',
     differs: onlyPem,
   },
   'zookeeper.ssl.keystore.password': {
     ...common,
     type: 'password',
     sensitive: true,
-    doc: 'Password of the private key, when it is encrypted.',
+    doc: 'Password of the private key in zookeeper.ssl.keystore.location, if the key is encrypted.',
   },
   'zookeeper.ssl.endpoint.identification.algorithm': {
     ...common,
     type: 'string',
     default: 'HTTPS',
     form: HOSTNAME_VERIFICATION,
-    doc: "HTTPS checks that ZooKeeper's certificate names the host that is connected to; empty, it does not matter.",
+    doc: "Controls host name verification when a broker connects to ZooKeeper with TLS. `HTTPS` checks that ZooKeeper's certificate matches its host name; empty disables the check.",
   },
 } as const satisfies KeyTable;

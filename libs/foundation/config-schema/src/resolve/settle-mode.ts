@@ -1,12 +1,12 @@
 import type { ConfigEntry, ConfigProblem } from '../config-value';
 import { ZOOKEEPER_MODE_KEYS } from '../keys/zookeeper-mode-keys';
 
-/** Of a broker that ZooKeeper is to give one. */
+/** The ID of a broker in ZooKeeper mode that will generate its ID. */
 const NO_ID = -1;
 
 /**
- * Adds what a configuration in ZooKeeper mode says without words: that the node is a broker, and its id. In KRaft mode,
- * `broker.id` stands in for a missing `node.id`, and the other keys of ZooKeeper mode are removed with a warning each.
+ * Adds the configs that ZooKeeper mode implies: the broker role and `node.id`. In KRaft mode, `broker.id` is used if
+ * `node.id` is missing, and the other ZooKeeper mode configs are removed with one warning each.
  */
 export function settleMode(written: Map<string, ConfigEntry>): readonly ConfigProblem[] {
   const zookeeper = written.get('zookeeper.connect');
@@ -24,7 +24,7 @@ export function settleMode(written: Map<string, ConfigEntry>): readonly ConfigPr
     imply('node.id', id.text, id);
     written.delete('broker.id');
   }
-  const message = 'is a key of ZooKeeper mode, which process.roles excludes; it has no effect';
+  const message = 'has no effect, because it applies only to ZooKeeper mode and process.roles is set';
   return Object.keys(ZOOKEEPER_MODE_KEYS).flatMap((key) => {
     const entry = written.get(key);
     return entry !== undefined && written.delete(key) ? [{ origin: entry.origin, key, message, omitsValue: true }] : [];

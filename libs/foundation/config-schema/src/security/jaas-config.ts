@@ -66,7 +66,7 @@ export function parseJaasConfig(text: string): Result<JaasLoginModule> {
 export function jaasLoginModule(text: string | undefined): JaasLoginModule | undefined {
   if (!text) return undefined;
   const parsed = parseJaasConfig(text);
-  invariant(parsed.ok, 'sasl.jaas.config was not validated');
+  invariant(parsed.ok, 'sasl.jaas.config must be validated before it is read');
   return parsed.value;
 }
 
