@@ -21,7 +21,7 @@ function problems(keys: string): string {
   return loaded.ok ? '' : loaded.problems.join('\n');
 }
 
-describe('a configuration', () => {
+describe('security validation of a configuration', () => {
   it.each([
     `${PUBLISHED} ${MAP},OUT:SSL listener.name.out.ssl.client.auth=required`,
     `${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=PLAIN`,
@@ -35,23 +35,23 @@ describe('a configuration', () => {
     `${LOCAL} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=OAUTHBEARER ${ISSUER}`,
     `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN,OAUTHBEARER ${ISSUER} ${CLEARTEXT}`,
     `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN listener.name.out.${CLEARTEXT}`,
-  ])('may have %s', (keys) => expect(problems(keys)).toBe(''));
+  ])('accepts %s', (keys) => expect(problems(keys)).toBe(''));
 
   it.each([
-    [`${PUBLISHED} ${MAP},OUT:PLAINTEXT`, /OUT.*anybody/],
-    [`${PUBLISHED} ${MAP},OUT:SSL ssl.client.auth=requested`, /OUT.*anybody/],
+    [`${PUBLISHED} ${MAP},OUT:PLAINTEXT`, /OUT.*unauthenticated clients/],
+    [`${PUBLISHED} ${MAP},OUT:SSL ssl.client.auth=requested`, /OUT.*unauthenticated clients/],
     [
       `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP} inter.service.plaintext=accepted`,
-      /INTERNAL.*anybody/,
+      /INTERNAL.*unauthenticated clients/,
     ],
-    [SHARED_SASL, /not with SASL: SASL_PLAINTEXT.*anybody/],
-    [`listeners=SSL://:9092 security.inter.broker.protocol=SSL ${MAP}`, /SSL.*anybody/],
+    [SHARED_SASL, /not with SASL: SASL_PLAINTEXT.*unauthenticated clients/],
+    [`listeners=SSL://:9092 security.inter.broker.protocol=SSL ${MAP}`, /SSL.*unauthenticated clients/],
     [
       `listeners=PLAINTEXT://localhost:9092,INTERNAL://:9094 ${MAP} listener.name.internal.ssl.client.auth=none`,
-      /INTERNAL.*anybody/,
+      /INTERNAL.*unauthenticated clients/,
     ],
-    [`${MAP},CONTROLLER:SASL_SSL`, /CONTROLLER has no SASL/],
-    ['admin.listeners=GRPC://localhost:1,HTTP://0.0.0.0:2', /HTTP.*anybody/],
+    [`${MAP},CONTROLLER:SASL_SSL`, /CONTROLLER does not support SASL/],
+    ['admin.listeners=GRPC://localhost:1,HTTP://0.0.0.0:2', /HTTP.*unauthenticated clients/],
     [
       `${PUBLISHED} ${MAP},OUT:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN`,
       /PLAIN.*unencrypted.*sasl.allow.cleartext.credentials/,
@@ -62,16 +62,16 @@ describe('a configuration', () => {
     ],
     [`${MAP},HTTP:SASL_PLAINTEXT sasl.enabled.mechanisms=PLAIN ${CLEARTEXT}`, /use HTTP:SASL_SSL/],
     [`${PUBLISHED} ${MAP},OUT:SASL_SSL sasl.enabled.mechanisms=OAUTHBEARER`, /issuer.*audience.*jwks/s],
-    [`${PUBLISHED} ${MAP},OUT:TLS`, /a security protocol is one of/],
-    [SHIM, /ZOOKEEPER has no users/],
-    [`${SHIM} sasl.jaas.config=Module\trequired\t/*\tuser_ann="pencil"\t*/;`, /ZOOKEEPER has no users/],
+    [`${PUBLISHED} ${MAP},OUT:TLS`, /the security protocol must be one of/],
+    [SHIM, /ZOOKEEPER has no SASL users/],
+    [`${SHIM} sasl.jaas.config=Module\trequired\t/*\tuser_ann="pencil"\t*/;`, /ZOOKEEPER has no SASL users/],
     [`${SHIM} ${USERS}user_bob="pen";`, /digest-md5.sasl.jaas.config: .*exactly one login module/],
     [`${PLAIN} sasl.jaas.config=com.example.LdapLoginModule\trequired;`, /sasl.jaas.config: .*custom login module/],
     [`${PLAIN} sasl.jaas.config=ScramLoginModule\trequired\tuser_ann=pencil;`, /only with PlainLoginModule/],
     [TWO_PORTS, /ZOOKEEPER_SECURE needs TLS/],
-    [`${TWO_PORTS},ZOOKEEPER_SECURE:SSL`, /ZOOKEEPER_SECURE.*anybody/],
-    [`${TWO_PORTS},ZOOKEEPER_SECURE:SASL_SSL ${USERS}`, /ZOOKEEPER_SECURE has no users/],
-    [`${SHIM} ${USERS} zookeeper.session.require.client.sasl.auth=false`, /ZOOKEEPER.*anybody/],
+    [`${TWO_PORTS},ZOOKEEPER_SECURE:SSL`, /ZOOKEEPER_SECURE.*unauthenticated clients/],
+    [`${TWO_PORTS},ZOOKEEPER_SECURE:SASL_SSL ${USERS}`, /ZOOKEEPER_SECURE has no SASL users/],
+    [`${SHIM} ${USERS} zookeeper.session.require.client.sasl.auth=false`, /ZOOKEEPER.*unauthenticated clients/],
     ['authorizer.class.name=com.example.Mine', /StandardAuthorizer/],
-  ])('may not have %s', (keys, told) => expect(problems(keys)).toMatch(told));
+  ])('rejects %s', (keys, told) => expect(problems(keys)).toMatch(told));
 });

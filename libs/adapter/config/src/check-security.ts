@@ -7,14 +7,17 @@ import { servicesUseTls } from './service-security';
 type Key = Parameters<ServerConfig['origin']>[0];
 type Finding = readonly [key: Key, message: string];
 
-/** The one value of `authorizer.class.name`. */
+/** The only supported value of `authorizer.class.name`. */
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
 const LOGIN_MODULES = ['PlainLoginModule', 'ScramLoginModule', 'OAuthBearerLoginModule', 'DigestLoginModule'];
 const LOOPBACK = /^(localhost|127(\.\d+){3}|\[?::1\]?)$/;
 const MAP = 'listener.security.protocol.map';
 
-/** Whatever would leave a node less secure than its configuration reads. Files are looked at when it starts. */
+/**
+ * Finds settings that would leave the node less secure than its configuration suggests. Keystores and other files are
+ * checked later, when the node starts.
+ */
 export function securityProblems(config: NodeConfig): readonly ConfigProblem[] {
   const { server } = config;
   return [...ofNode(config), ...ofServices(config), ...ofClients(config)].map(([key, message]) => ({
@@ -27,10 +30,10 @@ export function securityProblems(config: NodeConfig): readonly ConfigProblem[] {
 function* ofNode({ server, zookeeper }: NodeConfig): Iterable<Finding> {
   for (const [name, protocol] of protocolMap(server))
     if (!SECURITY_PROTOCOLS.some((each) => each === protocol))
-      yield [MAP, `${name}:${protocol}: a security protocol is one of ${SECURITY_PROTOCOLS.join(', ')}`];
+      yield [MAP, `${name}:${protocol}: the security protocol must be one of ${SECURITY_PROTOCOLS.join(', ')}`];
   const authorizer = server.string('authorizer.class.name');
   if (authorizer !== '' && zookeeper !== undefined)
-    yield ['authorizer.class.name', 'there are no ACLs in ZooKeeper mode'];
+    yield ['authorizer.class.name', 'ACLs are not supported in ZooKeeper mode'];
   else if (![STANDARD_AUTHORIZER, ''].includes(authorizer))
     yield ['authorizer.class.name', `must be ${STANDARD_AUTHORIZER}`];
 }
@@ -40,9 +43,9 @@ function* ofServices(config: NodeConfig): Iterable<Finding> {
   const peerName = server.string('inter.broker.listener.name').toUpperCase();
   const named = serviceListeners.filter((name) => protocolMap(server).has(name)).map(security);
   for (const { name, hasSasl } of [...named, security('MONITOR')])
-    if (hasSasl && name !== peerName) yield [MAP, `${name} has no SASL; use ${name}:SSL`];
+    if (hasSasl && name !== peerName) yield [MAP, `the listener ${name} does not support SASL; use ${name}:SSL`];
   if (new Set(named.map(({ name }) => servicesUseTls(config, name))).size > 1)
-    yield [MAP, `${serviceListeners.join(' and ')} must be secured alike`];
+    yield [MAP, `the listeners ${serviceListeners.join(' and ')} must both use TLS, or neither`];
   for (const own of [listeners.controller, listeners.peer]) {
     if (own === undefined) continue;
     if (servicesUseTls(config, own.name) && server.string('inter.service.plaintext') === 'refused') continue;
@@ -72,7 +75,7 @@ function* ofClients({ server, listeners, endpoints: { admin, zookeeper }, securi
       listener.hasSasl && (!isZookeeper || server.boolean('zookeeper.session.require.client.sasl.auth'));
     if (!needsLogin && listener.clientAuth !== 'required') yield* unlessPrivate(server, name, bind);
     if (listener.hasSasl && !listener.hasTls && (bind === admin?.grpc || bind === admin?.http))
-      yield [MAP, `callers of a gateway send their passwords; use ${name}:SASL_SSL`];
+      yield [MAP, `gateway clients would send their passwords unencrypted; use ${name}:SASL_SSL`];
   }
 }
 
@@ -81,7 +84,7 @@ function* unlessPrivate(server: ServerConfig, name: string, bind: Endpoint): Ite
   if (LOOPBACK.test(bind.host) || server.boolean(key)) return;
   yield [
     key,
-    `${name}://${endpointText(bind)} would let anybody on the network in; secure it (milena init), bind it to localhost, or set this to true`,
+    `${name}://${endpointText(bind)} would accept unauthenticated clients from the network; secure the listener (see milena init), bind it to localhost, or set this config to true`,
   ];
 }
 
@@ -89,7 +92,7 @@ function* ofDigest({ name, keys }: ListenerSecurity): Iterable<Finding> {
   if (jaasUsers(keys('DIGEST-MD5').text('sasl.jaas.config')).size === 0)
     yield [
       MAP,
-      `${name} has no users; name them as user_NAME="PASSWORD" in listener.name.${name.toLowerCase()}.digest-md5.sasl.jaas.config`,
+      `the listener ${name} has no SASL users; define them as user_NAME="PASSWORD" in listener.name.${name.toLowerCase()}.digest-md5.sasl.jaas.config`,
     ];
 }
 
@@ -109,9 +112,12 @@ function* loginModuleFindings(listener: string, mechanism: string, keys: ServerC
   const className = jaasLoginModule(keys.text(key))?.name.split('.').at(-1);
   if (className === undefined) return;
   if (!LOGIN_MODULES.includes(className))
-    yield [key, `of ${listener} names a custom login module for ${mechanism}; Milena cannot load Java classes`];
+    yield [
+      key,
+      `names a custom login module for ${mechanism} on the listener ${listener}; Milena cannot load Java classes`,
+    ];
   else if (mechanism === 'PLAIN' && className !== 'PlainLoginModule' && jaasUsers(keys.text(key)).size > 0)
-    yield [key, `of ${listener} can define users for PLAIN only with PlainLoginModule`];
+    yield [key, `can define PLAIN users for the listener ${listener} only with PlainLoginModule`];
 }
 
 /** Checks the mechanisms of a SASL listener, and the keys that OAUTHBEARER requires. */
@@ -119,15 +125,18 @@ export function* saslFindings({ name, keys }: ListenerSecurity): Iterable<Findin
   const key = 'sasl.enabled.mechanisms';
   const mechanisms = keys().list(key);
   if (mechanisms.length === 0 || mechanisms.some((each) => !MECHANISMS.includes(each)))
-    yield [key, `of ${name} must be some of ${MECHANISMS.join(', ')}`];
+    yield [key, `must list one or more of ${MECHANISMS.join(', ')} for the listener ${name}`];
   for (const mechanism of mechanisms) yield* loginModuleFindings(name, mechanism, keys(mechanism));
   if (!mechanisms.includes('OAUTHBEARER')) return;
   const tokens = keys('OAUTHBEARER');
   for (const needed of ['sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const)
-    if (!tokens.text(needed)) yield [needed, `is required for OAUTHBEARER of ${name}`];
+    if (!tokens.text(needed)) yield [needed, `is required for OAUTHBEARER on the listener ${name}`];
   const url = tokens.string('sasl.oauthbearer.jwks.endpoint.url') ?? '';
   // Node 20.8, on which milena-kafka runs, has no URL.parse.
   const { protocol, hostname } = URL.canParse(url) ? new URL(url) : { protocol: '', hostname: '' };
   if (protocol !== 'https:' && protocol !== 'file:' && !(protocol === 'http:' && LOOPBACK.test(hostname)))
-    yield ['sasl.oauthbearer.jwks.endpoint.url', `of ${name} must be https:, file:, or http: on loopback`];
+    yield [
+      'sasl.oauthbearer.jwks.endpoint.url',
+      `must be an https: or file: URL, or an http: URL with a loopback host, for the listener ${name}`,
+    ];
 }

@@ -86,7 +86,7 @@ describe('config providers', () => {
     expect(configOf({ [PASSWORD]: '${env:NESTED}' }, environment).server.text(PASSWORD)).toBe('${env:SECRET}');
   });
 
-  it('stop the start at a variable without a provider, and do not print what may be a password', () => {
+  it('fail startup on a variable without a provider, and do not print a possible password', () => {
     const problems = problemsOf({ [PASSWORD]: 'a${s3cret:b}' });
     expect(problems).toMatch(/ssl.key.password: .*not in config.providers/);
     expect(problems).not.toContain('s3cret');
@@ -106,7 +106,7 @@ describe('config providers', () => {
     ['${dir:ROOT/secrets/link:password}', /allowed.paths/],
     ['${dir:ROOT/secrets:../secrets-other/password}', /file name/],
     ['${dir:ROOT/secrets:large}', /larger than/],
-  ])('stop the start at %s', (variable, reason) => {
+  ])('fail startup on %s', (variable, reason) => {
     const keys = { ...PROVIDERS, ...restricted, [PASSWORD]: variable.replace('ROOT', root) };
     const problems = problemsOf(keys, { NOT_SECRET: 'x' });
     expect(problems).toContain(`${PASSWORD}: cannot resolve`);
@@ -122,7 +122,7 @@ describe('config providers', () => {
     ['config.providers.fiel.param.allowed.paths', '/'],
     ['config.providers.file.param.allowed.paths', '.'],
     ['config.providers.file.param.allowed.paths', '/no/such/directory'],
-  ])('stop the start at %s=%s', (key, text) => {
+  ])('fail startup on %s=%s', (key, text) => {
     expect(problemsOf({ ...PROVIDERS, [key]: text })).toContain(`--set: ${key}`);
   });
 

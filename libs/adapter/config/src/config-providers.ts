@@ -63,7 +63,9 @@ function invalid(message: string): ReturnType<typeof failure> {
   return failure('INVALID_CONFIG', message);
 }
 
-/** KIP-887. */
+/**
+ * Kafka's EnvVarConfigProvider (KIP-887): resolves a variable to an environment variable whose name matches `pattern`.
+ */
 function envProvider(pattern: string | undefined, environment: Environment): Result<ConfigProvider> {
   const problem = patternProblem(pattern ?? '');
   if (problem !== undefined) return invalid(problem);

@@ -6,7 +6,7 @@ describe('keyOfVariable', () => {
     ['KAFKA_ABC__DEF', 'abc_def'],
     ['KAFKA_ABC___DEF', 'abc-def'],
     ['KAFKA_ABC____DEF', 'abc-.def'],
-  ])('%s stands for %s', (variable, key) => {
+  ])('maps %s to %s', (variable, key) => {
     expect(keyOfVariable(variable)).toBe(key);
   });
 });

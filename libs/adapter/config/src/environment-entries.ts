@@ -5,8 +5,9 @@ const BITNAMI_PREFIX = 'KAFKA_CFG_';
 const SEPARATORS: Readonly<Record<string, string>> = { _: '.', __: '_', ___: '-' };
 
 /**
- * The keys of `KAFKA_*` variables: `_` stands for `.`, `__` for `_`, `___` for `-`, the longest run first. The entries are
- * sorted by name, with `KAFKA_CFG_*` last so that those take precedence over what an image sets.
+ * Converts `KAFKA_*` environment variables to config entries. In a name, `_` stands for `.`, `__` for `_` and `___` for
+ * `-`, longest run first. The entries are sorted by name, with `KAFKA_CFG_*` last so that they override the variables
+ * that a container image sets.
  */
 export function environmentEntries(environment: Readonly<Record<string, string | undefined>>): readonly ConfigEntry[] {
   return Object.keys(environment)
@@ -20,7 +21,10 @@ export function environmentEntries(environment: Readonly<Record<string, string |
     }));
 }
 
-/** `KAFKA_LOG_SEGMENT_BYTES`, or as Bitnami's images have it `KAFKA_CFG_LOG_SEGMENT_BYTES` -> `log.segment.bytes`. */
+/**
+ * The config key for an environment variable: `KAFKA_LOG_SEGMENT_BYTES` and Bitnami's `KAFKA_CFG_LOG_SEGMENT_BYTES`
+ * both give `log.segment.bytes`.
+ */
 export function keyOfVariable(name: string): string {
   return name
     .slice(PREFIX.length)

@@ -3,30 +3,33 @@ import { endpointText, type Endpoint } from '@milena/model';
 import { protocolMap, SECURITY_PROTOCOLS, type SecurityProtocol } from './listener-security';
 import { isReachableHost, parseListeners, type ListenerItem } from './listeners';
 
-/** A listener of this node. */
+/** A listener of this node: its name, bind address, advertised address and security protocol. */
 export interface NodeListener {
   readonly name: string;
-  /** What to bind; an empty host means all interfaces. */
+  /** The address to bind; an empty host means all interfaces. */
   readonly bind: Endpoint;
-  /** What others are told. */
+  /** The address that clients and other nodes connect to. */
   readonly advertised: Endpoint;
   readonly securityProtocol: SecurityProtocol;
 }
 
-/** The listeners of a node by what they serve. */
+/** The listeners of a node, grouped by purpose. */
 export interface ListenerConfig {
-  /** Kafka's protocol, for clients. On a broker it includes `peer`. */
+  /** Listeners that serve the Kafka protocol to clients. On a broker they include `peer`. */
   readonly clients: readonly NodeListener[];
   /** The inter-broker listener, which serves gRPC as well as Kafka's protocol; set on a broker. */
   readonly peer: NodeListener | undefined;
-  /** gRPC, for voters, observers and brokers; set on a controller. */
+  /** The controller listener, which serves gRPC to voters, observers and brokers; set on a controller. */
   readonly controller: NodeListener | undefined;
 }
 
 const DEFAULT_BROKER = ['PLAINTEXT://localhost:9092', 'INTERNAL://localhost:9094'];
 const DEFAULT_CONTROLLER = ['CONTROLLER://localhost:9093'];
 
-/** Reads the listeners' keys; what is wrong is added to `problems`. `hostname` is advertised where a listener names no host. */
+/**
+ * Reads `listeners` and `advertised.listeners`, and adds any errors to `problems`. A listener without a host is
+ * advertised with `hostname`.
+ */
 export function listenerConfig(server: ServerConfig, hostname: string, problems: ConfigProblem[]): ListenerConfig {
   const roles = server.list('process.roles');
   const isBroker = roles.includes('broker');
@@ -41,7 +44,7 @@ export function listenerConfig(server: ServerConfig, hostname: string, problems:
   const controllerNames = server.list('controller.listener.names').map((name) => name.toUpperCase());
   for (const { name } of advertised) {
     if (!bound.some((listener) => listener.name === name)) {
-      report(server, 'advertised.listeners', `${name} is not one of listeners`, problems);
+      report(server, 'advertised.listeners', `the listener ${name} is not defined in listeners`, problems);
     }
   }
   // As in Kafka, a controller listener may bind a wildcard address without an entry in advertised.listeners.
@@ -80,16 +83,16 @@ function nodeListener(
   const { host, port } = given?.endpoint ?? endpoint;
   const address = { host: host === '' ? hostname : host, port };
   if (!isReachableHost(address.host)) {
-    const message = `${name}://${endpointText(address)} is no address others can connect to; name a host, as in advertised.listeners=${name}://${hostname}:${address.port}`;
+    const message = `cannot advertise ${name}://${endpointText(address)}, because clients cannot connect to a wildcard address; set a host, as in advertised.listeners=${name}://${hostname}:${address.port}`;
     report(server, given === undefined ? 'listeners' : 'advertised.listeners', message, problems);
   }
   if (endpoint.port === 0 || address.port === 0) {
     const key = endpoint.port === 0 ? 'listeners' : 'advertised.listeners';
-    report(server, key, `${name} has port 0, which others cannot be told; give it a port`, problems);
+    report(server, key, `the listener ${name} has port 0, which cannot be advertised; set a fixed port`, problems);
   }
   const protocol = protocolMap(server).get(name);
   if (protocol === undefined) {
-    const message = `gives no security protocol for the listener ${name}; add ${name}:PLAINTEXT`;
+    const message = `has no security protocol for the listener ${name}; add ${name}:PLAINTEXT`;
     report(server, 'listener.security.protocol.map', message, problems);
   }
   const securityProtocol = SECURITY_PROTOCOLS.find((each) => each === protocol) ?? 'PLAINTEXT';
@@ -118,7 +121,7 @@ function checkRoles(names: RoleNames, found: ListenerConfig, server: ServerConfi
     report(server, 'listeners', message, problems);
   }
   if (!isBroker && found.clients.length > 0) {
-    const message = `${found.clients.map(({ name }) => name).join(', ')} would serve clients, and this node has no broker role`;
+    const message = `only a broker can have client listeners (${found.clients.map(({ name }) => name).join(', ')}), and this node has no broker role`;
     report(server, 'listeners', message, problems);
   }
 }

@@ -7,13 +7,16 @@ import {
   type ServerConfig,
 } from '@milena/config-schema';
 
-/** The key starts at the last `ssl.` or `sasl.`, because a variable spells the listener SASL_SSL as `sasl.ssl`. */
+/**
+ * Matches `listener.name.<listener>.[<mechanism>.]<key>`. The key starts at the last `ssl.` or `sasl.`, because an
+ * environment variable spells the listener SASL_SSL as `sasl.ssl`.
+ */
 const OVERRIDE =
   /^listener\.name\.(.+?)\.(?:(plain|scram-sha-256|scram-sha-512|oauthbearer|digest-md5)\.)?((?:ssl|sasl)\.(?!(?:.*\.)?(?:ssl|sasl|connections)\.).*|connections\.max\.reauth\.ms)$/i;
 
-/** The keys of security that are set for one listener (KIP-103), or for one of its mechanisms. */
+/** The security configs that are set for a single listener (KIP-103), or for one SASL mechanism of a listener. */
 export class ListenerOverrides {
-  /** The entries that are none. */
+  /** The entries that are not listener overrides. */
   readonly others: ConfigEntry[] = [];
   readonly problems: ConfigProblem[] = [];
   readonly #entries: { readonly listener: string; readonly entry: ConfigEntry }[] = [];
@@ -39,7 +42,10 @@ export class ListenerOverrides {
     }
   }
 
-  /** Reports each key whose listener is not among `listeners`. Such a key would leave the intended listener without it. */
+  /**
+   * Reports each override whose listener is not among `listeners`. A misspelt name would otherwise leave the intended
+   * listener without the setting.
+   */
   unknownListenerProblems(listeners: readonly string[]): readonly ConfigProblem[] {
     const known = new Set(listeners.map(normalized));
     return this.#entries.flatMap(({ listener, entry: { key, origin } }) => {
@@ -48,7 +54,7 @@ export class ListenerOverrides {
     });
   }
 
-  /** What is set for exactly this. */
+  /** The overrides set for exactly this listener and mechanism, without inherited values. */
   of(listener: string, mechanism = ''): Map<string, ConfigValue> {
     const name = `${normalized(listener)}/${mechanism.toUpperCase()}`;
     const values = this.#values.get(name) ?? new Map<string, ConfigValue>();
@@ -56,18 +62,21 @@ export class ListenerOverrides {
     return values;
   }
 
-  /** All keys as they hold there. */
+  /** The effective configuration of a listener: `server`, then the listener's overrides, then the mechanism's. */
   keys(server: ServerConfig, listener: string, mechanism?: string): ServerConfig {
     return server.with(this.of(listener)).with(this.of(listener, mechanism));
   }
 }
 
-/** A variable's name cannot tell the underscore of SASL_SSL from a dot unless it doubles it, which few know. */
+/**
+ * Normalizes a listener name. In an environment variable the underscore of SASL_SSL reads as a dot unless it is
+ * doubled, which few users know, so both spellings are accepted.
+ */
 function normalized(listener: string): string {
   return listener.replaceAll('.', '_').toUpperCase();
 }
 
-/** Whether a key is read with the prefix of this SASL mechanism. Every key is read without one. */
+/** Whether a key may have the prefix of this SASL mechanism. Every key is allowed without a mechanism prefix. */
 function appliesTo(mechanism: string | undefined, key: string): boolean {
   if (mechanism === undefined || key === 'sasl.jaas.config' || key === 'connections.max.reauth.ms') return true;
   return mechanism.toLowerCase() === 'oauthbearer' && key.startsWith('sasl.oauthbearer.');

@@ -6,7 +6,7 @@ export interface ListenerItem {
   readonly endpoint: Endpoint;
 }
 
-/** A list of listeners, or the sentence saying what is wrong with it. */
+/** The parsed listeners, or an error message. */
 export type ParsedListeners =
   { readonly ok: true; readonly value: readonly ListenerItem[] } | { readonly ok: false; readonly message: string };
 
@@ -20,17 +20,21 @@ export function parseListeners(items: readonly string[]): ParsedListeners {
       return { ok: false, message: `must be NAME://host:port items (got ${JSON.stringify(item)})` };
     }
     const name = (match[1] ?? '').toUpperCase();
-    if (listeners.some((other) => other.name === name)) return { ok: false, message: `names ${name} twice` };
+    if (listeners.some((other) => other.name === name))
+      return { ok: false, message: `lists the listener ${name} more than once` };
     const taken = listeners.find((other) => sameEndpoint(other.endpoint, endpoint));
     if (taken !== undefined) {
-      return { ok: false, message: `gives ${taken.name} and ${name} the same address ${endpointText(endpoint)}` };
+      return {
+        ok: false,
+        message: `the listeners ${taken.name} and ${name} have the same address ${endpointText(endpoint)}`,
+      };
     }
     listeners.push({ name, endpoint });
   }
   return { ok: true, value: listeners };
 }
 
-/** Whether others could connect to the host; the addresses that mean "all interfaces" cannot be reached. */
+/** Whether clients can connect to the host, which is false for the wildcard addresses that mean "all interfaces". */
 export function isReachableHost(host: string): boolean {
   return host !== '' && host !== '0.0.0.0' && host !== '::';
 }

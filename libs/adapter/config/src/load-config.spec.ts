@@ -40,7 +40,7 @@ describe('loadConfig', () => {
     return loaded.config;
   }
 
-  it('listens on localhost unless told otherwise', () => {
+  it('listens on localhost by default', () => {
     const { listeners } = configOf(BROKER);
     expect(listeners.clients.map(({ bind }) => bind)).toEqual([
       { host: 'localhost', port: 9092 },
@@ -61,7 +61,7 @@ describe('loadConfig', () => {
     expect(clients[0]?.advertised).toEqual({ host: 'kafka-1', port: 19092 });
   });
 
-  it('takes broker.id for node.id, as Kafka does in KRaft mode', () => {
+  it('uses broker.id as node.id, as Kafka does in KRaft mode', () => {
     const loaded = load(BROKER.replace('node.id=1', 'broker.id=5'));
     expect(loaded).toMatchObject({ ok: true, config: { nodeId: 5 }, warnings: [] });
   });
@@ -71,14 +71,14 @@ describe('loadConfig', () => {
     expect(configOf(BROKER, { environment }).dataFolders).toEqual(['/bitnami']);
   });
 
-  it('puts the command line over the environment over the file', () => {
+  it('prefers the command line to the environment, and the environment to the file', () => {
     const file = `${BROKER}num.partitions=2\nlog.dirs=/a\nbroker.rack=file\n`;
     const environment = { KAFKA_NUM_PARTITIONS: '3', KAFKA_LOG_DIRS: '/b', PATH: '/bin' };
     const { server, dataFolders, rack } = configOf(file, { environment, overrides: ['num.partitions=4'] });
     expect([server.number('num.partitions'), dataFolders, rack]).toEqual([4, ['/b'], 'file']);
   });
 
-  it('reads continuation lines and Java separators, and counts lines as an editor does', () => {
+  it('reads continuation lines and Java separators, and reports physical line numbers', () => {
     const loaded = load(`${BROKER}listeners : PLAINTEXT://:19092,\\\n  INTERNAL://:19094\n\nlog.segment.bytes 10k\n`);
     expect(loaded).toEqual({
       ok: false,
@@ -88,7 +88,7 @@ describe('loadConfig', () => {
     });
   });
 
-  it('advertises the hostname for a listener that names no host', () => {
+  it('advertises the host name for a listener without a host', () => {
     const { listeners } = configOf(`${BROKER}${OPEN}listeners=PLAINTEXT://:9092,INTERNAL://:9094\n`);
     expect(listeners.clients[0]).toMatchObject({ bind: { host: '' }, advertised: { host: 'kafka-1', port: 9092 } });
   });
@@ -98,7 +98,7 @@ describe('loadConfig', () => {
     expect(loaded).toMatchObject({ ok: true });
     expect(loaded.ok && loaded.warnings.map((line) => line.replace(`${folder}/`, ''))).toEqual([
       'environment KAFKA_OPTS: opts: unknown key',
-      'server.properties:6: num.io.threads: has no effect: the node sizes and times this by itself.',
+      "server.properties:6: num.io.threads: has no effect: this setting tunes Kafka's internals (such as threads, buffers, queues and timeouts), which Milena manages automatically.",
     ]);
   });
 
@@ -116,7 +116,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     expect(quorum.voters).toEqual([{ id: 1, endpoint: { host: 'localhost', port: 9093 } }]);
   });
 
-  it('reads the file of a broker in ZooKeeper mode, and leaves its keys alone where roles are given', () => {
+  it('reads a ZooKeeper mode configuration, and ignores its keys if process.roles is set', () => {
     const keys = 'broker.id=3\nzookeeper.connect=a:2181,b:2181/kafka\nzookeeper.session.timeout.ms=6000\n';
     const config = configOf(keys);
     expect([config.nodeId, config.roles.broker, config.quorum.bootstrap]).toEqual([3, true, []]);
@@ -127,7 +127,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     expect(withRoles.ok && withRoles.warnings).toHaveLength(3);
   });
 
-  it('leaves the id of a broker to ZooKeeper, unless it is told not to', () => {
+  it('leaves the broker ID to be generated in ZooKeeper, unless generation is disabled', () => {
     const file = 'zookeeper.connect=a\n';
     expect(configOf(file).nodeId).toBe(-1);
     const identified = withNodeId(configOf(file), 1001);
@@ -137,16 +137,16 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       return loaded.ok ? [] : loaded.problems.map((line) => line.replace(`${folder}/`, ''));
     };
     expect(problemsOf('broker.id=1001\n')).toEqual([
-      'server.properties:2: node.id: must be no more than reserved.broker.max.id, above which ids are generated (got 1001)',
+      'server.properties:2: node.id: must not exceed reserved.broker.max.id, because higher IDs are reserved for generated broker IDs (got 1001)',
     ]);
     expect(problemsOf('broker.id=1001\nreserved.broker.max.id=2000\n')).toEqual([]);
     expect(problemsOf('broker.id=1001\nbroker.id.generation.enable=false\n')).toEqual([]);
     expect(problemsOf('broker.id=-1\nbroker.id.generation.enable=false\n')).toEqual([
-      'server.properties:2: node.id: must be 0 or more, where no ids are generated (got -1)',
+      'server.properties:2: node.id: must be 0 or more unless broker IDs are generated in ZooKeeper mode (got -1)',
     ]);
   });
 
-  it('reads who a broker is at ZooKeeper, and refuses what it cannot do', () => {
+  it('reads the credentials and TLS settings for ZooKeeper, and rejects unsupported ones', () => {
     const store = join(folder, 'store.pem');
     writeFileSync(store, 'no key');
     const tls = `zookeeper.connect=a\nzookeeper.ssl.client.enable=true\n`;
@@ -156,9 +156,9 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       configOf('zookeeper.connect=a\nzookeeper.set.acl=true\nzookeeper.digest.credentials=a:b\n').zookeeper,
     ).toMatchObject({ digest: 'a:b', setsAcl: true });
     for (const [more, problem] of [
-      ['zookeeper.set.acl=true', /zookeeper.set.acl: needs a broker that says who it is: .* SASL is not supported/],
+      ['zookeeper.set.acl=true', /zookeeper.set.acl: requires the broker to authenticate .*SASL is not supported/],
       ['zookeeper.ssl.truststore.location=/a/b.jks', /a store of type jks; only PEM is supported/],
-      [`zookeeper.ssl.keystore.location=${store}`, /zookeeper.ssl.keystore.location: cannot be used: /],
+      [`zookeeper.ssl.keystore.location=${store}`, /zookeeper.ssl.keystore.location: failed to load the private key/],
       ['zookeeper.ssl.truststore.location=/none.pem', /none.pem cannot be read \(ENOENT\)/],
       ['zookeeper.clientCnxnSocket=a.B', /must be org.apache.zookeeper.ClientCnxnSocketNetty/],
     ] as const) {
@@ -167,7 +167,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     }
   });
 
-  it('gives a gateway and a shim their own listeners, and asks for nothing of a broker or controller', () => {
+  it('gives a gateway and a shim their own listeners, and requires no broker or controller configs', () => {
     const gateway = configOf(GATEWAY);
     expect(gateway.endpoints).toEqual({
       admin: { grpc: { host: 'localhost', port: 9644 }, http: { host: 'localhost', port: 8080 } },
@@ -185,7 +185,7 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     });
   });
 
-  it('serves no monitor where its listeners are empty', () => {
+  it('disables monitoring if monitor.listeners is empty', () => {
     expect(configOf(`${BROKER}monitor.listeners=\n`).endpoints).toEqual({});
   });
 
@@ -193,17 +193,17 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     [
       'an admin listener that is missing',
       `${GATEWAY}admin.listeners=GRPC://:9644\n`,
-      'server.properties:5: admin.listeners: must name GRPC and HTTP, as in GRPC://localhost:9644,HTTP://localhost:8080 (got "GRPC://:9644")',
+      'server.properties:5: admin.listeners: must list GRPC and HTTP, as in GRPC://localhost:9644,HTTP://localhost:8080 (got "GRPC://:9644")',
     ],
     [
       'a monitor listener of another name',
       `${BROKER}monitor.listeners=GRPC://:9404\n`,
-      'server.properties:6: monitor.listeners: must name HTTP, as in HTTP://localhost:9404 (got "GRPC://:9404")',
+      'server.properties:6: monitor.listeners: must list HTTP, as in HTTP://localhost:9404 (got "GRPC://:9404")',
     ],
     [
       "a gateway with a broker's listener",
       `${GATEWAY}listeners=PLAINTEXT://:9092\n`,
-      'server.properties:5: listeners: PLAINTEXT would serve clients, and this node has no broker role',
+      'server.properties:5: listeners: only a broker can have client listeners (PLAINTEXT), and this node has no broker role',
     ],
     [
       'a misspelt key',
@@ -215,11 +215,11 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
       `${BROKER}num.partitions=0\n`,
       'server.properties:6: num.partitions: must be an integer of 1 or more (got "0")',
     ],
-    ['a missing key', BROKER.replace('node.id=1', ''), 'node.id: is required and not set'],
+    ['a missing key', BROKER.replace('node.id=1', ''), 'node.id: is required but not set'],
     [
       'no way to the quorum',
       BROKER.replace(/controller.quorum.*/, ''),
-      'controller.quorum.bootstrap.servers: is required and not set (controller.quorum.voters may stand in for it)',
+      'controller.quorum.bootstrap.servers: is required unless controller.quorum.voters is set',
     ],
     [
       'a bad voter',
@@ -244,17 +244,17 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     [
       'a listener named twice',
       `${BROKER}listeners=PLAINTEXT://:1,PLAINTEXT://:2\n`,
-      'server.properties:6: listeners: names PLAINTEXT twice',
+      'server.properties:6: listeners: lists the listener PLAINTEXT more than once',
     ],
     [
       'two listeners on one port',
       `${BROKER}listeners=PLAINTEXT://:1,INTERNAL://0.0.0.0:1\n`,
-      'server.properties:6: listeners: gives PLAINTEXT and INTERNAL the same address 0.0.0.0:1',
+      'server.properties:6: listeners: the listeners PLAINTEXT and INTERNAL have the same address 0.0.0.0:1',
     ],
     [
       'a port nobody can be told',
       `${BROKER}listeners=PLAINTEXT://:0,INTERNAL://:9094\n`,
-      'server.properties:6: listeners: PLAINTEXT has port 0, which others cannot be told; give it a port',
+      'server.properties:6: listeners: the listener PLAINTEXT has port 0, which cannot be advertised; set a fixed port',
     ],
     [
       'no peer listener',
@@ -269,34 +269,38 @@ listeners=PLAINTEXT://localhost:9092,INTERNAL://localhost:9094,CONTROLLER://loca
     [
       'an address nobody can reach',
       `${BROKER}advertised.listeners=PLAINTEXT://0.0.0.0:9092\n`,
-      'server.properties:6: advertised.listeners: PLAINTEXT://0.0.0.0:9092 is no address others can connect to; name a host, as in advertised.listeners=PLAINTEXT://kafka-1:9092',
+      'server.properties:6: advertised.listeners: cannot advertise PLAINTEXT://0.0.0.0:9092, because clients cannot connect to a wildcard address; set a host, as in advertised.listeners=PLAINTEXT://kafka-1:9092',
     ],
     [
       'an unreachable address by default',
       `${BROKER}listeners=PLAINTEXT://0.0.0.0:9092,INTERNAL://:9094\n`,
-      'server.properties:6: listeners: PLAINTEXT://0.0.0.0:9092 is no address others can connect to; name a host, as in advertised.listeners=PLAINTEXT://kafka-1:9092',
+      'server.properties:6: listeners: cannot advertise PLAINTEXT://0.0.0.0:9092, because clients cannot connect to a wildcard address; set a host, as in advertised.listeners=PLAINTEXT://kafka-1:9092',
     ],
     [
       'an unknown advertised listener',
       `${BROKER}advertised.listeners=OUTSIDE://kafka:9092\n`,
-      'server.properties:6: advertised.listeners: OUTSIDE is not one of listeners',
+      'server.properties:6: advertised.listeners: the listener OUTSIDE is not defined in listeners',
     ],
     [
       'a listener without a protocol',
       `${BROKER}listeners=OUTSIDE://:9092,INTERNAL://:9094\n`,
-      'listener.security.protocol.map: gives no security protocol for the listener OUTSIDE; add OUTSIDE:PLAINTEXT',
+      'listener.security.protocol.map: has no security protocol for the listener OUTSIDE; add OUTSIDE:PLAINTEXT',
     ],
     [
       'SASL without a mechanism',
       `${BROKER}listener.security.protocol.map=PLAINTEXT:SASL_SSL,INTERNAL:PLAINTEXT\n`,
-      'sasl.enabled.mechanisms: of PLAINTEXT must be some of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER',
+      'sasl.enabled.mechanisms: must list one or more of PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER for the listener PLAINTEXT',
     ],
-    ['a folder twice', `${BROKER}log.dirs=/a,/a/\n`, 'server.properties:6: log.dirs: names a folder twice'],
-  ])('answers %s with one line', (_, content, line) => {
+    [
+      'a duplicate log directory',
+      `${BROKER}log.dirs=/a,/a/\n`,
+      'server.properties:6: log.dirs: lists the same log directory more than once',
+    ],
+  ])('reports %s as a one-line error', (_, content, line) => {
     expect(load(content)).toEqual({ ok: false, problems: [line] });
   });
 
-  it('names a file it cannot read and an override it cannot split', () => {
+  it('reports an unreadable file and a malformed --set override', () => {
     expect(loadConfig({ file: '/nowhere/s.properties', environment: {}, hostname: 'h' })).toEqual({
       ok: false,
       problems: ['/nowhere/s.properties: cannot be read (no such file)'],

@@ -9,18 +9,18 @@ import { nodeConfig, type NodeConfig } from './node-config';
 import { readProperties } from './properties-file';
 import { resolveConfigVariables } from './resolve-config-variables';
 
-/** Where a configuration is read from. Rising precedence: file, environment, overrides. */
+/** The sources of a node's configuration, in increasing precedence: file, environment, overrides. */
 export interface ConfigSources {
   /** Path of a properties file. */
   readonly file?: string | undefined;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** `key=value` texts of the command line. */
+  /** The `key=value` arguments of `--set` on the command line. */
   readonly overrides?: readonly string[];
-  /** Name of this machine, advertised where a listener names no host. */
+  /** Host name of this machine, advertised for listeners without a host. */
   readonly hostname: string;
 }
 
-/** A checked configuration, or every reason why there is none, one line each. */
+/** A validated configuration with its warnings, or all configuration errors, one line each. */
 export type LoadedConfig =
   | { readonly ok: true; readonly config: NodeConfig; readonly warnings: readonly string[] }
   | { readonly ok: false; readonly problems: readonly string[] };
@@ -28,7 +28,7 @@ export type LoadedConfig =
 /** Milena's own listener names, which need no entry in `listener.security.protocol.map`. */
 const BUILT_IN_LISTENERS = ['CONTROLLER', 'INTERNAL', 'GRPC', 'HTTP', 'MONITOR', 'ZOOKEEPER', 'ZOOKEEPER_SECURE'];
 
-/** Reads and checks the configuration of a process. */
+/** Reads and validates the configuration of a process. */
 export function loadConfig(sources: ConfigSources): LoadedConfig {
   const entries: ConfigEntry[] = [];
   if (sources.file !== undefined) {

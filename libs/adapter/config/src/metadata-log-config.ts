@@ -1,17 +1,19 @@
 import type { ServerConfig } from '@milena/config-schema';
 
-/** An idle cluster writes some 15 MB of metadata a day: hours to make room in. */
+/**
+ * An idle cluster writes about 15 MB of metadata a day, so this reserve gives the operator hours to free disk space.
+ */
 const RESERVE_BYTES = 4 * 1024 * 1024;
 
-/** How a node stores the metadata log; undefined is no limit. */
+/** Storage settings of a node's metadata log. An undefined retention value means no limit. */
 export interface MetadataLogConfig {
-  /** Room kept on the disk for the log alone. */
+  /** Disk space in bytes that is reserved for the metadata log. */
   readonly reserveBytes: number;
   readonly logConfig: { readonly segmentBytes: number; readonly segmentMs: number };
   readonly retention: { readonly bytes: number | undefined; readonly ms: number | undefined };
 }
 
-/** Reads the `metadata.*` keys about the log's files. */
+/** Reads the `metadata.*` configs for the segments and retention of the metadata log. */
 export function metadataLogConfig(server: ServerConfig): MetadataLogConfig {
   return {
     reserveBytes: RESERVE_BYTES,

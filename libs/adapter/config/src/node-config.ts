@@ -9,48 +9,54 @@ import { serviceEndpoints, type ServiceEndpoints } from './service-endpoints';
 import { withServiceClientAuth } from './service-security';
 import { zookeeperConfig, type ZookeeperConfig } from './zookeeper-config';
 
-/** What a process does, at least one of these. */
+/** The roles of a process (`process.roles`). At least one is true. */
 export interface NodeRoles {
   readonly broker: boolean;
   readonly controller: boolean;
   /** Serves the admin API. */
   readonly gateway: boolean;
-  /** Speaks ZooKeeper's protocol. */
+  /** Runs the ZooKeeper shim, which serves the ZooKeeper protocol. */
   readonly zookeeper: boolean;
 }
 
-/** Everything a process needs to know of itself, checked. Keys not singled out here are read from `server`. */
+/** The validated configuration of a node. Configs that have no field here are read from `server`. */
 export interface NodeConfig {
-  /** The properties file, as it was named; undefined without one. */
+  /** Path of the properties file as given; undefined if there is none. */
   readonly file: string | undefined;
-  /** -1 for a broker that ZooKeeper is to give one; see `withNodeId`. */
+  /** -1 for a broker in ZooKeeper mode that has not generated its ID yet; see `withNodeId`. */
   readonly nodeId: number;
   readonly roles: NodeRoles;
-  /** The log directories, absolute paths; at least one, and none twice. */
+  /** The log directories as absolute paths; at least one, without duplicates. */
   readonly dataFolders: readonly string[];
-  /** Folder of the metadata log, and of the meta.properties that says whose node this is; the first of `dataFolders` unless set. */
+  /**
+   * Directory of the metadata log and of the meta.properties file that identifies the node. Defaults to the first of
+   * `dataFolders`.
+   */
   readonly metadataFolder: string;
   readonly rack: string | undefined;
-  /** Kafka's `listeners`; those of the other services are `endpoints`. */
+  /** Kafka's `listeners`. The listeners of the gateway, the ZooKeeper shim and monitoring are in `endpoints`. */
   readonly listeners: ListenerConfig;
   readonly endpoints: ServiceEndpoints;
   readonly quorum: QuorumConfig;
-  /** Set in ZooKeeper mode, where brokers have no quorum. */
+  /** Set in ZooKeeper mode, in which there is no controller quorum. */
   readonly zookeeper: ZookeeperConfig | undefined;
   readonly server: ServerConfig;
-  /** How the listener of that name is secured, here or where this node calls it. */
+  /** The security settings of the named listener, whether this node serves it or connects to it. */
   readonly security: (listener: string) => ListenerSecurity;
-  /** Names of the listeners at which services call each other. This node calls with the keys of the first. */
+  /**
+   * Names of the listeners that nodes use to call each other. This node's outgoing connections use the TLS configs of
+   * the first.
+   */
   readonly serviceListeners: readonly string[];
 }
 
-/** The same configuration, of the node that turned out to have this id. */
+/** A copy of the configuration with the node ID that was generated or read from meta.properties. */
 export function withNodeId(config: NodeConfig, nodeId: number): NodeConfig {
   const value = { text: `${nodeId}`, parsed: nodeId, origin: { source: 'file', place: 'meta.properties' } } as const;
   return { ...config, nodeId, server: config.server.with(new Map([['node.id', value]])) };
 }
 
-/** Works out a node's configuration from its keys; what is wrong is added to `problems`. */
+/** Builds a node's configuration from its resolved configs, and adds any errors to `problems`. */
 export function nodeConfig(
   server: ServerConfig,
   {
@@ -64,7 +70,8 @@ export function nodeConfig(
   const dataFolders = (server.list('log.dirs') ?? server.list('log.dir')).map((folder) => resolve(folder));
   const [firstFolder = ''] = dataFolders;
   if (firstFolder === '' || new Set(dataFolders).size < dataFolders.length) {
-    const message = firstFolder === '' ? 'must name a folder' : 'names a folder twice';
+    const message =
+      firstFolder === '' ? 'must list at least one log directory' : 'lists the same log directory more than once';
     problems.push({ origin: server.origin('log.dirs'), key: 'log.dirs', message });
   }
   checkNodeId(server, problems);

@@ -1,7 +1,7 @@
 import { propertiesText, readProperties } from './properties-file';
 
 describe('propertiesText', () => {
-  it('writes what reads back equal', () => {
+  it('writes properties that read back unchanged', () => {
     const texts = {
       'log.dirs': 'C:\\data # 1',
       listeners: 'PLAINTEXT://:9092,INTERNAL://:9094',

@@ -2,7 +2,10 @@ import type { ConfigEntry } from '@milena/config-schema';
 import { escapeKey, escapeValue } from 'properties-file/escape';
 import { Properties, PropertiesNodeType } from 'properties-file/parser';
 
-/** The keys of a Java properties file, each with the file and line it stands at. `name` is shown in messages. */
+/**
+ * Parses a Java properties file into entries with their file name and line number. `name` is the file name for error
+ * messages.
+ */
 export function readProperties(name: string, content: string): readonly ConfigEntry[] {
   const entries: ConfigEntry[] = [];
   for (const node of new Properties(content).nodes) {
@@ -13,9 +16,9 @@ export function readProperties(name: string, content: string): readonly ConfigEn
   return entries;
 }
 
-/** The content of a properties file with these keys, in their order. */
+/** Serializes the entries as a Java properties file, in the given order. */
 export function propertiesText(texts: Readonly<Record<string, string>>): string {
-  // Behind the first separator others need no escape, and people read these files.
+  // A separator inside a value needs no escape, and the file is easier to read without one.
   const value = (text: string): string => escapeValue(text).replace(/\\([:=])/g, '$1');
   const lines = Object.entries(texts).map(([key, text]) => `${escapeKey(key)}=${value(text)}`);
   return `${lines.join('\n')}\n`;

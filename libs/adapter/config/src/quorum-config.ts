@@ -1,25 +1,30 @@
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 import { parseReachableEndpoint, type Endpoint } from '@milena/model';
 
-/** A voter of the static set. */
+/** A voter in `controller.quorum.voters`. */
 export interface StaticVoter {
   readonly id: number;
   readonly endpoint: Endpoint;
 }
 
-/** How a node finds its quorum. At least one of the lists has an item, but in ZooKeeper mode, where there is none. */
+/**
+ * How a node finds the controller quorum. `voters` or `bootstrap` is non-empty, except in ZooKeeper mode, which has no
+ * quorum.
+ */
 export interface QuorumConfig {
-  /** `controller.quorum.voters`; empty where the voter set is the one written at format. */
+  /**
+   * `controller.quorum.voters`; empty for a dynamic quorum, whose initial voters are written when storage is formatted.
+   */
   readonly voters: readonly StaticVoter[];
   /** `controller.quorum.bootstrap.servers`, else the addresses of the static voters. */
   readonly bootstrap: readonly Endpoint[];
-  /** `controller.quorum.auto.join.enable`: a controller that is no voter asks to become one. */
+  /** `controller.quorum.auto.join.enable`: a controller that is not a voter adds itself to the voter set. */
   readonly autoJoin: boolean;
-  /** The `controller.quorum.*` timers and limits. */
+  /** The `controller.quorum.*` timeouts and size limits. */
   readonly settings: QuorumSettings;
 }
 
-/** Timers and limits of the quorum. */
+/** Timeouts and size limits of the KRaft quorum (`controller.quorum.*`). */
 export interface QuorumSettings {
   readonly electionTimeoutMs: number;
   readonly fetchTimeoutMs: number;
@@ -30,7 +35,7 @@ export interface QuorumSettings {
   readonly fetchSnapshotMaxBytes: number;
 }
 
-/** Reads the quorum's keys; what is wrong is added to `problems`. */
+/** Reads the `controller.quorum.*` configs, and adds any errors to `problems`. */
 export function quorumConfig(server: ServerConfig, problems: ConfigProblem[]): QuorumConfig {
   const voters = staticVoters(server, problems);
   const key = 'controller.quorum.bootstrap.servers';
@@ -45,7 +50,7 @@ export function quorumConfig(server: ServerConfig, problems: ConfigProblem[]): Q
   }
   const hasQuorum = server.string('zookeeper.connect') === undefined;
   if (hasQuorum && !server.isGiven(key) && !server.isGiven('controller.quorum.voters')) {
-    const message = 'is required and not set (controller.quorum.voters may stand in for it)';
+    const message = 'is required unless controller.quorum.voters is set';
     problems.push({ origin: undefined, key, message });
   }
   return {
@@ -79,7 +84,7 @@ function staticVoters(server: ServerConfig, problems: ConfigProblem[]): readonly
     if (match === null || endpoint === undefined) {
       problems.push({ origin, key, message: `must be id@host:port items (got ${JSON.stringify(item)})` });
     } else if (voters.some((voter) => voter.id === id)) {
-      problems.push({ origin, key, message: `names voter ${id} twice` });
+      problems.push({ origin, key, message: `lists voter ${id} more than once` });
     } else {
       voters.push({ id, endpoint });
     }

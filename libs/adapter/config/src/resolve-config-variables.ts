@@ -8,7 +8,7 @@ import {
 import { configProviders, type Environment } from './config-providers';
 import { keyOfVariable } from './environment-entries';
 
-/** Entries whose variables are resolved, or every reason why that failed. */
+/** The entries with their config provider variables resolved, or all errors. */
 export type ResolvedEntries =
   | { readonly ok: true; readonly entries: readonly ConfigEntry[] }
   | { readonly ok: false; readonly problems: readonly ConfigProblem[] };

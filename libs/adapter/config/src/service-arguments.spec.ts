@@ -1,7 +1,7 @@
 import { serviceArguments } from './service-arguments';
 
 describe('serviceArguments', () => {
-  it('reads config, overrides in order, and pretty', () => {
+  it('parses --config, --set overrides in order, and --pretty', () => {
     expect(serviceArguments(['--config', 'a.properties', '--set', 'a=1', '--pretty', '--set=b=2'])).toEqual({
       ok: true,
       value: { file: 'a.properties', overrides: ['a=1', 'b=2'], pretty: true, version: false },
@@ -12,7 +12,7 @@ describe('serviceArguments', () => {
     });
   });
 
-  it('answers an unknown option with one line that names it', () => {
+  it('reports an unknown option by name in one line', () => {
     const parsed = serviceArguments(['--confg', 'a']);
     expect(parsed).toMatchObject({ ok: false });
     expect(parsed.ok || parsed.problem).toMatch(/^Unknown option '--confg'.*Usage: --config[^\n]*$/);

@@ -1,18 +1,18 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 
-/** What a service is told on its command line. */
+/** The command-line arguments of a service process. */
 export interface ServiceArguments {
   /** `--config <file>`. */
   readonly file: string | undefined;
   /** `--set key=value`, in order. */
   readonly overrides: readonly string[];
-  /** `--pretty`: log lines for people. */
+  /** `--pretty`: write human-readable log lines. */
   readonly pretty: boolean;
   /** `--version`: print the version and exit. */
   readonly version: boolean;
 }
 
-/** The arguments, or the line that says what is wrong with them. */
+/** The parsed arguments, or a one-line error message. */
 export type ParsedServiceArguments =
   { readonly ok: true; readonly value: ServiceArguments } | { readonly ok: false; readonly problem: string };
 
@@ -23,7 +23,7 @@ const OPTIONS = {
   version: { type: 'boolean' },
 } as const satisfies ParseArgsConfig['options'];
 
-/** Reads the command line of a service, without program and script. */
+/** Parses the command line of a service. `argv` excludes the executable and the script. */
 export function serviceArguments(argv: readonly string[]): ParsedServiceArguments {
   try {
     const { values } = parseArgs({ args: [...argv], options: OPTIONS });

@@ -2,7 +2,10 @@ import { SERVER_KEYS, type ConfigProblem, type ServerConfig } from '@milena/conf
 import type { Endpoint } from '@milena/model';
 import { parseListeners } from './listeners';
 
-/** What the services beside Kafka's own bind. An empty host means all interfaces; port 0 any that is free. */
+/**
+ * Bind addresses of the gateway, the ZooKeeper shim and monitoring. An empty host means all interfaces, and port 0 any
+ * free port.
+ */
 export interface ServiceEndpoints {
   /** Set on a gateway. */
   readonly admin?: { readonly grpc: Endpoint; readonly http: Endpoint };
@@ -13,15 +16,18 @@ export interface ServiceEndpoints {
     readonly grpc: Endpoint;
   };
   /**
-   * Where /metrics, /healthz and /readyz are served over HTTP. Unset where nobody wants it, and where a gateway in this
-   * process serves them on its own HTTP listener.
+   * The HTTP address for /metrics, /healthz and /readyz. Not set if monitoring is disabled, or if a gateway in this
+   * process serves these paths on its own HTTP listener.
    */
   readonly monitor?: Endpoint;
 }
 
 type ListenersKey = 'admin.listeners' | 'zookeeper.listeners' | 'monitor.listeners';
 
-/** Reads the listeners' keys of the roles this process has; what is wrong is added to `problems`. */
+/**
+ * Reads the gateway, ZooKeeper shim and monitoring listeners for the roles of this process, and adds any errors to
+ * `problems`.
+ */
 export function serviceEndpoints(server: ServerConfig, problems: ConfigProblem[]): ServiceEndpoints {
   const roles = server.list('process.roles');
   const isGateway = roles.includes('gateway');
@@ -40,7 +46,10 @@ export function serviceEndpoints(server: ServerConfig, problems: ConfigProblem[]
   };
 }
 
-/** The endpoints by name; undefined, and a problem, unless there is exactly one of each, and no other but `optional`. */
+/**
+ * Parses a listener list into endpoints by name. Reports a problem and returns undefined unless the list has each of
+ * `names` exactly once and no other listener except `optional`.
+ */
 function endpoints<Name extends string, Optional extends string = never>(
   server: ServerConfig,
   key: ListenersKey,
@@ -58,8 +67,8 @@ function endpoints<Name extends string, Optional extends string = never>(
   const required = [...found.keys()].filter((name) => name !== optional);
   if (required.length !== names.length || names.some((name) => !found.has(name))) {
     const example = SERVER_KEYS[key].default;
-    const mayName = optional === undefined ? '' : ` (and may name ${optional})`;
-    const message = `must name ${names.join(' and ')}${mayName}, as in ${example} (got ${JSON.stringify(server.text(key))})`;
+    const mayName = optional === undefined ? '' : ` (and optionally ${optional})`;
+    const message = `must list ${names.join(' and ')}${mayName}, as in ${example} (got ${JSON.stringify(server.text(key))})`;
     problems.push({ origin, key, message });
     return undefined;
   }

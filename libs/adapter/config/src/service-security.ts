@@ -3,8 +3,9 @@ import type { ListenerOverrides } from './listener-overrides';
 import type { ListenerSecurity } from './listener-security';
 
 /**
- * Requires a certificate from Kafka clients on an SSL listener that exists for services: the controller listener, and an
- * inter-broker listener next to other listeners. Only `listener.name.NAME.ssl.client.auth` lowers that, and only for the latter.
+ * Requires client certificates on an SSL listener that is dedicated to traffic between nodes: the controller listener,
+ * or the inter-broker listener of a broker that has other listeners too. `listener.name.NAME.ssl.client.auth` can relax
+ * this only for the inter-broker listener.
  */
 export function withServiceClientAuth(
   security: ListenerSecurity,

@@ -14,7 +14,7 @@ function load(...settings: readonly string[]) {
   return loadConfig({ environment: { ...NODE, ...Object.fromEntries(variables) }, hostname: 'h' });
 }
 
-describe('a security setting without effect', () => {
+describe('an unsupported security setting', () => {
   it.each([
     'PRINCIPAL_BUILDER_CLASS=com.example.Builder',
     'CREATE_TOPIC_POLICY_CLASS_NAME=com.example.Policy',
@@ -49,13 +49,13 @@ describe('a security setting without effect', () => {
     'LISTENER_NAME_PLAINTEXT_CONNECTIONS_MAX_REAUTH=60000',
     'SSL_CIPHER_SUITES=HIGH:!aNULL',
     'SSL_ENDPOINT_IDENTIFICATION_ALGORITHM=true',
-  ])('stops the start: %s', (setting) => {
+  ])('fails startup: %s', (setting) => {
     const loaded = load(setting);
     expect(loaded).toEqual({ ok: false, problems: [expect.stringContaining(`KAFKA_${setting.split('=')[0]}: `)] });
     expect(JSON.stringify(loaded)).not.toContain('s3cret');
   });
 
-  it('stops the start even if another listener has a supported value', () => {
+  it('fails startup even if another listener has a supported value', () => {
     const loaded = load(
       'LISTENER_NAME_INTERNAL_PLAIN_SASL_SERVER_CALLBACK_HANDLER_CLASS=com.example.Ldap',
       `LISTENER_NAME_PLAINTEXT_PLAIN_SASL_SERVER_CALLBACK_HANDLER_CLASS=${SECURITY}.plain.internals.PlainServerCallbackHandler`,
@@ -78,9 +78,9 @@ describe('a security setting without effect', () => {
     'LISTENER_NAME_PLAINTEXT_PLAIN_CONNECTIONS_MAX_REAUTH_MS=60000',
     'SSL_PORT_9093_TCP_ADDR=10.0.0.1',
     'LISTENER_NAME_SSL_NUM_NETWORK_THREADS=3',
-  ])('is accepted where it changes nothing: %s', (setting) => expect(load(setting)).toMatchObject({ ok: true }));
+  ])('is accepted if it changes nothing: %s', (setting) => expect(load(setting)).toMatchObject({ ok: true }));
 
-  it('does not result from the underscore in the listener name SASL_SSL', () => {
+  it('is not reported for the underscore in the listener name SASL_SSL', () => {
     const loaded = load('LISTENER_NAME_SASL_SSL_SSL_CLIENT_AUTH=required');
     expect(loaded.ok && loaded.config.security('SASL_SSL').clientAuth).toBe('required');
   });

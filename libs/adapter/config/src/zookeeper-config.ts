@@ -1,22 +1,22 @@
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 import { zookeeperTls, type ZookeeperTls } from './zookeeper-tls';
 
-/** How a broker in ZooKeeper mode finds its ZooKeeper, and what it is there. */
+/** How a broker in ZooKeeper mode connects and authenticates to ZooKeeper. */
 export interface ZookeeperConfig {
-  /** `host:port,host:port/chroot`, as it was given. */
+  /** `zookeeper.connect` as configured: `host:port,host:port/chroot`. */
   readonly connect: string;
   readonly timeoutMs: number;
   readonly connectionTimeoutMs: number;
   readonly inFlightMax: number;
-  /** Set where connections use TLS. */
+  /** Set if connections to ZooKeeper use TLS. */
   readonly tls?: ZookeeperTls;
-  /** `user:password` of the scheme digest. */
+  /** `user:password` for ZooKeeper's `digest` authentication scheme. */
   readonly digest?: string;
-  /** Whether only brokers may change the znodes that brokers make. */
+  /** `zookeeper.set.acl`: whether the broker creates znodes with ACLs that allow only brokers to modify them. */
   readonly setsAcl: boolean;
 }
 
-/** Reads the keys of ZooKeeper mode; undefined in any other. What is wrong is added to `problems`. */
+/** Reads the configs of ZooKeeper mode, and adds any errors to `problems`. Returns undefined in KRaft mode. */
 export function zookeeperConfig(server: ServerConfig, problems: ConfigProblem[]): ZookeeperConfig | undefined {
   const connect = server.string('zookeeper.connect');
   if (connect === undefined) return undefined;
@@ -26,7 +26,7 @@ export function zookeeperConfig(server: ServerConfig, problems: ConfigProblem[])
   const hasCertificate = tls !== undefined && server.isGiven('zookeeper.ssl.keystore.location');
   if (setsAcl && digest === undefined && !hasCertificate) {
     const message =
-      'needs a broker that says who it is: by zookeeper.digest.credentials, or by a certificate in zookeeper.ssl.keystore.location; SASL is not supported';
+      'requires the broker to authenticate to ZooKeeper; set zookeeper.digest.credentials, or a TLS certificate in zookeeper.ssl.keystore.location (SASL is not supported)';
     problems.push({ origin: server.origin('zookeeper.set.acl'), key: 'zookeeper.set.acl', message });
   }
   return {

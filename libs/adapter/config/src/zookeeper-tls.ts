@@ -2,15 +2,15 @@ import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import type { ConfigProblem, ServerConfig } from '@milena/config-schema';
 
-/** How connections to ZooKeeper are secured. Files are PEM texts. */
+/** TLS settings for connections to ZooKeeper. The buffers hold PEM text. */
 export interface ZookeeperTls {
-  /** Certificates that ZooKeeper's is checked against; those of the runtime when not set. */
+  /** CA certificates that verify ZooKeeper's certificate. If not set, the default CAs of Node.js are used. */
   readonly trusted?: Buffer;
-  /** The broker's own private key and certificates. */
+  /** The broker's private key and certificate chain. */
   readonly own?: Buffer;
-  /** Password of that key. */
+  /** Password of the broker's private key. */
   readonly password?: string;
-  /** Whether ZooKeeper's certificate has to name its host. */
+  /** Whether ZooKeeper's certificate must match its host name. */
   readonly checksHost: boolean;
 }
 
@@ -18,7 +18,10 @@ type StoreKey = 'zookeeper.ssl.truststore' | 'zookeeper.ssl.keystore';
 
 const SOCKET_WITH_TLS = 'org.apache.zookeeper.ClientCnxnSocketNetty';
 
-/** Reads the keys and the files they name; undefined without TLS. What is wrong is added to `problems`. */
+/**
+ * Reads the `zookeeper.ssl.*` configs and their files, and adds any errors to `problems`. Returns undefined if TLS is
+ * disabled.
+ */
 export function zookeeperTls(server: ServerConfig, problems: ConfigProblem[]): ZookeeperTls | undefined {
   if (!server.boolean('zookeeper.ssl.client.enable')) return undefined;
   const socket = server.text('zookeeper.clientCnxnSocket');
@@ -38,7 +41,7 @@ export function zookeeperTls(server: ServerConfig, problems: ConfigProblem[]): Z
   };
 }
 
-/** A key that cannot be used is told now, not by every connection. */
+/** Reports an unusable private key at startup, instead of on every connection attempt. */
 function checkKey(
   server: ServerConfig,
   { own, password }: { readonly own: Buffer | undefined; readonly password: string | undefined },
@@ -49,11 +52,18 @@ function checkKey(
     createSecureContext({ key: own, cert: own, ...(password === undefined ? {} : { passphrase: password }) });
   } catch (error) {
     const key = 'zookeeper.ssl.keystore.location';
-    problems.push({ origin: server.origin(key), key, message: `cannot be used: ${(error as Error).message}` });
+    problems.push({
+      origin: server.origin(key),
+      key,
+      message: `failed to load the private key and certificate: ${(error as Error).message}`,
+    });
   }
 }
 
-/** ZooKeeper's rule: the type that is given, or the one that the file's ending tells. */
+/**
+ * Reads a keystore or truststore file. As in ZooKeeper, its type is the configured one, or else the file name
+ * extension.
+ */
 function storeContent(server: ServerConfig, store: StoreKey, problems: ConfigProblem[]): Buffer | undefined {
   const key = `${store}.location` as const;
   const path = server.string(key);
