@@ -1,13 +1,13 @@
 import { BoundedQueue } from './bounded-queue';
 
 describe('BoundedQueue', () => {
-  it('gives items back in order and refuses beyond its capacity', () => {
+  it('returns items in order and rejects items beyond its capacity', () => {
     const queue = new BoundedQueue<number>(3);
     expect([1, 2, 3, 4].map((item) => queue.offer(item))).toEqual([true, true, true, false]);
     expect([queue.poll(), queue.poll(), queue.poll(), queue.poll()]).toEqual([1, 2, 3, undefined]);
   });
 
-  it('stays in order over many rounds', () => {
+  it('preserves order over many offers and polls', () => {
     const queue = new BoundedQueue<number>(200);
     let next = 0;
     let expected = 0;

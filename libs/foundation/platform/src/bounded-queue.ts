@@ -1,4 +1,4 @@
-/** A first-in first-out queue that refuses instead of growing past its bound. */
+/** A FIFO queue with a fixed capacity, which rejects new items when it is full. */
 export class BoundedQueue<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
@@ -21,7 +21,7 @@ export class BoundedQueue<T> {
     return true;
   }
 
-  /** Takes the oldest item, undefined when empty. */
+  /** Removes and returns the oldest item; undefined when empty. */
   poll(): T | undefined {
     if (this.#head === this.#items.length) return undefined;
     const item = this.#items[this.#head];

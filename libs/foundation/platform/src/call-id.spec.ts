@@ -2,7 +2,7 @@ import { callIdInSeries, isCallId, placeOfCall } from './call-id';
 
 const SERIES = 'OzNYGJBrTPWiBNZpsvGO3w';
 
-it('says where a call stands', () => {
+it('round-trips the series and number of a call', () => {
   expect(placeOfCall(SERIES)).toEqual({ series: SERIES, number: 0 });
   for (const number of [1, 27, 1e14]) {
     const callId = callIdInSeries({ series: SERIES, number });
@@ -13,7 +13,7 @@ it('says where a call stands', () => {
 });
 
 it.each(['', 'x', '.1', `${SERIES}.`, `${SERIES}.0`, `${SERIES}.01`, `${SERIES}.1.2`, `${SERIES}.-1`, `${SERIES}.1e3`])(
-  'takes %j for no id',
+  'rejects %j as a call ID',
   (text) => {
     expect(isCallId(text)).toBe(false);
   },

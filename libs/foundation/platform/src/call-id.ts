@@ -1,20 +1,24 @@
 import { isUuid } from '@milena/model';
 
-/** Where a call stands among those of its caller: `series` is a uuid, `number` 0 for a call that stands alone. */
+/**
+ * The position of an RPC in its caller's series of calls. `series` is a UUID, and `number` is 0 for a call that is not
+ * part of a series.
+ */
 export interface CallPlace {
   readonly series: string;
   readonly number: number;
 }
 
 /**
- * The id of the call with this number, from 1, in a series. The calls of a series are made one after the other, each when the
- * one before was answered or given up: the next one says that nobody waits for those before it.
+ * The call ID for the call with this number, starting at 1, in a series. The calls of a series are sequential: each
+ * starts after the previous one completed or was abandoned. A new call therefore implies that the caller no longer
+ * waits for earlier ones.
  */
 export function callIdInSeries({ series, number }: CallPlace): string {
   return `${series}.${number}`;
 }
 
-/** What a call's id says of its place. */
+/** Parses a call ID into its series and number. */
 export function placeOfCall(callId: string): CallPlace {
   const dot = callId.indexOf('.');
   return dot < 0
@@ -22,7 +26,7 @@ export function placeOfCall(callId: string): CallPlace {
     : { series: callId.slice(0, dot), number: Number(callId.slice(dot + 1)) };
 }
 
-/** Whether a text that came from outside is the id of a call. */
+/** Whether an untrusted string is a well-formed call ID. */
 export function isCallId(text: string): boolean {
   const { series, number } = placeOfCall(text);
   return isUuid(series) && (number === 0 ? text === series : /^[1-9]\d{0,14}$/.test(text.slice(series.length + 1)));

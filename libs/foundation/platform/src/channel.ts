@@ -2,134 +2,156 @@ import { errorInfo, type Endpoint, type Failure, type GrpcStatusName, type Resul
 import type { TraceContext } from './tracer';
 
 /**
- * Why a call or stream ended without an answer. `refused`: nothing listens at the port, the process is gone; or the peer,
- * which is stopping, takes nothing more in on this connection. `reset`: an established connection broke. `timeout`: the deadline passed; the peer may be slow or cut off.
- * `cancelled`: by the caller. `status`: the peer answered with a gRPC status other than OK.
+ * Why an RPC or stream ended without a response.
+ * - `refused`: nothing listens on the port, or the peer is shutting down and accepts no new calls on this connection.
+ * - `reset`: an established connection broke.
+ * - `timeout`: the deadline passed; the peer may be slow or partitioned.
+ * - `cancelled`: the caller cancelled.
+ * - `status`: the peer returned a gRPC status other than OK.
  */
 export type ChannelFailureReason = 'refused' | 'reset' | 'timeout' | 'cancelled' | 'status';
 
-/** A call that did not succeed; whether the peer carried it out is unknown unless the reason is `refused` or `status`. */
+/** A failed RPC. Unless the reason is `refused` or `status`, it is unknown whether the peer executed the request. */
 export interface ChannelFailure {
   readonly reason: ChannelFailureReason;
   /** Set when the reason is `status`. */
   readonly status?: GrpcStatusName;
-  /** Set when the reason is `status` and the peer's handler answered with this Failure. */
+  /** Set when the reason is `status` and the peer's handler returned this Failure. */
   readonly failure?: Failure;
   readonly message: string;
 }
 
-/** How a handler's Failure looks to the caller. */
+/** Converts a handler's Failure to the ChannelFailure that the caller sees. */
 export function statusOf(failure: Failure): ChannelFailure {
   return { reason: 'status', status: errorInfo(failure.code).grpcStatus, failure, message: failure.message };
 }
 
-/** Outcome of a unary call: the response message, encoded. */
+/** The result of a unary call: the encoded response, or the failure. */
 export type UnaryOutcome =
   { readonly ok: true; readonly value: Uint8Array } | { readonly ok: false; readonly error: ChannelFailure };
 
-/** Where something comes from: handed on with a call, and kept with what the call brings about. */
+/** The trace context and call ID of an RPC. They travel with the call and stay attached to the work that it causes. */
 export interface CallOrigin {
   readonly trace?: TraceContext;
-  /** The same in every attempt at one call, so that whoever carries the call out can tell a repetition; see `isCallId`. */
+  /** Identical in every retry of a call, so that the server can detect duplicates; see `isCallId`. */
   readonly callId?: string;
 }
 
 /** Settings of one unary call. */
 export interface CallOptions extends CallOrigin {
-  /** How long to wait, milliseconds from now; required, because an unbounded wait is a bug. */
+  /** Timeout in milliseconds from now. It is required, because an unbounded wait is a bug. */
   readonly timeoutMs: number;
-  /** Set by a caller that makes hundreds a second, one after the other: they may travel outside of HTTP/2 (decision 55). */
+  /** Set by a caller that makes hundreds of sequential calls per second. Such calls may bypass HTTP/2 (decision 55). */
   readonly isOneOfMany?: boolean;
 }
 
 /**
- * A connection to one peer, made at the first call and made anew by the next call after it broke. Promises nothing but
- * order within one stream.
+ * An RPC connection to one peer. It connects on the first call, and reconnects on the next call after it broke. Order
+ * is guaranteed only within one stream.
  */
 export interface Channel {
-  /** Calls `method` (`/package.Service/Method`) with an encoded request, which must never be changed after. Never rejects. */
+  /**
+   * Calls `method` (`/package.Service/Method`) with an encoded request, which the caller must not modify afterwards.
+   * Never rejects.
+   */
   unary(method: string, request: Uint8Array, options: CallOptions): Promise<UnaryOutcome>;
   /**
-   * Opens a bidirectional stream. Handlers run later, never inside a call of the stream or of this; after `onClosed` none
-   * runs. A connection that cannot be made in the connector's time ends the stream with `timeout`.
+   * Opens a bidirectional stream. Handlers always run asynchronously, never inside a call to the channel or the stream,
+   * and none runs after `onClosed`. If no connection is established within the connector's timeout, the stream ends
+   * with `timeout`.
    */
   openStream(method: string, handlers: StreamHandlers): ChannelStream;
-  /** Whether a connection is there; a broken one does not count. Makes none. */
+  /** Whether the channel has a working connection. Reading it does not trigger a connect. */
   readonly isConnected: boolean;
-  /** Cancels what is under way and closes the connection. */
+  /** Cancels all in-flight calls and streams, and closes the connection. */
   close(): void;
 }
 
 /**
- * The receiving half of a stream. An `onMessage` that throws MalformedInput ends the stream: at the server with the status
- * of INVALID_REQUEST, at the caller as if by `cancel`. Anything else that a handler throws is a broken invariant and
- * stops the process.
+ * The receiving half of a stream. If `onMessage` throws MalformedInput, the stream ends: on the server with status
+ * INVALID_REQUEST, on the caller as if by `cancel`. Any other exception from a handler is a broken invariant and stops
+ * the process.
  */
 export interface StreamHandlers {
   /**
-   * Set by a caller that receives many bytes and keeps none: a message is then valid during `onMessage` only, and the stream may
-   * travel outside of HTTP/2 (decision 55), where every refusal by the server looks like a `reset`.
+   * Set by a caller that receives a lot of data and retains none of the buffers. A message is then valid only during
+   * `onMessage`, and the stream may bypass HTTP/2 (decision 55), where every rejection by the server appears as
+   * `reset`.
    */
   readonly borrowsMessages?: boolean;
   onMessage(message: Uint8Array): void;
   /**
-   * Called exactly once, whoever ended the stream. `undefined`: in good order. At the caller that means the call is
-   * complete; at the server that the caller sends no more, or that the server itself ended the call.
+   * Called exactly once, whichever side ended the stream. `undefined` is a clean close: for the caller the call is
+   * complete, and for the server either the caller has finished sending or the server itself ended the call.
    */
   onClosed(failure: ChannelFailure | undefined): void;
 }
 
-/** The sending half of a stream. Sending on a closed one does nothing. */
+/** The sending half of a stream. Sending on a closed stream does nothing. */
 export interface ChannelStream {
   /**
-   * Sends a message. Its bytes belong to the channel from then on and must never be changed. A stream whose unsent messages
-   * exceed the bound of its connection is cancelled: senders that may run ahead must wait for answers.
+   * Sends a message. The channel takes ownership of the bytes, which must not be modified afterwards. A stream is
+   * cancelled if its unsent messages exceed the connection's limit, so a fast sender must wait for responses.
    */
   send(message: Uint8Array): void;
-  /** Memory of exactly that size for the message that is sent next, where the stream has some to use again and again. */
+  /**
+   * Returns a reusable buffer of exactly this size for the next message to send. Only streams with a buffer pool have
+   * it.
+   */
   readonly lend?: (bytes: number) => Buffer;
   /**
-   * Ends our half in good order, after what was sent. The caller still receives until the server ends its half too, which
-   * completes the call; a server must end every stream whose `onClosed` brought no failure.
+   * Half-closes the stream after the messages already sent. The caller keeps receiving until the server ends its half
+   * too, which completes the call. A server must end every stream whose `onClosed` reported no failure.
    */
   end(): void;
   /**
-   * Breaks the stream. Our own handlers see `cancelled`. The caller sees `reset`; the server `cancelled` or a good end,
-   * because HTTP/2 does not always tell the two apart. A connection that breaks never looks like either.
+   * Aborts the stream. The local handlers see `cancelled`. A remote caller sees `reset`. A remote server sees
+   * `cancelled` or a clean close, because HTTP/2 does not always distinguish the two; a broken connection never looks
+   * like either.
    */
   cancel(): void;
 }
 
-/** Opens channels. `purpose` separates connections to one peer (raft, replica, lifecycle ...): they never share one. */
+/**
+ * Opens channels to peers. Channels with different `purpose` (raft, replica, lifecycle ...) never share a connection.
+ */
 export interface Connector {
   connect(endpoint: Endpoint, purpose: string): Channel;
-  /** Whether a connection to the port is refused right now: true only for a definite refusal, false for silence. */
+  /**
+   * Probes whether the port refuses connections right now. True only if the connection is refused; a timeout is false.
+   */
   refuses(endpoint: Endpoint, timeoutMs: number): Promise<boolean>;
 }
 
-/** What a server knows of a call. A stream has no origin: its messages carry their own traces. */
+/**
+ * What a server knows about an incoming RPC. A stream has no `CallOrigin`, because its messages carry their own trace
+ * context.
+ */
 export interface CallContext extends CallOrigin {
   /** Remote address, `host:port`. */
   readonly peer: string;
-  /** Set over TLS: who the caller's verified certificate says it is, if it has one, and the URIs in it. */
+  /**
+   * Set on TLS connections: the principal of the caller's verified certificate, if it has one, and the URIs in the
+   * certificate.
+   */
   readonly tls?: { readonly principal: string | undefined; readonly uris: readonly string[] };
-  /** The header of that name, of a unary call: a secret. */
+  /** The `authorization` header of a unary call. It is a secret. */
   readonly authorization?: string;
-  /** Who the caller has logged in as, in Kafka's text form; set where a server asks for that. */
+  /** The caller's authenticated principal in Kafka's format (`User:name`). Set if the server authenticates callers. */
   readonly principal?: string;
 }
 
 /**
- * Answers a unary call with an encoded response; a Failure becomes a gRPC status with google.rpc.ErrorInfo and arrives as
- * that Failure. A handler that throws or rejects with MalformedInput is answered INVALID_REQUEST; anything else it throws
- * is a broken invariant and stops the process.
+ * Handles a unary call and returns the encoded response. A Failure is sent as a gRPC status with google.rpc.ErrorInfo,
+ * and the caller receives the same Failure. If the handler throws or rejects with MalformedInput, the caller gets
+ * INVALID_REQUEST; any other exception is a broken invariant and stops the process.
  */
 export type UnaryHandler = (request: Uint8Array, context: CallContext) => Promise<Result<Uint8Array>>;
 
-/** Accepts a stream: gets its sending half, returns the receiving one. */
+/** Accepts an incoming stream: receives its sending half and returns the handlers for its receiving half. */
 export type StreamAcceptor = (stream: ChannelStream, context: CallContext) => StreamHandlers;
 
-/** Where a server registers its methods before it starts listening. */
+/** The registry in which a server adds its RPC methods before it starts listening. */
 export interface ServiceHost {
   unary(method: string, handler: UnaryHandler): void;
   stream(method: string, accept: StreamAcceptor): void;

@@ -1,9 +1,12 @@
 import type { TimestampMs } from '@milena/model';
 
-/** The two clocks of a process. */
+/** The wall clock and the monotonic clock of a process. */
 export interface Clock {
-  /** Wall clock, milliseconds since 1970 UTC. May jump either way; only for timestamps that people or records see. */
+  /**
+   * Wall clock time in milliseconds since the Unix epoch. It can jump in either direction, so use it only for
+   * timestamps in records or for display.
+   */
   wallMs(): TimestampMs;
-  /** Milliseconds since an arbitrary start, never going back. Every timeout is measured with it. */
+  /** Milliseconds since an arbitrary start; never decreases. All timeouts are measured with it. */
   monotonicMs(): number;
 }

@@ -1,29 +1,29 @@
-/** How records can be compressed, by the names that Kafka's configuration uses. */
+/** A record compression codec, named as in Kafka's `compression.type`. */
 export type CompressionCodec = 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
-/** Why bytes were not decompressed: they are not what the codec makes, or they hold more than was allowed. */
+/** Why decompression failed: the input is corrupt (`damaged`), or the output would exceed the limit (`too large`). */
 export type DecompressionFailure = 'damaged' | 'too large';
 
 /**
- * Compresses and decompresses away from the event loop. The bytes handed in must not change until the answer is there. Only
- * a few calls run at a time, whatever is asked for; the others wait in line.
+ * Compresses and decompresses off the event loop. The caller must not modify the input until the result is available.
+ * Only a few calls run concurrently; the rest are queued.
  */
 export interface Compressor {
   /**
-   * What `bytes` hold: exactly one frame of the codec, for snappy also in the blocks of Java's clients. However much they
-   * claim to hold, little more than `bytesMax` is allocated. What takes less time than to leave the event loop is answered
-   * at once. Never rejects.
+   * Decompresses exactly one frame of the codec; for snappy also the block stream of Java clients. It allocates little
+   * more than `bytesMax`, whatever size the input declares. Inputs too small to be worth a thread are returned
+   * synchronously. Never rejects.
    */
   decompress(
     codec: CompressionCodec,
     bytes: Buffer,
     bytesMax: number,
   ): Buffer | DecompressionFailure | Promise<Buffer | DecompressionFailure>;
-  /** Compresses at `level`, or at the codec's usual one; snappy and lz4 know one level only. */
+  /** Compresses at `level`, or at the codec's default level. Snappy and lz4 ignore the level. */
   compress(codec: CompressionCodec, bytes: Buffer, level?: number): Promise<Buffer>;
   /**
-   * The same compressor, with the same line, that tells `onWork` before each answer how long was worked for it away from the
-   * event loop, milliseconds: without the time in line.
+   * A view of this compressor that shares its queue and, before each result, calls `onWork` with the milliseconds spent
+   * off the event loop, excluding time in the queue.
    */
   timed(onWork: (ms: number) => void): Compressor;
 }

@@ -1,6 +1,6 @@
 import { DeadlineTimer } from './deadline-timer';
 
-/** A timer whose process can be away: time passes and nothing runs. */
+/** A timer whose process can be paused, so that time passes while nothing runs. */
 function setUp() {
   let nowMs = 0;
   let nextMs: number | undefined = 10_000;
@@ -39,7 +39,7 @@ function setUp() {
     runs,
     passTo,
     nextAt: (atMs: number | undefined) => (nextMs = atMs),
-    /** The process does nothing until then. */
+    /** Pauses the process until `toMs`. */
     pauseUntil: (toMs: number) => {
       nowMs = toMs;
       fire();
@@ -47,8 +47,8 @@ function setUp() {
   };
 }
 
-describe('the timer of deadlines', () => {
-  it('runs at the next deadline, and at none after the end', () => {
+describe('DeadlineTimer', () => {
+  it('fires at the next deadline, and never after it is closed', () => {
     const { timer, runs, passTo, nextAt } = setUp();
     timer.schedule();
     passTo(9_999);
@@ -62,11 +62,11 @@ describe('the timer of deadlines', () => {
     expect(runs).toEqual([10_000]);
   });
 
-  it('lets requests that came while the process was away have their turn before anybody is given up', () => {
+  it('lets requests that arrived during a pause run before any deadline expires', () => {
     const { timer, runs, passTo, nextAt, pauseUntil } = setUp();
     timer.schedule();
     pauseUntil(14_000);
-    // Requests are carried out now, and one of them is a heartbeat.
+    // The queued requests run now, and one of them is a heartbeat.
     timer.schedule();
     expect(runs).toEqual([]);
     nextAt(24_000);

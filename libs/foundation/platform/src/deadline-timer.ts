@@ -1,24 +1,26 @@
 import type { Clock } from './clock';
 import type { Timer, Timers } from './timers';
 
-/** A timer that fires this late tells of a process that was away: stopped, starved or collecting garbage. */
+/**
+ * A timer that fires this late indicates that the process was paused: stopped, starved of CPU or in garbage collection.
+ */
 const AWAY_MS = 500;
-/** How long what came in meanwhile has to be carried out before deadlines count again. */
+/** Grace period after a pause, in which queued requests are processed before deadlines are enforced again. */
 const CATCH_UP_MS = 1_000;
 
-/** What the timer works for. */
+/** Dependencies and callbacks of a `DeadlineTimer`. */
 export interface DeadlineTimerOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   /** The next deadline on the monotonic clock; undefined for none. */
   readonly nextMs: () => number | undefined;
-  /** Does what is due; called too early it only looks. */
+  /** Handles the deadlines that have expired. It must tolerate being called when none has. */
   readonly onDue: () => void;
 }
 
 /**
- * Calls at the next deadline. After the process was away nothing is due for a moment: peers whose heartbeats wait in the
- * sockets have not been silent, nobody listened.
+ * Calls `onDue` at the next deadline. After the process was paused, it suspends deadlines briefly, so that peers whose
+ * heartbeats are waiting in socket buffers are not timed out.
  */
 export class DeadlineTimer {
   #timer: { readonly atMs: number; readonly timer: Timer } | undefined;
@@ -27,7 +29,7 @@ export class DeadlineTimer {
 
   constructor(private readonly options: DeadlineTimerOptions) {}
 
-  /** The next deadline may be an earlier one now. */
+  /** Re-arms the timer. Call it whenever the next deadline may have become earlier. */
   schedule(): void {
     const { clock, timers, nextMs } = this.options;
     const deadlineMs = nextMs();
@@ -39,7 +41,7 @@ export class DeadlineTimer {
     this.#timer = { atMs, timer: timers.after(atMs - nowMs, () => this.#fired(atMs)) };
   }
 
-  /** Ends. */
+  /** Cancels the timer permanently. */
   close(): void {
     this.#isClosed = true;
     this.#timer?.timer.cancel();

@@ -1,70 +1,71 @@
 /**
- * The disk as a log sees it. Calls without a promise work on the page cache and are cheap; what they change is lost in a
- * power cut unless it was synced: file contents by `fdatasync`, names (create, rename, remove) by `fsyncDirectory` of the
- * parent. An I/O error throws DiskError. After a failed sync the data must be taken for lost: syncing again proves nothing.
+ * The file system interface used by logs. Synchronous methods work on the page cache and are cheap. Their changes are
+ * lost in a power failure unless synced: file contents with `fdatasync`, and directory entries (create, rename, remove)
+ * with `fsyncDirectory` on the parent. An I/O error throws DiskError. After a failed sync the data must be treated as
+ * lost, because a successful retry proves nothing.
  */
 export interface Disk {
-  /** Opens a file for reading and writing; a missing file throws ENOENT unless it is to be created. */
+  /** Opens a file, by default for reading and writing. A missing file throws ENOENT unless `create` is set. */
   open(path: string, options?: OpenOptions): DiskFile;
   exists(path: string): boolean;
-  /** Names in a folder, sorted; empty when the folder does not exist. */
+  /** The sorted entry names of a directory; empty if the directory does not exist. */
   list(folder: string): readonly string[];
   isFolder(path: string): boolean;
-  /** How much room there is on the disk that holds `path`, which must exist. */
+  /** The total and free space of the disk that holds `path`, which must exist. */
   space(path: string): DiskSpace;
-  /** Creates a folder and its missing parents. */
+  /** Creates a directory and any missing parents. */
   makeFolder(path: string): void;
-  /** Moves a file or folder over whatever file stands at `to`. */
+  /** Renames a file or directory, replacing any file at `to`. */
   rename(from: string, to: string): void;
   /** Modification time of a file, in milliseconds since 1970: when it was created, written to or truncated last. */
   modifiedMs(path: string): number;
   /** Sets the modification time of a file. The next write changes it again. */
   setModifiedMs(path: string, wallMs: number): void;
-  /** Lets nobody write a file any more; it can still be renamed and removed. */
+  /** Makes a file read-only. It can still be renamed and removed. */
   makeReadOnly(path: string): void;
-  /** Removes a file; a missing one is no error. */
+  /** Removes a file. A missing file is not an error. */
   removeFile(path: string): void;
-  /** Removes a folder with everything in it; a missing one is no error. */
+  /** Removes a directory recursively. A missing directory is not an error. */
   removeFolder(path: string): void;
   /**
-   * Takes an exclusive lock that ends with the process; undefined when it is held already, by whomever. May leave a file
-   * at `path`, whose folder must exist.
+   * Acquires an exclusive lock that is released at the latest when the process exits. Returns undefined if this or
+   * another process holds it. May leave a file at `path`, whose directory must exist.
    */
   lock(path: string): DiskLock | undefined;
-  /** Who holds the lock on `path`, for a message to people (`process 4711`); undefined when nobody does. */
+  /** Describes the holder of the lock on `path` for error messages (`process 4711`); undefined if it is not locked. */
   lockHolder(path: string): string | undefined;
   fsyncDirectory(folder: string, options?: SyncOptions): Promise<void>;
   /**
-   * Names the time since the machine went up. While it is the same, everything that was ever written is still there, synced
-   * or not, whatever became of the processes that wrote it.
+   * Identifies the current boot of the machine. While it is unchanged the page cache has survived, so all written data
+   * is still readable, synced or not, even if the writing process crashed.
    */
   bootId(): string;
 }
 
-/** Room on a disk, in bytes. */
+/** Total and free space of a disk, in bytes. */
 export interface DiskSpace {
   readonly totalBytes: number;
-  /** What this process may still write. */
+  /** The free bytes available to this process. */
   readonly freeBytes: number;
 }
 
-/** How a file is opened. */
+/** Options of `Disk.open`. */
 export interface OpenOptions {
-  /** Creates the file when there is none. */
+  /** Creates the file if it does not exist. */
   readonly create?: boolean;
   readonly readOnly?: boolean;
   /**
-   * For a file that may stay open as long as the process lives, beside thousands of others: it need not hold a descriptor
-   * while nobody uses it (see limitOpenFiles). Once its name has changed or is gone, only `close` may still be called.
+   * For long-lived files of which there may be thousands: the file need not hold a descriptor while it is unused (see
+   * limitOpenFiles). After the file is renamed or removed, only `close` may be called.
    */
   readonly onDemand?: boolean;
 }
 
-/** How a sync is made. */
+/** Options of `fdatasync` and `fsyncDirectory`. */
 export interface SyncOptions {
   /**
-   * True may hold up the whole process while the sync lasts, instead of a thread of its own: less than its two wake-ups cost
-   * on a busy machine. For the few syncs that everybody waits for, as in an election.
+   * If true, the sync may block the event loop instead of using a thread, which saves two thread wake-ups on a busy
+   * machine. Use it only for the few syncs that the entire process waits for, as in an election.
    */
   readonly urgent?: boolean;
 }
@@ -79,11 +80,14 @@ export interface DiskFile {
   readonly path: string;
   /** Current length of the file. */
   size(): number;
-  /** Reads into `target` from `position`; the count read, smaller than the target only at the end of the file. */
+  /**
+   * Reads into `target` from `position` and returns the byte count, which is less than the length of `target` only at
+   * the end of the file.
+   */
   pread(target: Buffer, position: number): number;
   /** Writes all of `source` at `position`. */
   pwrite(source: Uint8Array, position: number): void;
-  /** Cuts the file, or extends it with zeros. */
+  /** Truncates the file to `size`, or extends it with zeros. */
   truncate(size: number): void;
   fdatasync(options?: SyncOptions): Promise<void>;
   close(): void;
@@ -92,7 +96,7 @@ export interface DiskFile {
 const NO_ROOM: readonly string[] = ['ENOSPC', 'EDQUOT'];
 const SYNCS: readonly string[] = ['fdatasync', 'fsyncDirectory'];
 
-/** An I/O error with the system's code (ENOENT, ENOSPC, EIO ...) and the path concerned. */
+/** An I/O error with its errno code (ENOENT, ENOSPC, EIO ...), path and operation. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
 
@@ -106,8 +110,8 @@ export class DiskError extends Error {
   }
 
   /**
-   * Whether nothing but room was missing, so that the same call may go well later. Not so for a sync: what it could not bring
-   * to the disk is lost.
+   * Whether the call failed only because the disk was full, so that a retry may succeed. False for a sync, because the
+   * data that a failed sync could not write is lost.
    */
   get isForWantOfRoom(): boolean {
     return NO_ROOM.includes(this.code) && !SYNCS.includes(this.operation);

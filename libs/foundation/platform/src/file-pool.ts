@@ -1,29 +1,35 @@
 import type { DiskFile } from './disk';
 
-/** Files synced at a time after they lost their descriptor: few, because the syncs that somebody waits for go first. */
+/** Maximum concurrent background syncs of evicted files. It is low so that syncs with a waiting caller get priority. */
 const SETTLING_MAX = 2;
 
-/** A file that shares descriptors with others. */
+/** A file whose descriptor is managed by a `FilePool`. */
 export interface PoolMember {
-  /** Since the pool gave it a descriptor, or looked at it last. */
+  /** Whether the file was used since the pool opened it or last considered evicting it. */
   wasUsedAgain: boolean;
-  /** Gives the descriptor back. True when `settle` must follow. */
+  /** Closes the descriptor. Returns true if the file has unsynced writes, in which case `settle` must follow. */
   release(): boolean;
-  /** Syncs what was written through a descriptor that is gone. Never rejects. */
+  /** Syncs the data that was written through a descriptor that has since been closed. Never rejects. */
   settle(): Promise<void>;
 }
 
-/** Decides which files have a descriptor: `openMax` of those used lately, and for a moment those that are being settled. */
+/**
+ * A cache of file descriptors: at most `openMax` recently used files are open, plus briefly the evicted files that are
+ * being synced.
+ */
 export class FilePool {
-  /** A clock, because a use must cost next to nothing: the next to go comes first, unless it was used again meanwhile. */
+  /**
+   * The open files in CLOCK (second chance) order, which makes a use nearly free: the first is evicted next, unless it
+   * was used again.
+   */
   readonly #open = new Set<PoolMember>();
-  /** Those that lost their descriptor before their data was synced. */
+  /** Evicted files that still have unsynced data. */
   readonly #unsettled = new Set<PoolMember>();
   #settling = 0;
 
   constructor(private readonly openMax: number) {}
 
-  /** Opens a file's descriptor, after others made room for it. */
+  /** Opens a descriptor for the file, evicting other files first if the pool is full. */
   admit(file: PoolMember, open: () => DiskFile): DiskFile {
     while (this.#open.size >= this.openMax) this.#releaseOne();
     const opened = open();
@@ -37,7 +43,9 @@ export class FilePool {
     this.#unsettled.delete(file);
   }
 
-  /** Frees half of the descriptors, for a process that has run out of them. False when there are none. */
+  /**
+   * Closes half of the pooled descriptors, for a process that has run out of them. Returns false if the pool is empty.
+   */
   shrink(): boolean {
     const count = Math.ceil(this.#open.size / 2);
     for (let freed = 0; freed < count; freed += 1) this.#releaseOne();

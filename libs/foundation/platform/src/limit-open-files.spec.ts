@@ -2,7 +2,7 @@ import { DiskError, type Disk, type DiskFile } from './disk';
 import { limitOpenFiles } from './limit-open-files';
 import { createMemoryDisk, createVirtualTime, describeDiskContract, type MemoryDisk } from './testing';
 
-/** Every file of the contract loses its descriptor whenever another one is used. */
+/** Opens every file on demand, so that each file of the contract loses its descriptor when another is used. */
 function onDemand(disk: Disk): Disk {
   return { ...disk, open: (path, options) => disk.open(path, { ...options, onDemand: true }) };
 }
@@ -18,7 +18,7 @@ describeDiskContract('a disk with one descriptor', () => {
   };
 });
 
-/** A disk that counts what is open on it. */
+/** Wraps a disk to count its open files. */
 function counted(disk: MemoryDisk): { readonly disk: Disk; readonly open: () => number; readonly most: () => number } {
   let open = 0;
   let most = 0;
@@ -47,7 +47,7 @@ describe('files that share descriptors', () => {
   const openMany = (disk: Disk, count: number): DiskFile[] =>
     Array.from({ length: count }, (_, index) => disk.open(`/${index}`, { create: true, onDemand: true }));
 
-  it('are all usable, with no more open than allowed and two that are synced, and none when all are closed', async () => {
+  it('are all usable within the limit plus two background syncs, and release all descriptors when closed', async () => {
     const { disk, open, most } = counted(createMemoryDisk());
     const files = openMany(limitOpenFiles(disk, 10), 200);
     for (const [index, file] of files.entries()) file.pwrite(Buffer.from(`file ${index}`), 0);
@@ -58,7 +58,7 @@ describe('files that share descriptors', () => {
     expect(open()).toBe(0);
   });
 
-  it('stay open while they are used and others come and go', () => {
+  it('stay open while in frequent use, as other files are evicted', () => {
     const memory = createMemoryDisk();
     const opened: string[] = [];
     const disk = limitedTo(memory, (path, options) => (opened.push(path), memory.open(path, options)));
@@ -72,7 +72,7 @@ describe('files that share descriptors', () => {
     expect(opened.filter((path) => path === '/hot')).toHaveLength(1);
   });
 
-  it('are durable after a sync, though written through a descriptor that is gone', async () => {
+  it('are durable after a sync, even if written through an evicted descriptor', async () => {
     const disk = createMemoryDisk();
     const limited = limitOpenFiles(disk, 1);
     const [first, second] = openMany(limited, 2);
@@ -84,7 +84,7 @@ describe('files that share descriptors', () => {
     expect(disk.readDurable('/1')?.toString()).toBe('second');
   });
 
-  it('tell of data that was lost while they had no descriptor, with every sync from then on', async () => {
+  it('fail every later sync if data was lost while they had no descriptor', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 1 } });
     const limited = limitOpenFiles(disk, 1);
@@ -98,7 +98,7 @@ describe('files that share descriptors', () => {
     await time.resolve(second?.fdatasync() ?? Promise.resolve(), 100);
   });
 
-  it('give a descriptor to whoever else needs one when the process has none left', async () => {
+  it('release descriptors for other calls when the process runs out of them', async () => {
     const { disk, open } = counted(createMemoryDisk());
     const full = (path: string): void => {
       if (open() >= 4) throw new DiskError('EMFILE', path, 'open');

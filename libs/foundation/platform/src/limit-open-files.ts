@@ -5,8 +5,8 @@ import { PooledFile } from './pooled-file';
 const OUT_OF_DESCRIPTORS: readonly string[] = ['EMFILE', 'ENFILE'];
 
 /**
- * The same disk, whose files opened `onDemand` share `openMax` descriptors, however many they are. Other calls that need a
- * descriptor while the process has none left get one of these.
+ * Wraps a disk so that all files opened `onDemand` share at most `openMax` descriptors. If another call fails because
+ * the process is out of descriptors, the pool closes some and the call is retried.
  */
 export function limitOpenFiles(disk: Disk, openMax: number): Disk {
   const pool = new FilePool(Math.max(1, openMax));

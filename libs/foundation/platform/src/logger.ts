@@ -1,11 +1,11 @@
-/** Structured log. Messages are constant lower-case sentences, facts are fields. */
+/** A structured logger. Messages are constant lower-case strings, and variable data goes into the `facts` fields. */
 export interface Logger {
   debug(message: string, facts?: Readonly<Record<string, unknown>>): void;
-  /** A state change an operator acts on. */
+  /** Logs a state change that matters to an operator. */
   info(message: string, facts?: Readonly<Record<string, unknown>>): void;
   warn(message: string, facts?: Readonly<Record<string, unknown>>): void;
   error(message: string, facts?: Readonly<Record<string, unknown>>): void;
-  /** The same log with `facts` on every line. */
+  /** Returns a logger that adds `facts` to every line. */
   child(facts: Readonly<Record<string, unknown>>): Logger;
 }
 

@@ -1,39 +1,45 @@
-/** Labels of one series. */
+/** The labels of one metric series. */
 export type MetricLabels = Readonly<Record<string, string>>;
 
-/** One series as it is at a scrape. */
+/** The labels and current value of one metric series at a scrape. */
 export interface MetricSample {
   readonly labels: MetricLabels;
   readonly value: number;
 }
 
-/** Asked at each scrape: the one series without labels, or every series with its own. */
+/** Called at each scrape. Returns the value of a single unlabelled series, or one sample per labelled series. */
 export type ReadMetric = () => number | readonly MetricSample[];
 
-/** A value that only grows. Adding allocates nothing: keep the counter, do not ask for it again on a hot path. */
+/**
+ * A monotonically increasing metric. `add` does not allocate; on a hot path, cache the counter instead of looking it up
+ * again.
+ */
 export interface Counter {
   add(amount: number): void;
 }
 
-/** A distribution. Recording allocates nothing: keep it, do not ask for it again on a hot path. */
+/**
+ * A histogram or quantile metric. `record` does not allocate; on a hot path, cache the object instead of looking it up
+ * again.
+ */
 export interface Distribution {
   record(value: number): void;
 }
 
 /**
- * Makes metrics. Names and labels are Prometheus', as Kafka's dashboards expect them. Asking again for the same name and
- * labels gives the same series; what is asked at a scrape may be registered several times under one name, each time for
- * other labels. A metric has a bounded number of series; what exceeds it is not recorded.
+ * Creates metrics, with Prometheus names and labels as Kafka dashboards expect them. The same name and labels always
+ * return the same series. A metric that is read at scrape time may be registered several times under one name, with
+ * different labels. Each metric has a limited number of series, and further ones are not recorded.
  */
 export interface Meter {
   counter(name: string, help: string, labels?: MetricLabels): Counter;
-  /** Durations in seconds, counted in buckets. */
+  /** A histogram of durations in seconds. */
   histogram(name: string, help: string, labels?: MetricLabels): Distribution;
-  /** Durations in milliseconds, shown as quantiles of the last minutes, as Kafka shows its own. */
+  /** A summary of durations in milliseconds, exported as quantiles over the last few minutes, as Kafka does. */
   quantiles(name: string, help: string, labels?: MetricLabels): Distribution;
-  /** A value that goes up and down. */
+  /** Registers a gauge, whose value is read at each scrape. */
   gauge(name: string, help: string, read: ReadMetric): void;
-  /** A value that only grows and is counted elsewhere. */
+  /** Registers a counter whose value is maintained elsewhere and read at each scrape. */
   total(name: string, help: string, read: ReadMetric): void;
 }
 

@@ -1,25 +1,28 @@
 import type { Endpoint } from '@milena/model';
 
-/** What becomes of a connection. Nothing here is called inside a call of the connector or the connection. */
+/** Callbacks of a `PacketConnection`. They never run inside a call to the connector or the connection. */
 export interface PacketHandlers {
-  /** It is there; packets can be sent. */
+  /** The connection is established and packets can be sent. */
   onOpen(): void;
-  /** One packet, without its length; valid until this returns. */
+  /** Receives one packet without its length prefix. The buffer is valid only during the call. */
   onPacket(packet: Buffer): void;
-  /** It is gone, or could not be made. Called once, whoever closed it; nothing else is called after. */
+  /**
+   * The connection closed or could not be established. Called exactly once, whichever side closed it, and no callback
+   * follows.
+   */
   onClosed(reason: string): void;
 }
 
-/** One connection that carries packets. */
+/** A connection that carries length-prefixed packets. */
 export interface PacketConnection {
-  /** Sends a packet after all that were sent before; nothing on a closed connection. */
+  /** Sends a packet after all earlier ones. Does nothing if the connection is closed. */
   send(packet: Buffer): void;
-  /** Breaks it off; what was sent may be lost. */
+  /** Aborts the connection. Packets already sent may be lost. */
   close(): void;
 }
 
-/** Makes connections to servers that talk in packets, each behind four bytes of length. */
+/** Opens connections to servers, such as ZooKeeper, whose packets have a 4-byte length prefix. */
 export interface PacketConnector {
-  /** Begins to connect; a bound on how long that takes is the caller's affair. */
+  /** Starts connecting. The caller is responsible for any connection timeout. */
   connect(endpoint: Endpoint, handlers: PacketHandlers): PacketConnection;
 }

@@ -8,7 +8,7 @@ import type { StateStores } from './state-store';
 import type { Timers } from './timers';
 import type { Tracer } from './tracer';
 
-/** Everything of the outside world a server may touch besides its channels. Handed in once, by the composition root. */
+/** All of a server's access to the outside world, apart from its RPC channels. The composition root injects it once. */
 export interface Platform {
   readonly clock: Clock;
   readonly timers: Timers;

@@ -2,26 +2,26 @@ import { DiskError, type DiskFile, type SyncOptions } from './disk';
 import type { FilePool, PoolMember } from './file-pool';
 
 /**
- * A file that stays usable while its descriptor comes and goes: the pool takes it when others need it, and the next use
- * opens the file again under the name it had.
+ * A file that stays usable while its descriptor is evicted and reopened. The pool closes the descriptor when other
+ * files need one, and the next use reopens the file by its path.
  *
- * A later sync covers what was written through a descriptor that is gone, for the pages are the file's. But when the kernel
- * fails to write them while nobody has the file open, it may forget that together with the file, and the later sync would
- * succeed for data that is lost. So the pool has such a file synced soon, long before the kernel would write by itself: then
- * it is this sync that fails, and every `fdatasync` from then on.
+ * A later sync also covers data written through an evicted descriptor, because dirty pages belong to the file. But if
+ * writeback fails while the file is not open, the kernel may forget the error, and the later sync would succeed
+ * although data was lost. The pool therefore syncs a dirty file soon after eviction, long before the kernel's own
+ * writeback. A write error then fails that sync, and every later `fdatasync`.
  */
 export class PooledFile implements DiskFile, PoolMember {
   wasUsedAgain = false;
   #file: DiskFile | undefined;
-  /** Written to since the last sync began. */
+  /** Whether the file was modified since the last sync started. */
   #isDirty = false;
   #isClosed = false;
-  /** Of the first sync that failed. */
+  /** The error of the first failed sync. */
   #failure: unknown;
-  /** The sync that `settle` began; stays when it failed. */
+  /** The background sync that `settle` started. It stays set if it failed. */
   #settling: Promise<void> | undefined;
 
-  /** Opens the file at once, so that a missing one is noticed; `reopen` must not create it. */
+  /** Opens the file at once, so that a missing file is detected. `reopen` must not create the file. */
   constructor(
     readonly path: string,
     private readonly pool: FilePool,
@@ -58,7 +58,7 @@ export class PooledFile implements DiskFile, PoolMember {
     await (this.#settling === undefined ? synced : Promise.all([this.#settling, synced]));
   }
 
-  /** A sync after one that failed would seem to go well: there is none. */
+  /** Records a sync failure, so that later syncs fail too instead of falsely succeeding. */
   #noted(synced: Promise<void>): Promise<void> {
     return synced.catch((error: unknown) => {
       this.#failure ??= error;
@@ -79,7 +79,7 @@ export class PooledFile implements DiskFile, PoolMember {
     return this.#isDirty;
   }
 
-  /** A failure is told to whoever syncs the file. */
+  /** Syncs the file in the background after eviction. The next `fdatasync` reports any failure. */
   settle(): Promise<void> {
     if (!this.#isDirty || this.#failure !== undefined) return Promise.resolve();
     this.#isDirty = false;
@@ -90,7 +90,7 @@ export class PooledFile implements DiskFile, PoolMember {
     return settling.catch(() => undefined);
   }
 
-  /** On a descriptor of its own, for the file may be in use again. */
+  /** Syncs through a separate descriptor, because the file may have been reopened in the meantime. */
   async #syncApart(): Promise<void> {
     const file = this.reopen();
     try {

@@ -1,4 +1,4 @@
-/** The only source of randomness. */
+/** The source of all randomness in a server. It is injected so that simulations are deterministic. */
 export interface Random {
   /** Uniform in [0, 2^32). */
   uint32(): number;

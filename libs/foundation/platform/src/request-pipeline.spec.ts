@@ -4,8 +4,8 @@ import { RequestPipeline, type Turn } from './request-pipeline';
 const tick = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /**
- * `append` writes, passes its turn on and is answered later; `look` waits for its turn and answers what is written and
- * answered then; `fail` is rejected. Each names itself by its number.
+ * The kinds of test request, each identified by its number. `append` writes, calls `passOn` and responds later. `look`
+ * waits for earlier responses, then returns what has been written and responded to. `fail` rejects.
  */
 type Kind = 'append' | 'look' | 'fail';
 interface Request {
@@ -49,7 +49,7 @@ class Scene {
     return `${id} appended`;
   }
 
-  /** Settles one of the appends that wait. */
+  /** Completes one of the pending appends. */
   settle(which: number): void {
     this.#late.splice(which % Math.max(1, this.#late.length), 1)[0]?.();
   }
@@ -59,7 +59,7 @@ class Scene {
   }
 }
 
-/** What comes of the requests when each begins after the one before was answered. */
+/** The reference result: the outcome if each request starts only after the previous response. */
 function oneByOne(kinds: readonly Kind[]): Pick<Scene, 'written' | 'answers'> {
   const written: number[] = [];
   const answers: string[] = [];
@@ -73,7 +73,7 @@ function oneByOne(kinds: readonly Kind[]): Pick<Scene, 'written' | 'answers'> {
   return { written, answers };
 }
 
-/** Offers what there is room for and settles appends in any order until nothing moves. */
+/** Offers requests as capacity allows, and completes appends in the given order until nothing is left to do. */
 async function play(scene: Scene, kinds: readonly Kind[], order: readonly number[]): Promise<void> {
   let next = 0;
   for (let round = 0, idle = 0; idle < 3; round++) {
@@ -90,7 +90,7 @@ describe('a request pipeline', () => {
   const order = fc.array(fc.nat(20), { minLength: 1, maxLength: 20 });
   const capacity = fc.integer({ min: 1, max: 8 });
 
-  it('gives the results of one request after the other, however requests overlap and settle', async () => {
+  it('gives the same results as sequential execution, however requests overlap and settle', async () => {
     await fc.assert(
       fc.asyncProperty(requests, order, capacity, async (kinds, settling, room) => {
         const scene = new Scene(room);
@@ -105,7 +105,7 @@ describe('a request pipeline', () => {
     );
   });
 
-  it('begins appends beside each other, and anything else only when all before it are answered', async () => {
+  it('overlaps appends, and starts any other request only after all earlier responses', async () => {
     const scene = new Scene(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
       scene.pipeline.offer({ kind, id });
@@ -121,7 +121,7 @@ describe('a request pipeline', () => {
     expect(scene.written).toEqual([0, 1, 3]);
   });
 
-  it('carries out nothing more when the client is gone, and needs no request any longer than its handler does', async () => {
+  it('starts no request after the client disconnects, and releases each request when its handler settles', async () => {
     const scene = new Scene(10);
     for (const [id, kind] of (['append', 'append', 'look', 'append'] as const).entries()) {
       scene.pipeline.offer({ kind, id });

@@ -1,52 +1,56 @@
 import { InvariantViolation } from '@milena/model';
 import { BoundedQueue } from './bounded-queue';
 
-/** The place of a request among those of its connection. */
+/** A request handler's control over its ordering among the requests of one connection. */
 export interface Turn {
   /**
-   * Resolves when every request before is answered: whoever must not run beside them waits for it first. Rejects when that
-   * will never be, because the connection is over.
+   * Resolves when all earlier requests have their responses. A handler that must not overlap with them awaits it first.
+   * Rejects if the connection closes before that.
    */
   comes(): Promise<void>;
-  /** Lets the next request begin although this one has no answer yet. */
+  /** Lets the next request start although this one has no response yet. */
   passOn(): void;
 }
 
-/** Of a request that has no others beside it. */
+/** The `Turn` of a request that is alone on its connection and so never waits. */
 export const ONLY_TURN: Turn = { comes: () => Promise.resolve(), passOn() {} };
 
-/** What a pipeline is made of. Nothing here is called by `offer`, but for `handle`. */
+/** Options of a `RequestPipeline`. `handle` is the only callback that `offer` may call synchronously. */
 export interface RequestPipelineOptions<Request, Answer> {
-  /** Requests that may wait or be under way at one time. */
+  /** Maximum number of queued and in-flight requests. */
   readonly capacity: number;
-  /** Carries out one request. A broken invariant it rejects with is not caught. */
+  /** Handles one request. If it rejects with an InvariantViolation, the pipeline does not catch it. */
   handle(request: Request, turn: Turn): Promise<Answer>;
-  /** Nobody needs the request any more: its handler has settled, or it will never begin. Called once for each. */
+  /** Called once per request when the pipeline no longer needs it: its handler has settled, or it will never start. */
   onReleased(request: Request): void;
-  /** Called in the order of the requests. */
+  /** Called with each response, in request order. */
   onAnswer(answer: Answer): void;
-  /** A request was rejected and everything before it is answered. Nothing more begins, and nothing more is answered. */
+  /**
+   * Called when a handler has rejected and all earlier responses have been delivered. No further request starts or gets
+   * a response.
+   */
   onRejected(error: unknown): void;
 }
 
 type Outcome<Answer> = { readonly ok: true; readonly answer: Answer } | { readonly ok: false; readonly error: unknown };
 
-interface UnderWay<Answer> {
+interface InFlightRequest<Answer> {
   outcome: Outcome<Answer> | undefined;
-  /** Waits until everything before is answered. */
+  /** The handler that is waiting for all earlier responses, if any. */
   waiter: { readonly resolve: () => void; readonly reject: (reason: Error) => void } | undefined;
 }
 
 /**
- * The requests of one connection: begun one after the other and answered in the order they came. A request begins when the
- * one before it has settled or passed its turn on; so requests overlap exactly as far as their handlers let them.
+ * Processes the requests of one connection: starts them in order and delivers their responses in the same order. A
+ * request starts when the previous one has settled or called `passOn`, so requests overlap only as far as their
+ * handlers allow.
  */
 export class RequestPipeline<Request, Answer> {
   readonly #options: RequestPipelineOptions<Request, Answer>;
   readonly #waiting: BoundedQueue<Request>;
-  readonly #underWay: UnderWay<Answer>[] = [];
-  /** The request whose turn it is; undefined when the next one may begin. */
-  #turnOf: UnderWay<Answer> | undefined;
+  readonly #inFlight: InFlightRequest<Answer>[] = [];
+  /** The request that currently blocks the next from starting; undefined if the next may start. */
+  #turnOf: InFlightRequest<Answer> | undefined;
   #isBeginning = false;
   #isPaused = false;
   #isOver = false;
@@ -56,24 +60,24 @@ export class RequestPipeline<Request, Answer> {
     this.#waiting = new BoundedQueue(options.capacity);
   }
 
-  /** Requests that wait, are under way, or whose answer waits for one before. */
+  /** The number of requests that are queued, in flight, or complete but waiting for an earlier response. */
   get size(): number {
-    return this.#waiting.size + this.#underWay.length;
+    return this.#waiting.size + this.#inFlight.length;
   }
 
-  /** Whether nothing more is taken: there are too many, or one was rejected. */
+  /** Whether the pipeline accepts no more requests, because it is at capacity, a handler rejected, or it was closed. */
   get isFull(): boolean {
     return this.#isOver || this.size >= this.#options.capacity;
   }
 
-  /** Takes a request; false when it is full. */
+  /** Adds a request. Returns false if the pipeline is full. */
   offer(request: Request): boolean {
     if (this.isFull || !this.#waiting.offer(request)) return false;
     this.#beginDue();
     return true;
   }
 
-  /** Begins nothing until `resume`. */
+  /** Starts no further requests until `resume`. */
   pause(): void {
     this.#isPaused = true;
   }
@@ -83,17 +87,17 @@ export class RequestPipeline<Request, Answer> {
     this.#beginDue();
   }
 
-  /** Forgets what has not begun. */
+  /** Discards the requests that have not started. */
   dropWaiting(): void {
     for (let request = this.#waiting.poll(); request !== undefined; request = this.#waiting.poll()) {
       this.#options.onReleased(request);
     }
   }
 
-  /** Nobody takes answers any more: nothing begins, and what is under way is not answered. */
+  /** Closes the pipeline: no further request starts, and the responses of in-flight requests are discarded. */
   close(): void {
     this.#endBehind();
-    for (const { waiter } of this.#underWay.splice(0)) waiter?.reject(new Error('the connection is over'));
+    for (const { waiter } of this.#inFlight.splice(0)) waiter?.reject(new Error('the connection is closed'));
   }
 
   #endBehind(): void {
@@ -101,7 +105,10 @@ export class RequestPipeline<Request, Answer> {
     this.dropWaiting();
   }
 
-  /** A handler may pass its turn on before it returns: then this loop goes on, without another one inside it. */
+  /**
+   * Starts the requests that may start. If a handler calls `passOn` synchronously, this loop continues instead of
+   * recursing.
+   */
   #beginDue(): void {
     if (this.#isBeginning) return;
     this.#isBeginning = true;
@@ -114,12 +121,12 @@ export class RequestPipeline<Request, Answer> {
   }
 
   #begin(request: Request): void {
-    const entry: UnderWay<Answer> = { outcome: undefined, waiter: undefined };
-    this.#underWay.push(entry);
+    const entry: InFlightRequest<Answer> = { outcome: undefined, waiter: undefined };
+    this.#inFlight.push(entry);
     this.#turnOf = entry;
     const turn: Turn = {
       comes: () =>
-        this.#underWay[0] === entry
+        this.#inFlight[0] === entry
           ? Promise.resolve()
           : new Promise((resolve, reject) => (entry.waiter = { resolve, reject })),
       passOn: () => this.#passOn(entry),
@@ -127,20 +134,20 @@ export class RequestPipeline<Request, Answer> {
     void this.#options.handle(request, turn).then(
       (answer) => this.#settled(entry, request, { ok: true, answer }),
       (error: unknown) => {
-        // A broken invariant must end the process, not only this client.
+        // A broken invariant must stop the process, not just close this connection.
         if (error instanceof InvariantViolation) throw error;
         this.#settled(entry, request, { ok: false, error });
       },
     );
   }
 
-  #passOn(entry: UnderWay<Answer>): void {
+  #passOn(entry: InFlightRequest<Answer>): void {
     if (entry !== this.#turnOf || this.#isOver) return;
     this.#turnOf = undefined;
     this.#beginDue();
   }
 
-  #settled(entry: UnderWay<Answer>, request: Request, outcome: Outcome<Answer>): void {
+  #settled(entry: InFlightRequest<Answer>, request: Request, outcome: Outcome<Answer>): void {
     entry.outcome = outcome;
     this.#options.onReleased(request);
     if (!outcome.ok) this.#endBehind();
@@ -149,14 +156,14 @@ export class RequestPipeline<Request, Answer> {
   }
 
   #answerSettled(): void {
-    for (let first = this.#underWay[0]; first?.outcome !== undefined; first = this.#underWay[0]) {
+    for (let first = this.#inFlight[0]; first?.outcome !== undefined; first = this.#inFlight[0]) {
       if (!first.outcome.ok) {
         this.close();
         return this.#options.onRejected(first.outcome.error);
       }
-      this.#underWay.shift();
+      this.#inFlight.shift();
       this.#options.onAnswer(first.outcome.answer);
     }
-    this.#underWay[0]?.waiter?.resolve();
+    this.#inFlight[0]?.waiter?.resolve();
   }
 }

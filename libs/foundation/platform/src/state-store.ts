@@ -1,31 +1,36 @@
 /**
- * An ordered store of bytes that holds what can be rebuilt from a log: never the point of durability. A batch is applied
- * whole or not at all, whatever ends the process; a power cut may lose the latest batches, and no batch survives one that
- * was lost. The offset up to which a log is applied is therefore an ordinary key, written in the same batch as what it
- * describes. Keys are ordered as unsigned bytes; the first byte of a key names the table. Buffers handed in may not be
- * changed before the promise is settled. Rejections are StateStoreErrors. A store whose write or flush failed takes no more
- * of them, so that nothing follows a gap: it must be closed and opened again.
+ * An ordered key-value store for state that can be rebuilt from a log; the log, not the store, provides durability. A
+ * batch is atomic, however the process ends. A power failure may lose the latest batches, but no batch survives an
+ * earlier one that was lost. The applied log offset can therefore be an ordinary key, written in the same batch as the
+ * state that it describes.
+ *
+ * Keys sort as unsigned bytes, and the first byte of a key identifies its table. The caller must not modify a buffer
+ * before the promise settles. Methods reject with StateStoreError. After a failed write or flush, all further ones fail
+ * so that no gap can form; close the store and open it again.
  */
 export interface StateStore {
-  /** The value of a key; undefined when there is none. */
+  /** The value of a key; undefined if the key does not exist. */
   get(key: Buffer): Promise<Buffer | undefined>;
-  /** The first entries of a range, in key order, all as of one moment; the caller asks on from behind the last one. */
+  /**
+   * The first entries of a range in key order, from a consistent snapshot. To continue, request the range after the
+   * last returned key.
+   */
   range(range: StateRange): Promise<readonly StateEntry[]>;
-  /** Applies a batch atomically, after all batches written before it; of several changes of one key the last one counts. */
+  /** Applies a batch atomically, after all earlier batches. If it changes a key several times, the last change wins. */
   write(batch: readonly StateChange[]): Promise<void>;
-  /** Makes everything written so far durable; before this a power cut may take it. */
+  /** Makes all earlier writes durable. Until then a power failure may lose them. */
   flush(): Promise<void>;
-  /** Waits for what is under way, then releases the folder; closing twice is no error. */
+  /** Waits for in-flight calls, then releases the directory. Closing twice is not an error. */
   close(): Promise<void>;
 }
 
-/** An entry found. */
+/** A key and its value, as returned by `StateStore.range`. */
 export interface StateEntry {
   readonly key: Buffer;
   readonly value: Buffer;
 }
 
-/** A change of one key; without a value the key is removed. */
+/** A write to one key. An undefined value deletes the key. */
 export interface StateChange {
   readonly key: Buffer;
   readonly value: Buffer | undefined;
@@ -35,28 +40,33 @@ export interface StateChange {
 export interface StateRange {
   readonly gte: Buffer;
   readonly lt: Buffer;
-  /** Most entries to answer with; MAX_RANGE_ENTRIES by default, and at most. */
+  /** Maximum number of entries to return. MAX_RANGE_ENTRIES is both the default and the upper bound. */
   readonly limit?: number;
 }
 
-/** Most entries in one answer of StateStore.range. */
+/** Maximum number of entries that one `StateStore.range` call returns. */
 export const MAX_RANGE_ENTRIES = 1000;
 
-/** Opens stores. */
+/** Opens state stores, one per directory. */
 export interface StateStores {
-  /** Whether somebody has opened a store in a folder before, so that there may be something in it. */
+  /** Whether a store was opened in this directory before, and so may contain data. */
   has(folder: string): boolean;
   /**
-   * Opens the store in a folder, made when it is missing. A folder whose content cannot be read as a store is emptied and
-   * begun anew: whoever uses it rebuilds it from the log. One store at a time has a folder, else it rejects with LOCKED.
+   * Opens the store in a directory, creating it if necessary. An unreadable store is deleted and re-created empty, and
+   * the caller rebuilds it from the log. Rejects with LOCKED if the directory is already open.
    */
   open(folder: string): Promise<StateStore>;
 }
 
-/** LOCKED: the folder is in use, here or in another process. CLOSED: used after close. IO: the store or its disk failed, or a write before. */
+/**
+ * Why a state store call failed.
+ * - LOCKED: this or another process has the directory open.
+ * - CLOSED: the store was used after `close`.
+ * - IO: the store or its disk failed, in this call or in an earlier write.
+ */
 export type StateStoreErrorCode = 'LOCKED' | 'CLOSED' | 'IO';
 
-/** Why a store could not do its work. */
+/** A failed state store operation, with its error code and the store's directory. */
 export class StateStoreError extends Error {
   override readonly name = 'StateStoreError';
 

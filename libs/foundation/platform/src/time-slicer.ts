@@ -1,14 +1,17 @@
 import type { Clock } from './clock';
 import type { Timers } from './timers';
 
-/** Longest a piece of background work keeps the process from everything else, milliseconds. */
+/** Maximum time in milliseconds for which background work may block the event loop. */
 const SLICE_MS = 2;
-/** Steps after which a pause is due however fast they were; also how often work under virtual time pauses. */
+/** Steps after which a pause is due even if little time has passed. This also makes work pause under virtual time. */
 const SLICE_STEPS_MAX = 2048;
-/** Steps between two looks at the clock. */
+/** Steps between two reads of the clock. */
 const STEPS_PER_LOOK = 16;
 
-/** Cuts long work into slices: ask `isDue` at each step, and when it is, wait for `pause`. */
+/**
+ * Splits long-running work into time slices so that it does not block the event loop. Call `isDue` at each step, and
+ * await `pause` when it returns true.
+ */
 export class TimeSlicer {
   #steps = 0;
   #sinceMs: number;
@@ -17,7 +20,7 @@ export class TimeSlicer {
     this.#sinceMs = platform.clock.monotonicMs();
   }
 
-  /** Counts one step of some microseconds; whether others should get their turn before the next. */
+  /** Counts one step, which should take microseconds, and returns whether the caller should now yield with `pause`. */
   isDue(): boolean {
     this.#steps += 1;
     if (this.#steps >= SLICE_STEPS_MAX) return true;
@@ -25,7 +28,7 @@ export class TimeSlicer {
     return this.platform.clock.monotonicMs() - this.#sinceMs >= SLICE_MS;
   }
 
-  /** Resolves after whatever else waited had its turn, and `restMs` are over. */
+  /** Yields to the event loop for at least `restMs`, and then starts a new slice. */
   pause(restMs = 0): Promise<void> {
     return new Promise((resolve) => {
       this.platform.timers.after(restMs, () => {

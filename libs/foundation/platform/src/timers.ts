@@ -1,10 +1,10 @@
-/** A timer that has been set. Cancelling one that fired or was cancelled does nothing. */
+/** A scheduled timer. Cancelling a timer that has fired or was already cancelled does nothing. */
 export interface Timer {
   cancel(): void;
 }
 
-/** Runs functions later. */
+/** Schedules functions to run after a delay. */
 export interface Timers {
-  /** Runs `run` once, not before `delayMs` have passed on the monotonic clock, never inside this call. */
+  /** Runs `run` once, no earlier than `delayMs` from now on the monotonic clock, and never synchronously. */
   after(delayMs: number, run: () => void): Timer;
 }

@@ -1,25 +1,27 @@
-/** The W3C `traceparent` of the span that caused something: `00-<32 hex>-<16 hex>-<2 hex>`. */
+/** The W3C `traceparent` of a parent span: `00-<32 hex>-<16 hex>-<2 hex>`. */
 export interface TraceContext {
   readonly traceparent: string;
 }
 
-/** A span under way. */
+/** A trace span that has started and not yet ended. */
 export interface Span {
-  /** Context for what this span causes; undefined when tracing is off. */
+  /** The context to pass to child spans; undefined when tracing is off. */
   readonly context: TraceContext | undefined;
   setAttribute(name: string, value: string | number | boolean): void;
   /** Ends the span; `error` marks it failed with a Kafka error name or a reason. */
   end(error?: string): void;
 }
 
-/** Starts spans. Off costs nothing: the default implementation returns one shared span that does nothing. */
+/**
+ * Starts trace spans. Disabled tracing costs nothing, because the default implementation returns one shared no-op span.
+ */
 export interface Tracer {
-  /** Whether anybody looks: false saves the work of describing spans on hot paths. */
+  /** Whether tracing is enabled. If false, hot paths can skip building span attributes. */
   readonly isOn: boolean;
   startSpan(name: string, options?: SpanOptions): Span;
 }
 
-/** Where a span belongs. */
+/** The kind, parent, links and initial attributes of a new span. */
 export interface SpanOptions {
   readonly kind?: 'server' | 'client' | 'internal';
   readonly parent?: TraceContext;

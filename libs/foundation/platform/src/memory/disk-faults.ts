@@ -1,6 +1,6 @@
 import { DiskError } from '../disk';
 
-/** Operations of the disk port that can be made to fail. */
+/** The `Disk` operations into which a fault can be injected. */
 export type DiskOperation =
   | 'open'
   | 'pread'
@@ -14,20 +14,20 @@ export type DiskOperation =
   | 'removeFolder'
   | 'fsyncDirectory';
 
-/** A failure to come. */
+/** A fault to inject into future disk operations. */
 export interface DiskFault {
   readonly operation: DiskOperation;
   /** System error code: EIO, ENOSPC, EMFILE, EROFS ... */
   readonly code: string;
   /** Only paths that contain this text. */
   readonly pathIncludes?: string;
-  /** How many calls fail; without it every one, until the faults are cleared. */
+  /** How many calls fail. If not set, every call fails until the faults are cleared. */
   readonly times?: number;
-  /** Called when a call fails because of it. */
+  /** Called each time the fault makes a call fail. */
   readonly onFired?: (path: string) => void;
 }
 
-/** The failures a memory disk has been told to produce. */
+/** The faults injected into a memory disk. */
 export class DiskFaults {
   #faults: { readonly fault: DiskFault; left: number }[] = [];
 
@@ -39,7 +39,7 @@ export class DiskFaults {
     this.#faults = [];
   }
 
-  /** The error this call must fail with, if any; uses up one of its times. */
+  /** Returns the error with which this call must fail, if any, and counts it against the fault's `times`. */
   next(operation: DiskOperation, path: string): DiskError | undefined {
     if (this.#faults.length === 0) return undefined;
     const due = this.#faults.find(

@@ -16,25 +16,25 @@ import {
 import { invalidRequest, MemoryExchange, type ExchangeRules, type NetworkLife } from './memory-exchange';
 import { MemoryWire } from './memory-wire';
 
-/** What listens at an endpoint. */
+/** A server that listens on an endpoint of the memory network, with its RPC handlers. */
 export interface MemoryListener {
   readonly life: NetworkLife;
   readonly unary: ReadonlyMap<string, UnaryHandler>;
   readonly streams: ReadonlyMap<string, StreamAcceptor>;
 }
 
-/** What connectors need of their network. */
+/** The part of the memory network that connectors use. */
 export interface NetworkCore extends ExchangeRules {
-  /** Whether a unary request about to be sent will arrive twice. */
+  /** Whether the unary request about to be sent will be delivered twice. */
   isDuplicated(method: string): boolean;
-  /** By `host:port`. */
+  /** The listening servers, by `host:port`. */
   readonly listeners: ReadonlyMap<string, MemoryListener>;
-  /** All calls and streams that are not over at both ends. */
+  /** All calls and streams that are still open on at least one side. */
   readonly exchanges: Set<MemoryExchange>;
   readonly connectTimeoutMs: number;
 }
 
-/** A connection of a process to one endpoint for one purpose; the exchanges on it break together. */
+/** A simulated connection from a process to one endpoint, for one purpose. Its calls and streams break together. */
 class MemoryChannel implements Channel {
   readonly #exchanges = new Set<MemoryExchange>();
   #established = false;
@@ -68,7 +68,7 @@ class MemoryChannel implements Channel {
         else resolve({ ok: true, value: response ?? new Uint8Array() });
       },
     });
-    const late: ChannelFailure = { reason: 'timeout', message: `no answer within ${timeoutMs} ms` };
+    const late: ChannelFailure = { reason: 'timeout', message: `no response within ${timeoutMs} ms` };
     const deadline = this.network.timers.after(timeoutMs, () => exchange.closeCaller(late));
     this.network.sending(this.life.host);
     if (!this.life.alive || this.network.isLost()) return;
@@ -80,7 +80,10 @@ class MemoryChannel implements Channel {
     });
   }
 
-  /** As when a transport repeats a request whose answer got lost: it is served again, and nobody waits for that answer. */
+  /**
+   * Simulates a transport that resends a request after a lost response: the server handles it again, and the extra
+   * response is discarded.
+   */
   #duplicate(method: string, request: Uint8Array, context: CallContext): void {
     if (!this.network.isDuplicated(method)) return;
     const again = this.#exchange(method, { onMessage() {}, onClosed() {} });
@@ -98,12 +101,12 @@ class MemoryChannel implements Channel {
     });
     this.network.timers.after(this.network.connectTimeoutMs, () => {
       if (exchange.serverLife !== undefined) return;
-      exchange.cancelByCaller({ reason: 'timeout', message: 'no connection in time' });
+      exchange.cancelByCaller({ reason: 'timeout', message: 'connection attempt timed out' });
     });
     return exchange.callerStream;
   }
 
-  /** Every message finds its own way here. */
+  /** Always true, because the memory network routes each message independently. */
   readonly isConnected = true;
 
   close(): void {
@@ -116,7 +119,7 @@ class MemoryChannel implements Channel {
     const watched: StreamHandlers = {
       onMessage(message) {
         handlers.onMessage(message);
-        // Whoever keeps what was lent finds noise in it, as he would some time later behind a socket.
+        // Overwrite a borrowed buffer, as a real socket eventually would, to expose callers that retain it.
         if (handlers.borrowsMessages === true) message.fill(0xa5);
       },
       onClosed: (failure) => {
@@ -175,10 +178,10 @@ class MemoryChannel implements Channel {
 }
 
 function unimplemented(method: string): ChannelFailure {
-  return { reason: 'status', status: 'UNIMPLEMENTED', message: `no method ${method}` };
+  return { reason: 'status', status: 'UNIMPLEMENTED', message: `unknown method ${method}` };
 }
 
-/** What a process of the memory network connects with. */
+/** Creates the `Connector` of one process on the memory network. */
 export function createMemoryConnector(network: NetworkCore, life: NetworkLife): Connector {
   let lastPort = 40_000;
   return {

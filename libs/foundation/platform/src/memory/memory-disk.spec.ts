@@ -30,7 +30,7 @@ describe('the memory disk in a crash', () => {
     await disk.fsyncDirectory('/d');
   });
 
-  it('keeps synced content and loses what came after', async () => {
+  it('keeps synced content and loses later writes', async () => {
     file.pwrite(Buffer.from('synced'), 0);
     await file.fdatasync();
     file.pwrite(Buffer.from('XX'), 0);
@@ -39,7 +39,7 @@ describe('the memory disk in a crash', () => {
     expect(contentOf(disk, '/d/f')).toBe('synced');
   });
 
-  it('brings back what an unsynced truncation cut off', async () => {
+  it('undoes an unsynced truncation', async () => {
     file.pwrite(Buffer.from('abcdef'), 0);
     await file.fdatasync();
     file.truncate(2);
@@ -58,14 +58,14 @@ describe('the memory disk in a crash', () => {
     expect(contentOf(disk, '/d/f')).toBe('ab\0\0');
   });
 
-  it('forgets a new name unless its folder was synced, even when the content was', async () => {
+  it('loses a new file unless its directory was synced, even if its content was', async () => {
     const unnamed = disk.open('/d/new', { create: true });
     await unnamed.fdatasync();
     disk.crash();
     expect(disk.list('/d')).toEqual(['f']);
   });
 
-  it('undoes a rename whose folder was not synced, and keeps one whose folder was', async () => {
+  it('keeps a rename only if its directory was synced', async () => {
     disk.rename('/d/f', '/d/g');
     disk.crash();
     expect(disk.list('/d')).toEqual(['f']);
@@ -75,7 +75,7 @@ describe('the memory disk in a crash', () => {
     expect(disk.list('/d')).toEqual(['g']);
   });
 
-  it('loses nothing when only the process dies, and still needs the sync afterwards', () => {
+  it('loses nothing in a process crash, but the data still needs a sync to be durable', () => {
     file.pwrite(Buffer.from('cached'), 0);
     disk.crash('keep');
     expect(contentOf(disk, '/d/f')).toBe('cached');
@@ -83,14 +83,14 @@ describe('the memory disk in a crash', () => {
     expect(contentOf(disk, '/d/f')).toBe('');
   });
 
-  it('voids open files and locks of the process that died', () => {
+  it('invalidates the open files and locks of the crashed process', () => {
     disk.lock('/d/.lock');
     disk.crash('keep');
     expect(() => file.pwrite(Buffer.from('x'), 0)).toThrow('EBADF');
     expect(disk.lock('/d/.lock')).toBeDefined();
   });
 
-  it('tears unsynced writes at sectors, differently by seed and never in what was synced', async () => {
+  it('tears unsynced writes at sector boundaries, depending on the seed, and never synced data', async () => {
     const images = new Set<string>();
     for (let seed = 0; seed < 20; seed++) {
       const torn = createMemoryDisk({ random: createSeededRandom(seed) });
@@ -112,7 +112,7 @@ describe('the memory disk in a crash', () => {
 });
 
 describe('the memory disk under virtual time', () => {
-  it('makes durable what was written before the sync began, and never settles it once the process is gone', async () => {
+  it('syncs only data written before the sync started, and never settles a sync after a crash', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 10, max: 10 } });
     const file = disk.open('/f', { create: true });
@@ -130,8 +130,8 @@ describe('the memory disk under virtual time', () => {
   });
 });
 
-describe('a memory disk that fails', () => {
-  it('fails a sync, still shows the data, and believes the next sync without keeping it', async () => {
+describe('a memory disk with injected faults', () => {
+  it('still reads the data after a failed sync, and the next sync succeeds without persisting it', async () => {
     const disk = createMemoryDisk();
     const file = disk.open('/f', { create: true });
     await disk.fsyncDirectory('/');
@@ -144,7 +144,7 @@ describe('a memory disk that fails', () => {
     expect(contentOf(disk, '/f')).toBe('\0\0\0\0');
   });
 
-  it('fails only the paths named, as often as told, until the faults are cleared', () => {
+  it('fails only matching paths, the given number of times, until the faults are cleared', () => {
     const disk = createMemoryDisk();
     disk.fail({ operation: 'open', code: 'EMFILE', pathIncludes: 'log' });
     disk.open('/index', { create: true });
@@ -167,7 +167,7 @@ describe('a memory disk that fails', () => {
     expect(contentOf(disk, '/f')).toBe('x23456');
   });
 
-  it('ends no sync while it hangs, and those that waited once it does not', async () => {
+  it('completes no sync while stalled, and completes the waiting syncs afterwards', async () => {
     const time = createVirtualTime();
     const disk = createMemoryDisk({ timers: time.timers, syncLatencyMs: { min: 1, max: 1 } });
     const file = disk.open('/f', { create: true });
@@ -181,7 +181,7 @@ describe('a memory disk that fails', () => {
     expect(synced).toBe(2);
   });
 
-  it('replaces stored bytes for good, and only as far as the file reaches', async () => {
+  it('overwrites stored bytes durably, and only up to the end of the file', async () => {
     const disk = createMemoryDisk();
     const file = disk.open('/f', { create: true });
     file.pwrite(Buffer.from('abcdef'), 0);
@@ -191,7 +191,7 @@ describe('a memory disk that fails', () => {
     expect(contentOf(disk, '/f')).toBe('abcdXY');
   });
 
-  it('flips stored bits for good', async () => {
+  it('flips stored bits durably', async () => {
     const disk = createMemoryDisk();
     const file = disk.open('/f', { create: true });
     file.pwrite(Buffer.from('a'), 0);

@@ -7,67 +7,68 @@ import { MemoryFolder, type CrashMode, type MemoryEntry } from './memory-folder'
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
 /**
- * A disk in memory that forgets what was not synced. File contents are durable after `fdatasync`, names after
- * `fsyncDirectory` of their folder, neither implies the other, and a rename between two folders needs both.
+ * An in-memory disk that loses unsynced data in a simulated crash. File contents are durable after `fdatasync`, and
+ * directory entries after `fsyncDirectory` of their directory. Neither implies the other, and a rename between two
+ * directories needs both directories synced.
  */
 export interface MemoryDisk extends Disk {
   /**
-   * Ends the process that uses the disk, and perhaps the power: open files and locks are void, syncs under way never
-   * settle. Afterwards the disk can be used again, as by the next process.
+   * Simulates a process crash or a power failure, depending on `mode`. Open files and locks become invalid, and
+   * in-flight syncs never settle. Afterwards a new process can use the disk.
    */
   crash(mode?: CrashMode): void;
   /** Changes the boot id and loses nothing. After `crash('keep')`, this is a power failure that came after the writeback. */
   reboot(): void;
-  /** Makes calls to come fail. */
+  /** Injects a fault into future calls. */
   fail(fault: DiskFault): void;
   clearFaults(): void;
-  /** Writes past this many bytes in all files together fail with ENOSPC after the part that fits. */
+  /** Sets the disk size. A write beyond it stores the part that fits and then fails with ENOSPC. */
   setCapacity(bytes: number): void;
-  /** Bytes of all files. */
+  /** The total size of all files, in bytes. */
   usedBytes(): number;
-  /** Names in a folder that a power cut would leave, sorted. */
+  /** The sorted entries of a directory that would survive a power failure. */
   listDurable(folder: string): readonly string[];
-  /** What a power cut would leave of a file, wherever its name is; undefined without such a name. */
+  /** The content of a file that would survive a power failure; undefined if its directory entry would not survive. */
   readDurable(path: string): Buffer | undefined;
-  /** Empties the disk, as a replaced one is. Only while no process uses it. */
+  /** Erases everything, as if the disk were replaced. Call it only while no process uses the disk. */
   wipe(): void;
   /** Flips stored bits of one byte, in cache and on disk. */
   flipBits(path: string, position: number, mask: number): void;
-  /** Replaces stored bytes, in cache and on disk, as a write that was meant for another place does; never grows the file. */
+  /** Simulates a misdirected write: replaces stored bytes in the page cache and on disk. Never grows the file. */
   overwrite(path: string, position: number, bytes: Uint8Array): void;
-  /** The disk hangs: no sync begun from now on ends before `unstall`. */
+  /** Simulates a hung disk: syncs that start from now on do not complete before `unstall`. */
   stall(): void;
-  /** Syncs that waited take the time that a sync takes from now on. */
+  /** Ends a `stall`. The waiting syncs complete after the normal sync latency. */
   unstall(): void;
 }
 
-/** How a memory disk behaves. */
+/** Options of `createMemoryDisk`. */
 export interface MemoryDiskOptions {
   /** Source of modification times. Without it, a write sets the modification time to 0. */
   readonly clock?: Pick<Clock, 'wallMs'>;
-  /** With timers a sync takes time; without, it is done at once. */
+  /** If set, syncs take simulated time. Otherwise they complete at once. */
   readonly timers?: Timers;
-  /** Decides sync times and what a torn write leaves. */
+  /** Source of sync latencies, and of the sectors that survive a torn write. */
   readonly random?: SeededRandom;
   /** How long a sync takes, milliseconds; drawn uniformly. Needs `timers`. */
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
   /**
-   * Sees every operation that changes something before it is carried out, and the end of a sync (`synced`) before it takes
-   * effect or fails; a crash made here comes in time.
+   * Called before every modifying operation, and with `synced` just before a sync takes effect or fails. A crash
+   * triggered in this callback prevents the operation.
    */
   readonly onChange?: (operation: DiskOperation | 'synced', path: string) => void;
 }
 
-/** The process that uses the disk, until a crash. */
+/** The process incarnation that uses the disk until the next crash. */
 interface Life {
   alive: boolean;
   readonly locks: Set<string>;
 }
 
-/** More paths than a process of a simulation has open at a time. */
+/** Size limit of the path cache; more than a simulated process has open at a time. */
 const KNOWN_PATHS_MAX = 1000;
 
-/** Cuts paths into names. The same few paths come again and again. */
+/** Splits paths into components, with a cache because the same few paths recur. */
 class PathParts {
   readonly #known = new Map<string, readonly string[]>();
 
@@ -89,7 +90,7 @@ class TreeDisk implements MemoryDisk {
   #life: Life = { alive: true, locks: new Set() };
   #capacityBytes = Infinity;
   #boots = 1;
-  /** Syncs that wait while the disk hangs. */
+  /** The syncs that wait while the disk is stalled; undefined if it is not stalled. */
   #stalled: (() => void)[] | undefined;
 
   constructor(readonly options: MemoryDiskOptions) {
@@ -341,7 +342,7 @@ class TreeDisk implements MemoryDisk {
     throw new DiskError('ENOSPC', path, 'pwrite');
   }
 
-  /** Settles after the time a sync takes, and never once the process is gone. */
+  /** Settles after the sync latency, or never if the process crashes first. */
   #sync(path: string, error: DiskError | undefined, succeed: () => void, fail: () => void): Promise<void> {
     const { timers, syncLatencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
     const life = this.#life;
@@ -367,7 +368,7 @@ class TreeDisk implements MemoryDisk {
     });
   }
 
-  /** Before a change: a crash by the observer leaves the process without its disk. */
+  /** Calls `onChange` before a modification, and throws EBADF if that callback crashed the process. */
   #changes(operation: DiskOperation, path: string): void {
     const { onChange } = this.options;
     if (onChange === undefined) return;
@@ -429,7 +430,7 @@ class TreeDisk implements MemoryDisk {
   }
 }
 
-/** An empty disk in memory. */
+/** Creates an empty in-memory disk. */
 export function createMemoryDisk(options: MemoryDiskOptions = {}): MemoryDisk {
   return new TreeDisk(options);
 }

@@ -2,13 +2,13 @@ import { MalformedInput } from '@milena/bytes';
 import { statusOf, type ChannelFailure, type ChannelStream, type StreamHandlers } from '../channel';
 import { MemoryWire, type WireRules } from './memory-wire';
 
-/** One run of a simulated process, from joining the network to its crash. */
+/** One incarnation of a simulated process, from joining the network until it crashes. */
 export interface NetworkLife {
   readonly host: string;
   alive: boolean;
 }
 
-/** A message as it is delivered, for traces and hashes of a run. */
+/** A delivered message, for the trace and the hash of a simulation run. */
 export interface Delivery {
   readonly from: string;
   readonly to: string;
@@ -16,23 +16,25 @@ export interface Delivery {
   readonly bytes: Uint8Array;
 }
 
-/** What an exchange needs of its network. */
+/** The part of the memory network that a `MemoryExchange` uses. */
 export interface ExchangeRules extends WireRules {
-  /** Unsent bytes of one direction past which a stream is cancelled; one message alone may be longer. */
+  /** Limit on the unsent bytes in one direction, above which a stream is cancelled. A single message may be larger. */
   readonly maxQueuedBytes: number;
-  /** Sees that a host is about to send; a crash of it made here comes in time. */
+  /** Called just before a host sends. Crashing the host in this callback prevents the send. */
   sending(from: string): void;
-  /** Runs now, or once the host is awake again. */
+  /** Runs `run` now or, if the host is paused, when it resumes. */
   whenAwake(host: string, run: () => void): void;
   /** Whether the message about to be sent is lost. */
   isLost(): boolean;
   delivered(delivery: Delivery): void;
 }
 
-const RESET: ChannelFailure = { reason: 'reset', message: 'the connection broke' };
+const RESET: ChannelFailure = { reason: 'reset', message: 'connection reset' };
 const CANCELLED: ChannelFailure = { reason: 'cancelled', message: 'cancelled' };
 
-/** One call or stream between a caller and a server: two wires and the handlers at their ends. */
+/**
+ * One simulated RPC or stream between a caller and a server: a wire in each direction, and the handlers on both sides.
+ */
 export class MemoryExchange {
   readonly #up: MemoryWire;
   readonly #down: MemoryWire;
@@ -48,7 +50,7 @@ export class MemoryExchange {
     readonly callerLife: NetworkLife,
     readonly serverHost: string,
     caller: StreamHandlers,
-    /** Called when neither end expects anything more. */
+    /** Called when both sides have closed. */
     readonly onDone: () => void,
   ) {
     this.#caller = caller;
@@ -60,12 +62,15 @@ export class MemoryExchange {
     return this.#serverLife;
   }
 
-  /** Sends the request to open; `accept` runs at the server. */
+  /** Sends the message that opens the call. `accept` runs on the server when it arrives. */
   open(needsBothWays: boolean, accept: () => void): void {
     this.#up.send({ bytes: 0, needsBothWays, deliver: accept });
   }
 
-  /** A process took the call; `server` gets what the caller sends from now on, undefined for a unary call. */
+  /**
+   * Records that a server process accepted the call. `server` receives the caller's further messages; it is undefined
+   * for a unary call.
+   */
   accepted(life: NetworkLife, server?: StreamHandlers): void {
     this.#serverLife = life;
     this.#server = server;
@@ -98,7 +103,7 @@ export class MemoryExchange {
     cancel: () => this.cancelByServer(CANCELLED),
   };
 
-  /** The server's last word: the call is over for the caller, after what was sent before. */
+  /** Ends the call from the server with its final status, which the caller receives after all earlier messages. */
   complete(failure: ChannelFailure | undefined): void {
     if (!this.#serverSends) return;
     this.#serverSends = false;
@@ -123,7 +128,7 @@ export class MemoryExchange {
     this.complete(told);
   }
 
-  /** The connection broke: both ends see it, each after a time of its own; what was under way is lost. */
+  /** Simulates a broken connection: in-flight messages are lost, and each side notices after its own delay. */
   reset(): void {
     this.#up.clear();
     this.#down.clear();
@@ -133,7 +138,10 @@ export class MemoryExchange {
     this.rules.timers.after(this.rules.latencyMs(), () => this.#closeServer(RESET));
   }
 
-  /** A process at one end died: what it sent before still arrives, and then the other end sees the connection break. */
+  /**
+   * Handles the crash of the process on one side. Messages that it already sent still arrive, and then the other side
+   * sees a reset.
+   */
   processDied(life: NetworkLife): void {
     if (life === this.callerLife) {
       this.#up.send({ bytes: 0, deliver: () => this.#closeServer(RESET) });
@@ -145,7 +153,7 @@ export class MemoryExchange {
     }
   }
 
-  /** Tells the caller that the call is over, once. */
+  /** Notifies the caller, at most once, that the call has ended. */
   closeCaller(failure: ChannelFailure | undefined): void {
     const caller = this.#caller;
     this.#caller = undefined;
@@ -211,7 +219,7 @@ export class MemoryExchange {
   }
 
   #tooMuchQueued(): ChannelFailure {
-    return { reason: 'cancelled', message: `more than ${this.rules.maxQueuedBytes} bytes wait to be sent` };
+    return { reason: 'cancelled', message: `the send queue exceeds ${this.rules.maxQueuedBytes} bytes` };
   }
 
   #later(run: () => void): void {
@@ -219,7 +227,7 @@ export class MemoryExchange {
   }
 }
 
-/** What a caller sees whose message could not be read. */
+/** The failure that a caller receives if the server cannot parse its message. */
 export function invalidRequest({ message }: MalformedInput): ChannelFailure {
   return statusOf({ code: 'INVALID_REQUEST', message });
 }

@@ -1,24 +1,24 @@
 import type { SeededRandom } from './seeded-random';
 
-/** Bytes from `start` up to and without `end`. */
+/** A byte range from `start` inclusive to `end` exclusive. */
 interface ByteRange {
   readonly start: number;
   readonly end: number;
 }
 
-/** What a sync that was begun will make durable: the bytes as they were at that moment. */
+/** The data that an in-flight sync will make durable, captured when the sync started. */
 export interface PendingSync {
   readonly size: number;
   readonly chunks: readonly { readonly position: number; readonly bytes: Buffer }[];
 }
 
-/** A disk writes whole sectors: of an unsynced write any subset of these may reach it. */
+/** A disk writes entire sectors, and any subset of the sectors of an unsynced write may reach it. */
 const SECTOR_BYTES = 512;
 
 const LEAST_BYTES = 256;
 const NOTHING = Buffer.alloc(0);
 
-/** Content that grows by doubling; bytes past `size` are zero. */
+/** A byte buffer that grows by doubling. Bytes past `size` are zero. */
 class GrowingBytes {
   #bytes: Buffer = NOTHING;
   size = 0;
@@ -26,7 +26,7 @@ class GrowingBytes {
   resize(size: number): void {
     if (size < this.size) this.#bytes.fill(0, size, this.size);
     if (size > this.#bytes.length) {
-      // Most files are small and live for a moment: they come out of the pool.
+      // allocUnsafe uses Node's buffer pool, which suits the many small, short-lived files.
       const grown = Buffer.allocUnsafe(Math.max(size, this.#bytes.length * 2, LEAST_BYTES));
       this.#bytes.copy(grown, 0, 0, this.size);
       grown.fill(0, this.size);
@@ -35,7 +35,7 @@ class GrowingBytes {
     this.size = size;
   }
 
-  /** As pwrite does it: past the end the gap is zero, and nothing written changes nothing. */
+  /** Writes like pwrite: a gap after the end is filled with zeros, and an empty write changes nothing. */
   write(source: Uint8Array, position: number): void {
     if (source.length === 0) return;
     const end = position + source.length;
@@ -43,7 +43,7 @@ class GrowingBytes {
     this.#bytes.set(source, position);
   }
 
-  /** A view on the bytes from `start` to `end`, cut at the size. */
+  /** A view of the bytes from `start` to `end`, limited to `size`. */
   view(start: number, end: number): Buffer {
     return this.#bytes.subarray(Math.min(start, this.size), Math.min(end, this.size));
   }
@@ -54,7 +54,10 @@ class GrowingBytes {
   }
 }
 
-/** Content of a file in memory: what reads see (the page cache), and what a power cut would leave (the durable image). */
+/**
+ * The content of an in-memory file, in two versions: the page cache that reads see, and the durable image that survives
+ * a power failure.
+ */
 export class MemoryFile {
   /** See Disk.makeReadOnly. */
   isReadOnly = false;
@@ -85,7 +88,7 @@ export class MemoryFile {
     this.#cached.resize(size);
   }
 
-  /** Changes stored bits, in the cache and on the disk, as decay does. */
+  /** Simulates bit rot: flips stored bits in the page cache and on disk. */
   flipBits(position: number, mask: number): void {
     for (const content of [this.#cached, this.#durable]) {
       const byte = content.view(position, position + 1);
@@ -93,7 +96,7 @@ export class MemoryFile {
     }
   }
 
-  /** Replaces stored bytes as far as the file reaches, in the cache and on the disk. */
+  /** Replaces stored bytes, up to the end of the file, in the page cache and on disk. */
   overwrite(position: number, bytes: Uint8Array): void {
     for (const content of [this.#cached, this.#durable]) {
       const place = content.view(position, position + bytes.length);
@@ -114,7 +117,7 @@ export class MemoryFile {
     return sync;
   }
 
-  /** The sync is done, and with it those begun before: their bytes survive every crash. */
+  /** Completes a sync and all syncs that started before it, which makes their data durable. */
   completeSync(sync: PendingSync): void {
     const index = this.#syncing.indexOf(sync);
     for (const { size, chunks } of this.#syncing.splice(0, index + 1)) {
@@ -124,14 +127,14 @@ export class MemoryFile {
   }
 
   /**
-   * The sync failed. As on Linux, its pages count as clean from now on although they never reached the disk: reads still
-   * see them, and a later sync succeeds without writing them.
+   * Fails a sync. As on Linux, its pages are marked clean although they never reached the disk: reads still see them,
+   * and a later sync succeeds without writing them.
    */
   failSync(sync: PendingSync): void {
     this.#syncing = this.#syncing.filter((other) => other !== sync);
   }
 
-  /** The process died and the machine lives: nothing is lost, and nothing became durable. */
+  /** Simulates a process crash without a power failure: no data is lost, and in-flight syncs make nothing durable. */
   abandonSyncs(): void {
     for (const { chunks, size } of this.#syncing) {
       for (const { position, bytes } of chunks) this.#markDirty(position, position + bytes.length);
@@ -140,14 +143,17 @@ export class MemoryFile {
     this.#syncing = [];
   }
 
-  /** Power cut: only what was synced remains. */
+  /** Simulates a power failure: only synced data remains. */
   loseUnsynced(): void {
     this.#dirty = [];
     this.#syncing = [];
     this.#cached.copyFrom(this.#durable);
   }
 
-  /** Power cut while the disk was writing: of the unsynced sectors some arrived, in any order, and perhaps the size. */
+  /**
+   * Simulates a power failure with torn writes: a random subset of the unsynced sectors survives, and possibly the new
+   * file size.
+   */
   tearUnsynced(random: SeededRandom): void {
     this.abandonSyncs();
     const torn = new GrowingBytes();
@@ -163,7 +169,10 @@ export class MemoryFile {
     this.loseUnsynced();
   }
 
-  /** Power cut: of the unsynced bytes those written first arrived, and the size as far as they reach. */
+  /**
+   * Simulates a power failure in which a prefix of the unsynced bytes survives, in write order, and the file size
+   * covers that prefix.
+   */
   keepPrefix(random: SeededRandom): void {
     this.abandonSyncs();
     const unsynced = this.#dirty.reduce((sum, { start, end }) => sum + end - start, 0);
@@ -179,12 +188,12 @@ export class MemoryFile {
     this.loseUnsynced();
   }
 
-  /** A copy of what a power cut would leave. */
+  /** A copy of the content that would survive a power failure. */
   durableBytes(): Buffer {
     return Buffer.from(this.#durable.view(0, this.#durable.size));
   }
 
-  /** Remembers that bytes differ from the durable ones; appends, the usual case, extend the last range. */
+  /** Marks a range as unsynced. An append, the usual case, extends the last range. */
   #markDirty(start: number, end: number): void {
     if (start >= end) return;
     const last = this.#dirty.at(-1);

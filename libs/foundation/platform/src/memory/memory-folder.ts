@@ -2,24 +2,29 @@ import { unreachable } from '@milena/model';
 import { MemoryFile } from './memory-file';
 import type { SeededRandom } from './seeded-random';
 
-/** What a name in a folder stands for. */
+/** An entry of an in-memory directory: a file or a subdirectory. */
 export type MemoryEntry = MemoryFile | MemoryFolder;
 
-/** How a crash treats what was not synced. */
+/** What a simulated crash does to unsynced data. */
 export type CrashMode =
-  /** Power cut: everything unsynced is gone. */
+  /** Power failure: all unsynced data is lost. */
   | 'lose-unsynced'
-  /** The process died, the machine lives on: the page cache is intact, and still not durable. */
+  /** Process crash: the page cache is intact, but still not durable. */
   | 'keep'
-  /** Power cut in the middle of writing: some unsynced sectors arrived, and a prefix of each folder's name changes. */
+  /** Power failure with torn writes: some unsynced sectors survive, and a prefix of each directory's changes. */
   | 'tear'
-  /** Power cut: of each file's unsynced bytes a prefix arrived, in the order written, and a prefix of name changes. */
+  /**
+   * Power failure: a prefix of each file's unsynced bytes survives, in write order, and a prefix of each directory's
+   * changes.
+   */
   | 'prefix';
 
 type Names = Map<string, MemoryEntry>;
 type NameChange = (names: Names) => void;
 
-/** A folder in memory: its names as programs see them, as the disk has them, and the changes between the two in order. */
+/**
+ * An in-memory directory: its current entries, its durable entries, and the ordered unsynced changes between the two.
+ */
 export class MemoryFolder {
   #names: Names = new Map();
   readonly #durable: Names = new Map();
@@ -30,31 +35,31 @@ export class MemoryFolder {
     return this.#names;
   }
 
-  /** Changes names in one step that is durable as a whole or not at all. */
+  /** Changes the entries in one step, which becomes durable atomically. */
   change(apply: NameChange): void {
     apply(this.#names);
     this.#unsynced.push(apply);
   }
 
-  /** Names as a power cut would leave them. */
+  /** The entries that would survive a power failure. */
   get durableNames(): ReadonlyMap<string, MemoryEntry> {
     return this.#durable;
   }
 
-  /** Begins a sync of the changes made so far; they are durable once the function returned is called. */
+  /** Starts a sync of the changes made so far. They become durable when the returned function is called. */
   beginSync(): () => void {
     const upTo = this.#syncedCount + this.#unsynced.length;
     return () => this.#makeDurable(upTo - this.#syncedCount);
   }
 
-  /** Bytes of all files below. */
+  /** The total size in bytes of all files in this directory and its subdirectories. */
   usedBytes(): number {
     let bytes = 0;
     for (const entry of this.#names.values()) bytes += entry instanceof MemoryFile ? entry.size : entry.usedBytes();
     return bytes;
   }
 
-  /** What is left of the folder and everything below it after a crash. */
+  /** Applies a crash to this directory and, recursively, to its entries. */
   crash(mode: CrashMode, random: SeededRandom): void {
     if (mode === 'tear' || mode === 'prefix') this.#makeDurable(random.below(this.#unsynced.length + 1));
     if (mode !== 'keep') {

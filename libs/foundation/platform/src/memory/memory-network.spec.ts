@@ -82,7 +82,7 @@ describe('the memory network under faults', () => {
     channel = a.connector.connect(endpoint, 'test');
   });
 
-  it('refuses calls to a process that died, and resets those it had', async () => {
+  it('refuses new calls to a crashed process, and resets its open ones', async () => {
     const { stream, closed } = openStream();
     stream.send(Buffer.from('x'));
     await time.advance(10);
@@ -94,7 +94,7 @@ describe('the memory network under faults', () => {
     expect(await time.resolve(call('z'))).toMatchObject({ ok: true });
   });
 
-  it('tells a server within a round trip that its caller died', async () => {
+  it('notifies a server within a round trip that its caller crashed', async () => {
     openStream();
     await time.advance(10);
     a.crash();
@@ -102,17 +102,17 @@ describe('the memory network under faults', () => {
     expect(serverClosed.map((failure) => failure?.reason)).toEqual(['reset']);
   });
 
-  it('runs no handler of a process that died', async () => {
+  it('runs no handler of a crashed process', async () => {
     const { stream } = openStream();
     await time.advance(10);
-    stream.send(Buffer.from('under way'));
+    stream.send(Buffer.from('in flight'));
     b.crash();
     await time.advance(100);
     expect(handled).toEqual([]);
     expect(serverClosed).toEqual([]);
   });
 
-  it('holds messages up while the way is cut and delivers them in order once healed', async () => {
+  it('delays messages while a link is blocked, and delivers them in order once it is healed', async () => {
     const { stream, closed } = openStream();
     await time.advance(10);
     network.block('a', 'b');
@@ -126,7 +126,7 @@ describe('the memory network under faults', () => {
     expect(closed).toEqual([]);
   });
 
-  it('breaks connections at both ends when the way stays cut', async () => {
+  it('resets connections on both sides if a link stays blocked', async () => {
     const { closed } = openStream();
     await time.advance(10);
     network.block('b', 'a');
@@ -135,14 +135,14 @@ describe('the memory network under faults', () => {
     expect(serverClosed.map((failure) => failure?.reason)).toEqual(['reset']);
   });
 
-  it('carries out a request whose answer cannot come back: the caller sees a timeout', async () => {
+  it('executes a request whose response is blocked, and the caller times out', async () => {
     await time.resolve(call('connected'));
     network.block('b', 'a');
     expect(await time.resolve(call('one way'))).toMatchObject({ ok: false, error: { reason: 'timeout' } });
     expect(handled).toEqual(['connected', 'one way']);
   });
 
-  it('makes no connection while one way is cut: nothing is carried out, streams time out', async () => {
+  it('cannot connect while one direction is blocked: no request executes and streams time out', async () => {
     network.block('b', 'a');
     const { closed } = openStream();
     expect(await time.resolve(call('never'))).toMatchObject({ error: { reason: 'timeout' } });
@@ -152,7 +152,7 @@ describe('the memory network under faults', () => {
     expect(await time.resolve(a.connector.refuses(endpoint, 100))).toBe(false);
   });
 
-  it('delivers a request late whose caller has given up', async () => {
+  it('delivers a delayed request after its caller has timed out', async () => {
     await time.resolve(call('connected'));
     network.block('a', 'b');
     await time.resolve(call('late', 100));
@@ -161,7 +161,7 @@ describe('the memory network under faults', () => {
     expect(handled).toEqual(['connected', 'late']);
   });
 
-  it('lets a message straggle, and what follows it in its stream, until told to hurry', async () => {
+  it('delays a straggler and the later messages of its stream until hurryStragglers', async () => {
     const held = openStream().stream;
     const other = openStream().stream;
     await time.advance(10);
@@ -177,7 +177,7 @@ describe('the memory network under faults', () => {
     expect(handled).toEqual(['overtakes', '1', '2']);
   });
 
-  it('serves a straggling request whose caller has given up', async () => {
+  it('executes a straggling request after its caller has timed out', async () => {
     await time.resolve(call('connected'));
     network.setStragglers(1, 60_000);
     expect(await time.resolve(call('late', 100))).toMatchObject({ error: { reason: 'timeout' } });
@@ -185,7 +185,7 @@ describe('the memory network under faults', () => {
     expect(handled).toEqual(['connected', 'late']);
   });
 
-  it('hurries a request too whose caller has given up', async () => {
+  it('also hurries a request whose caller has timed out', async () => {
     await time.resolve(call('connected'));
     network.setStragglers(1, 600_000);
     for (const text of ['late', 'later']) await time.resolve(call(text, 1));
@@ -195,7 +195,7 @@ describe('the memory network under faults', () => {
     expect([...handled].sort()).toEqual(['connected', 'late', 'later']);
   });
 
-  it('breaks the stream that loses a message', async () => {
+  it('resets a stream that loses a message', async () => {
     const { stream, closed } = openStream();
     await time.advance(10);
     network.setLossRate(1);
@@ -206,7 +206,7 @@ describe('the memory network under faults', () => {
     expect(handled).toEqual([]);
   });
 
-  it('loses requests and answers: the call fails either way, and may have been carried out', async () => {
+  it('fails a call whose request or response is lost, and the request may have executed', async () => {
     network.setLossRate(0.5);
     const outcomes = await Promise.all(Array.from({ length: 40 }, (_, index) => time.settle().then(() => index)));
     let failed = 0;
@@ -225,7 +225,7 @@ describe('the memory network under faults', () => {
     expect(handled).not.toEqual(Array.from({ length: 20 }, (_, index) => String(index)));
   });
 
-  it('stops listening and breaks connections when a server stops', async () => {
+  it('stops listening and resets connections when a server stops', async () => {
     const { closed } = openStream();
     await time.advance(10);
     port.stop();
@@ -234,7 +234,7 @@ describe('the memory network under faults', () => {
     expect(serverClosed.map((failure) => failure?.reason)).toEqual(['reset']);
   });
 
-  it('fails loudly when a handler breaks an invariant', async () => {
+  it('throws if a handler breaks an invariant', async () => {
     const server = b.server(2);
     server.unary('/s/broken', () => Promise.reject(new Error('a broken invariant')));
     server.start();
@@ -242,7 +242,7 @@ describe('the memory network under faults', () => {
     await expect(time.advance(20)).rejects.toThrow('a broken invariant');
   });
 
-  it('does the same for the same seed, and something else for another', async () => {
+  it('is deterministic for a seed, and differs between seeds', async () => {
     const run = async (seed: number): Promise<string> => {
       const virtual = createVirtualTime();
       const trace: string[] = [];

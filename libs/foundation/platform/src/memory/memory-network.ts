@@ -7,74 +7,81 @@ import type { Delivery, MemoryExchange, NetworkLife } from './memory-exchange';
 import type { MemoryWire } from './memory-wire';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/** How a memory network behaves. Times are milliseconds. */
+/** Options of `createMemoryNetwork`. Times are in milliseconds. */
 export interface MemoryNetworkOptions {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly random?: SeededRandom;
-  /** Time one message takes, drawn uniformly; 0 to 1 unless said otherwise. */
+  /** Latency of one message, drawn uniformly. Default: 0 to 1. */
   readonly latencyMs?: { readonly min: number; readonly max: number };
-  /** How long a connection survives while one of its directions is cut; 5000 unless said otherwise. */
+  /** How long a connection survives while one direction is blocked. Default: 5000. */
   readonly keepAliveMs?: number;
-  /** How long a stream waits for its connection to be made; 5000 unless said otherwise. */
+  /** How long a stream waits for its connection to be established. Default: 5000. */
   readonly connectTimeoutMs?: number;
-  /** Bytes that may wait in one direction of a stream; 64 MiB unless said otherwise. */
+  /** Maximum bytes queued in one direction of a stream. Default: 64 MiB. */
   readonly maxQueuedBytes?: number;
-  /** Sees every message as it is delivered. */
+  /** Called for every message when it is delivered. */
   readonly observe?: (delivery: Delivery) => void;
-  /** Sees that a host is about to send, before it does. */
+  /** Called just before a host sends a message. */
   readonly onSend?: (from: string) => void;
 }
 
 /**
- * A network in memory with the manners of TCP: order inside a stream, none between streams; a cut way holds messages up
- * until it is healed or the connection gives up; a lost message breaks its connection, and nobody knows whether the
- * request was carried out; a port where nobody listens refuses; a process that dies resets its connections. Messages are
- * copied when they are delivered: two processes never share bytes, and a sender that changes what it sent does harm here
- * as it does on a real network.
+ * An in-memory network that behaves like TCP.
+ * - Messages are ordered within a stream, but not across streams.
+ * - A blocked link delays messages until it is healed or the connection times out.
+ * - A lost message resets its connection, and the caller cannot know whether the request was executed.
+ * - A port without a listener refuses connections, and a crashed process resets its connections.
+ * - Messages are copied on delivery, so processes never share bytes, and a sender that modifies a sent buffer corrupts
+ * the message as on a real network.
  */
 export interface MemoryNetwork {
-  /** Adds a process reached under a host name. Several may share one host with ports of their own. */
+  /** Adds a process with the given host name. Several processes may share a host if they use different ports. */
   join(host: string): NetworkProcess;
-  /** Cuts the way from one host to another, in this direction only. */
+  /** Blocks the link from one host to another, in that direction only. */
   block(from: string, to: string): void;
-  /** Opens the way again; what was held up arrives. */
+  /** Unblocks a link, and delivers the messages that were delayed. */
   heal(from: string, to: string): void;
   healAll(): void;
-  /** Breaks every connection between two hosts. */
+  /** Resets every connection between two hosts. */
   resetConnections(left: string, right: string): void;
-  /** Share of messages that are lost, 0 to 1, each breaking its connection. */
+  /** Sets the fraction of messages, 0 to 1, that are lost. Each loss resets its connection. */
   setLossRate(rate: number): void;
-  /** Share of unary requests served twice, 0 to 1, among the methods that `concerns` names: what every RPC must bear. */
+  /**
+   * Sets the fraction of unary requests, 0 to 1, that are delivered twice, for the methods that `concerns` selects.
+   * Every RPC must tolerate duplicates.
+   */
   setDuplicates(rate: number, concerns: (method: string) => boolean): void;
-  /** A stopped host: its connections stay, and what is sent to it waits until it is resumed. */
+  /** Pauses a host. Its connections stay open, and messages to it wait until it is resumed. */
   pause(host: string): void;
   resume(host: string): void;
-  /** Changes the time messages take from now on. */
+  /** Changes the latency of messages sent from now on. */
   setLatency(latencyMs: { readonly min: number; readonly max: number }): void;
   /**
-   * Share of messages, 0 to 1, that take up to `maxMs` and hold up what follows them in their stream; a unary call gives
-   * up meanwhile, and its request arrives all the same.
+   * Sets the fraction of messages, 0 to 1, that take up to `maxMs` and delay later messages of their stream. A unary
+   * call may time out meanwhile, and its request still arrives.
    */
   setStragglers(rate: number, maxMs: number): void;
-  /** What straggles arrives as soon as any other message. */
+  /** Delivers all straggling messages within the normal latency. */
   hurryStragglers(): void;
 }
 
-/** The network as one process sees it. */
+/** The handle of one process on the memory network. */
 export interface NetworkProcess {
   readonly connector: Connector;
-  /** A server at `port` of this host that does not listen yet. */
+  /** Creates a server on `port` of this host. It does not listen until it is started. */
   server(port: number): MemoryServer;
-  /** The process is gone: its ports refuse, its connections reset, none of its handlers ever runs again. */
+  /**
+   * Crashes the process: its ports refuse connections, its connections are reset, and none of its handlers runs again.
+   */
   crash(): void;
 }
 
-/** A server of one port. Register methods first, then start. */
+/** An RPC server on one port of the memory network. Register its methods before starting it. */
 export interface MemoryServer extends ServiceHost {
   readonly endpoint: Endpoint;
   start(): void;
-  /** Stops listening and breaks the connections. */
+  /** Stops listening and resets the connections. */
   stop(): void;
 }
 
@@ -88,7 +95,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
   readonly #random: SeededRandom;
   readonly #keepAliveMs: number;
   readonly #observe: (delivery: Delivery) => void;
-  /** When each way was cut, by `from>to`; the value tells one cut from a later one. */
+  /** The blocked links, by `from>to`. The value's identity distinguishes one block from a later one. */
   readonly #blocked = new Map<string, object>();
   #stalled = new Set<MemoryWire>();
   #latency: { readonly min: number; readonly max: number };
@@ -241,8 +248,8 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
       unary: (method, handler) => void listener.unary.set(method, handler),
       stream: (method, accept) => void listener.streams.set(method, accept),
       start: () => {
-        invariant(life.alive, 'a dead process cannot listen', { key });
-        invariant(!this.listeners.has(key), 'the port is taken', { key });
+        invariant(life.alive, 'a process must be alive to listen', { key });
+        invariant(!this.listeners.has(key), 'the port must be free', { key });
         this.listeners.set(key, listener);
       },
       stop: () => {
@@ -257,7 +264,7 @@ class SimulatedNetwork implements MemoryNetwork, NetworkCore {
   }
 }
 
-/** An empty network in memory. */
+/** Creates an empty in-memory network. */
 export function createMemoryNetwork(options: MemoryNetworkOptions): MemoryNetwork {
   return new SimulatedNetwork(options);
 }

@@ -37,15 +37,15 @@ describe('a crash of a process with a memory state store', () => {
     return (await again.range({ gte: key(0), lt: key(255) })).map((entry) => entry.value.readUInt8());
   };
 
-  it('leaves everything when only the process died', async () => {
+  it('keeps all batches in a process crash', async () => {
     await expect(survivors('keep', 1)).resolves.toHaveLength(10);
   });
 
-  it('leaves what was flushed when the power failed', async () => {
+  it('keeps only flushed batches in a power failure', async () => {
     await expect(survivors('lose-unsynced', 1)).resolves.toEqual([0]);
   });
 
-  it('leaves the first batches, without a gap, when the power failed in the middle of writing', async () => {
+  it('keeps a prefix of the batches in a power failure during a write', async () => {
     const counts = new Set<number>();
     for (let seed = 0; seed < 30; seed += 1) {
       const left = await survivors('tear', seed);
@@ -55,7 +55,7 @@ describe('a crash of a process with a memory state store', () => {
     expect(counts.size).toBeGreaterThan(5);
   });
 
-  it('never settles calls under way, and leaves the folder free', async () => {
+  it('never settles in-flight calls, and releases the directory lock', async () => {
     const time = createVirtualTime();
     const stateStores = createMemoryStateStores({ timers: time.timers, latencyMs: { min: 5, max: 5 } });
     const store = await time.resolve(stateStores.open(FOLDER));
@@ -71,7 +71,7 @@ describe('a crash of a process with a memory state store', () => {
 });
 
 describe('failures of a memory state store', () => {
-  it('are those asked for: neither the batch is applied nor one behind it, until the store is opened again', async () => {
+  it('reject the failed batch and all later ones until the store is reopened', async () => {
     const stateStores = createMemoryStateStores();
     const store = await stateStores.open(FOLDER);
     await store.write([put(0)]);
@@ -85,7 +85,7 @@ describe('failures of a memory state store', () => {
     expect(left.map((entry) => entry.value.readUInt8())).toEqual([0, 3]);
   });
 
-  it('include a store that cannot be read any more: it is found empty', async () => {
+  it('include a lost store, which reopens empty', async () => {
     const stateStores = createMemoryStateStores();
     const store = await stateStores.open(FOLDER);
     await store.write([put(1)]);

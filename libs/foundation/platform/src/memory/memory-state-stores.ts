@@ -11,30 +11,30 @@ import type { CrashMode } from './memory-folder';
 import { MemoryStateTable } from './memory-state-table';
 import { createSeededRandom, type SeededRandom } from './seeded-random';
 
-/** State stores in memory that forget what was not flushed when the power fails. */
+/** In-memory state stores that lose unflushed data in a simulated power failure. */
 export interface MemoryStateStores extends StateStores {
   /**
-   * Ends the process that uses the stores, and perhaps the power: open stores are void and calls under way never settle.
-   * A power cut takes what was not flushed; `tear` leaves some of the first batches of it.
+   * Simulates a process crash or a power failure. Open stores become invalid, and in-flight calls never settle. A power
+   * failure loses the unflushed batches; with `tear`, a random prefix of them survives.
    */
   crash(mode?: CrashMode): void;
-  /** Makes the next write or flush fail with IO, once for each time asked. */
+  /** Makes the next `times` writes or flushes fail with IO. */
   failWrites(times?: number): void;
-  /** Loses a store that nobody has open, as an unreadable one is lost: the next one to open it finds it empty. */
+  /** Deletes a store that is not open, as if it had become unreadable. The next `open` finds it empty. */
   lose(folder: string): void;
 }
 
-/** How memory state stores behave. */
+/** Options of `createMemoryStateStores`. */
 export interface MemoryStateStoresOptions {
-  /** With timers every call takes time; without, it is done at once. */
+  /** If set, every call takes simulated time. Otherwise calls complete at once. */
   readonly timers?: Timers;
-  /** Decides how long calls take and what a torn store keeps. */
+  /** Source of call latencies, and of the batches that survive a `tear` crash. */
   readonly random?: SeededRandom;
   /** How long a call takes, milliseconds; drawn uniformly. Needs `timers`. */
   readonly latencyMs?: { readonly min: number; readonly max: number };
 }
 
-/** The process that uses the stores, until a crash. */
+/** The process incarnation that uses the stores until the next crash. */
 interface Life {
   alive: boolean;
 }
@@ -109,7 +109,7 @@ class MemoryStores implements MemoryStateStores {
     };
   }
 
-  /** Waits as long as a call takes; without end once the process is gone. */
+  /** Waits for the simulated latency of one call, or forever if the process crashes first. */
   #take(life: Life): Promise<void> {
     const { timers, latencyMs: { min, max } = { min: 0, max: 0 } } = this.options;
     return new Promise((resolve) => {
@@ -126,7 +126,7 @@ function rangeOf(table: MemoryStateTable, { gte, lt, limit = MAX_RANGE_ENTRIES }
   return table.range(gte, lt, Math.min(limit, MAX_RANGE_ENTRIES));
 }
 
-/** State stores in memory, all empty. */
+/** Creates empty in-memory state stores. */
 export function createMemoryStateStores(options: MemoryStateStoresOptions = {}): MemoryStateStores {
   return new MemoryStores(options);
 }

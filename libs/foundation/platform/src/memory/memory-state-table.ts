@@ -3,7 +3,7 @@ import type { StateChange, StateEntry } from '../state-store';
 import type { CrashMode } from './memory-folder';
 import type { SeededRandom } from './seeded-random';
 
-/** Keys are kept as latin1 text, whose order is that of unsigned bytes. */
+/** Keys are stored as latin1 strings, which sort like unsigned bytes. */
 type Values = Map<string, Buffer>;
 type Batch = readonly { readonly key: string; readonly value: Buffer | undefined }[];
 
@@ -14,12 +14,14 @@ function apply(batch: Batch, values: Values): void {
   }
 }
 
-/** What a state store in memory holds: as its users see it, and as it would be after a power cut. */
+/**
+ * The content of an in-memory state store, in two versions: the current one, and the one that survives a power failure.
+ */
 export class MemoryStateTable {
   #values: Values = new Map();
   readonly #durable: Values = new Map();
   #unflushed: Batch[] = [];
-  /** All keys in order; undefined when one was added or removed since it was made. */
+  /** Cache of the sorted keys; undefined after a key was added or removed. */
   #keys: readonly string[] | undefined;
 
   get(key: Buffer): Buffer | undefined {
@@ -33,7 +35,7 @@ export class MemoryStateTable {
     const found = this.#keys.filter((key) => key >= from && key < to).slice(0, limit);
     return found.map((key) => {
       const value = this.#values.get(key);
-      invariant(value !== undefined, 'every key has its value');
+      invariant(value !== undefined, 'every cached key must have a value');
       return { key: Buffer.from(key, 'latin1'), value: Buffer.from(value) };
     });
   }
@@ -53,7 +55,7 @@ export class MemoryStateTable {
     this.#unflushed = [];
   }
 
-  /** What is left after a crash. */
+  /** Discards the unflushed batches that do not survive this kind of crash. */
   crash(mode: CrashMode, random: SeededRandom): void {
     if (mode === 'keep') return;
     const kept = mode === 'tear' ? random.below(this.#unflushed.length + 1) : 0;

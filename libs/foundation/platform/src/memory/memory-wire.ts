@@ -1,35 +1,40 @@
 import type { Clock } from '../clock';
 import type { Timers } from '../timers';
 
-/** What wires share: time, and which ways are cut. */
+/** The part of the memory network that a `MemoryWire` uses: time, latency and blocked links. */
 export interface WireRules {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Time the next message takes, milliseconds. */
+  /** The latency of the next message, in milliseconds. */
   latencyMs(): number;
-  /** Whether what `from` sends reaches `to` at present. */
+  /** Whether messages from `from` to `to` are currently blocked. */
   isBlocked(from: string, to: string): boolean;
-  /** Remembers a wire whose next message waits for a way to open again; it is pumped then. */
+  /**
+   * Registers a wire whose next message waits for a blocked link. The network pumps the wire when a link is unblocked.
+   */
   stalled(wire: MemoryWire): void;
-  /** Wires on which something was sent that takes long. */
+  /** The wires that carry a message with unusually high latency. */
   readonly straggling: Set<MemoryWire>;
 }
 
-/** A moment reached by adding a difference to another may be that much before it. */
+/** Tolerance for floating-point rounding, by which a timer may fire before the computed arrival time. */
 const ROUNDING_MS = 1e-6;
-/** What takes longer straggles. */
+/** A message with a higher latency than this counts as a straggler. */
 const USUAL_MS_MAX = 1000;
 
-/** Something under way on a wire. */
+/** A message in flight on a `MemoryWire`. */
 export interface WireItem {
-  /** Length of the message, for the bound on what may wait. */
+  /** Length of the message, counted against the limit on queued bytes. */
   readonly bytes: number;
-  /** True for what needs an answer to be delivered at all: setting up a connection. */
+  /** True if delivery needs both directions of the link, as a connection handshake does. */
   readonly needsBothWays?: boolean;
   deliver(): void;
 }
 
-/** One direction of one call or stream: what is sent arrives in order, after some time, or waits while the way is cut. */
+/**
+ * One direction of a simulated call or stream. Messages arrive in order after their latency, or wait while the link is
+ * blocked.
+ */
 export class MemoryWire {
   #queue: { readonly item: WireItem; readonly arrivesAtMs: number }[] = [];
   #lastArrivalMs = 0;
@@ -41,7 +46,7 @@ export class MemoryWire {
     readonly to: string,
   ) {}
 
-  /** Bytes sent and not delivered. */
+  /** Bytes that were sent but not yet delivered. */
   get queuedBytes(): number {
     return this.#queuedBytes;
   }
@@ -57,7 +62,7 @@ export class MemoryWire {
     this.rules.timers.after(arrivesAtMs - nowMs, () => this.pump());
   }
 
-  /** Delivers what has arrived and is not held up. */
+  /** Delivers the messages that are due and not blocked. */
   pump(): void {
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
       if (head.arrivesAtMs - this.rules.clock.monotonicMs() > ROUNDING_MS) return;
@@ -68,7 +73,7 @@ export class MemoryWire {
     }
   }
 
-  /** What is under way takes no longer than a message sent now. */
+  /** Makes all in-flight messages arrive no later than a message sent now. */
   hurry(): void {
     if (this.#queue.length === 0) return;
     const soonMs = this.rules.clock.monotonicMs() + this.rules.latencyMs();
@@ -77,7 +82,7 @@ export class MemoryWire {
     this.rules.timers.after(soonMs - this.rules.clock.monotonicMs(), () => this.pump());
   }
 
-  /** Drops what is under way. */
+  /** Drops all in-flight messages. */
   clear(): void {
     this.#queue = [];
     this.#queuedBytes = 0;

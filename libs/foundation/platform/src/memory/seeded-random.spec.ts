@@ -12,7 +12,7 @@ describe('seeded randomness', () => {
     expect(draw(7)).not.toEqual(draw(7 + 2 ** 32));
   });
 
-  it('gives forks that depend on seed and label only', () => {
+  it('derives forks that depend only on the seed and the label', () => {
     const fresh = createSeededRandom(1).fork('disk').uint32();
     const used = createSeededRandom(1);
     for (let count = 0; count < 10; count++) used.uint32();
@@ -20,7 +20,7 @@ describe('seeded randomness', () => {
     expect(used.fork('network').uint32()).not.toBe(fresh);
   });
 
-  it('spreads evenly below a bound', () => {
+  it('is uniform below a bound', () => {
     const random = createSeededRandom(3);
     const counts = Array.from({ length: 7 }, () => 0);
     for (let count = 0; count < 70_000; count++) {
@@ -32,7 +32,7 @@ describe('seeded randomness', () => {
     expect(() => random.below(0)).toThrow('bound');
   });
 
-  it('draws chances and bytes', () => {
+  it('draws booleans with a given probability, and bytes', () => {
     const random = createSeededRandom(4);
     const hits = Array.from({ length: 10_000 }, () => random.chance(0.1)).filter(Boolean).length;
     expect(Math.abs(hits - 1000)).toBeLessThan(150);

@@ -1,15 +1,16 @@
 import { invariant } from '@milena/model';
 import type { Random } from '../random';
 
-/** Randomness that a seed decides. Not for secrets. */
+/** A deterministic random number generator with a seed. Do not use it for secrets. */
 export interface SeededRandom extends Random {
   /** Uniform in [0, 1). */
   fraction(): number;
   /** True with the given probability, 0 to 1. */
   chance(probability: number): boolean;
   /**
-   * A source of its own that depends on this source's seed and the label only, not on what was drawn so far: drawing more
-   * in one part of a simulation changes nothing elsewhere. The same label gives the same source again.
+   * Derives an independent generator from this generator's seed and `label` alone, regardless of the numbers drawn so
+   * far. Drawing more in one part of a simulation therefore affects no other part. The same label always gives the same
+   * sequence.
    */
   fork(label: string): SeededRandom;
 }
@@ -22,7 +23,7 @@ function splitMix(state: number): number {
   return (mixed ^ (mixed >>> 15)) >>> 0;
 }
 
-/** FNV-1a over the label's UTF-16 units, begun from the seed. */
+/** FNV-1a over the label's UTF-16 code units, initialized with the seed. */
 function hashLabel(seed: number, label: string): number {
   let hash = seed ^ 0x811c9dc5;
   for (let index = 0; index < label.length; index++) hash = Math.imul(hash ^ label.charCodeAt(index), 0x01000193);
@@ -63,7 +64,9 @@ class Xoshiro implements SeededRandom {
   }
 
   below(bound: number): number {
-    invariant(Number.isInteger(bound) && bound >= 1 && bound <= 2 ** 32, 'a bound is in [1, 2^32]', { bound });
+    invariant(Number.isInteger(bound) && bound >= 1 && bound <= 2 ** 32, 'the bound must be an integer in [1, 2^32]', {
+      bound,
+    });
     return Math.floor(this.fraction() * bound);
   }
 
@@ -86,8 +89,8 @@ class Xoshiro implements SeededRandom {
   }
 }
 
-/** A source of randomness that gives the same numbers for the same seed, a safe integer of 0 or more. */
+/** Creates a generator that produces the same numbers for the same seed, which must be a non-negative safe integer. */
 export function createSeededRandom(seed: number): SeededRandom {
-  invariant(Number.isSafeInteger(seed) && seed >= 0, 'a seed is a safe integer of 0 or more', { seed });
+  invariant(Number.isSafeInteger(seed) && seed >= 0, 'the seed must be a non-negative safe integer', { seed });
   return new Xoshiro(seed >>> 0, Math.floor(seed / 2 ** 32));
 }

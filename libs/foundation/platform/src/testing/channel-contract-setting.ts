@@ -2,32 +2,32 @@ import { MalformedInput } from '@milena/bytes';
 import { failure, success, type Endpoint } from '@milena/model';
 import type { Channel, ChannelFailure, ChannelStream, Connector, ServiceHost, StreamHandlers } from '../channel';
 
-/** A server under test that listens. */
+/** A listening server under test. */
 export interface ContractServer {
   readonly endpoint: Endpoint;
-  /** Stops at once: connections break. */
+  /** Stops at once and resets the connections. */
   stop(): Promise<void>;
-  /** Listens at the same endpoint again. */
+  /** Listens on the same endpoint again. */
   restart(): Promise<void>;
 }
 
-/** A network under test. The bound on unsent bytes of a stream must be `MAX_QUEUED_BYTES`. */
+/** The network implementation under test. Its limit on a stream's unsent bytes must be `MAX_QUEUED_BYTES`. */
 export interface ChannelContractSubject {
   readonly connector: Connector;
   startServer(register: (host: ServiceHost) => void): Promise<ContractServer>;
-  /** An endpoint where nobody listens. */
+  /** Returns an endpoint on which nothing listens. */
   unusedEndpoint(): Promise<Endpoint>;
-  /** Waits for a promise of the network, as its kind of time demands. */
+  /** Awaits a promise of the network, advancing virtual time if the implementation uses it. */
   settle<T>(promise: Promise<T>): Promise<T>;
   /** Lets time pass until the condition holds. */
   waitFor(condition: () => boolean): Promise<void>;
   cleanUp(): Promise<void>;
 }
 
-/** Bound on unsent bytes that the network of a contract subject must have. */
+/** The limit on a stream's unsent bytes that the network under test must use. */
 export const MAX_QUEUED_BYTES = 4 * 1024 * 1024;
 
-/** Methods the contract's server has. */
+/** The RPC methods of the contract's test server. */
 export const CONTRACT_METHODS = {
   echo: '/milena.test.v1.TestService/Echo',
   fail: '/milena.test.v1.TestService/Fail',
@@ -39,13 +39,13 @@ export const CONTRACT_METHODS = {
   missing: '/milena.test.v1.TestService/Missing',
 } as const;
 
-/** One end of a stream that notes what it sees. */
+/** Stream handlers that record the messages and close events that they receive. */
 export interface Recorded extends StreamHandlers {
   readonly messages: string[];
   readonly closed: (ChannelFailure | undefined)[];
 }
 
-/** Handlers that note what they see. */
+/** Creates stream handlers that record messages and close events. */
 export function recorded(): Recorded {
   const messages: string[] = [];
   const closed: (ChannelFailure | undefined)[] = [];
@@ -57,21 +57,21 @@ export function recorded(): Recorded {
   };
 }
 
-/** A message of a text. */
+/** Encodes a string as a message. */
 export function bytes(text: string): Uint8Array {
   return Buffer.from(text);
 }
 
-/** What one spec of the contract works with. */
+/** The fixture of one channel contract test. */
 export interface ContractSetting {
   readonly subject: ChannelContractSubject;
   readonly server: ContractServer;
   readonly channel: Channel;
-  /** Streams the server accepted, with what it saw. */
+  /** The streams that the server accepted, with the events that it received on each. */
   readonly accepted: readonly { readonly stream: ChannelStream; readonly seen: Recorded }[];
 }
 
-/** The setting of the spec that runs. */
+/** Returns the fixture of the running test. */
 export type CurrentSetting = () => ContractSetting;
 
 /** Registers the contract's methods; streams the server accepts are added to `accepted`. */

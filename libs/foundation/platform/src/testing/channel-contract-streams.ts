@@ -10,7 +10,7 @@ import {
   type Recorded,
 } from './channel-contract-setting';
 
-/** A stream that both ends have seen a message on. */
+/** A stream on which the server has received the first message, with both of its ends. */
 interface OpenStream {
   readonly subject: ChannelContractSubject;
   readonly stream: ChannelStream;
@@ -34,7 +34,7 @@ function opener(current: CurrentSetting): () => Promise<OpenStream> {
 function describeMessages(current: CurrentSetting): void {
   const openStream = opener(current);
 
-  it('carries messages in order both ways', async () => {
+  it('delivers messages in order in both directions', async () => {
     const { subject, stream, seen, server } = await openStream();
     const numbers = Array.from({ length: 300 }, (_, index) => String(index));
     for (const text of numbers) stream.send(bytes(text));
@@ -45,14 +45,14 @@ function describeMessages(current: CurrentSetting): void {
     stream.cancel();
   });
 
-  it('answers INVALID_REQUEST when the server cannot read a message', async () => {
+  it('fails with INVALID_REQUEST if the server cannot parse a message', async () => {
     const { subject, stream, seen, server } = await openStream();
     stream.send(bytes('malformed'));
     await subject.waitFor(() => seen.closed.length === 1 && server.seen.closed.length === 1);
     expect(seen.closed[0]).toMatchObject({ reason: 'status', failure: { code: 'INVALID_REQUEST' } });
   });
 
-  it('cancels the stream when the caller cannot read a message', async () => {
+  it('cancels the stream if the caller cannot parse a message', async () => {
     const { channel, subject, accepted } = current();
     const seen = recorded();
     const stream = channel.openStream(CONTRACT_METHODS.stream, {
@@ -68,7 +68,7 @@ function describeMessages(current: CurrentSetting): void {
     expect(seen.closed[0]?.reason).toBe('cancelled');
   });
 
-  it('cancels a stream whose unsent messages exceed the bound', async () => {
+  it('cancels a stream whose unsent messages exceed the limit', async () => {
     const { subject, stream, seen, server } = await openStream();
     const message = Buffer.alloc(1024 * 1024);
     for (let sent = 0; sent <= MAX_QUEUED_BYTES * 2; sent += message.length) stream.send(message);
@@ -80,7 +80,7 @@ function describeMessages(current: CurrentSetting): void {
 function describeEndings(current: CurrentSetting): void {
   const openStream = opener(current);
 
-  it('lets the server answer after the caller has ended, and end the call', async () => {
+  it('lets the server respond and complete the call after the caller has half-closed', async () => {
     const { subject, stream, seen, server } = await openStream();
     stream.end();
     await subject.waitFor(() => server.seen.closed.length === 1);
@@ -104,7 +104,7 @@ function describeEndings(current: CurrentSetting): void {
     expect(server.seen.closed).toEqual([undefined]);
   });
 
-  it('tells both ends cancelled when the caller cancels, and nothing runs inside the call', async () => {
+  it('reports cancelled on both sides, asynchronously, when the caller cancels', async () => {
     const { subject, stream, seen, server } = await openStream();
     stream.cancel();
     expect(seen.closed).toEqual([]);
@@ -116,7 +116,7 @@ function describeEndings(current: CurrentSetting): void {
     expect(seen.closed).toHaveLength(1);
   });
 
-  it('tells the caller reset when the server cancels', async () => {
+  it('reports reset to the caller when the server cancels', async () => {
     const { subject, seen, server } = await openStream();
     server.stream.cancel();
     await subject.waitFor(() => seen.closed.length === 1 && server.seen.closed.length === 1);
@@ -124,14 +124,14 @@ function describeEndings(current: CurrentSetting): void {
     expect(server.seen.closed[0]?.reason).toBe('cancelled');
   });
 
-  it('tells both ends when the connection breaks', async () => {
+  it('reports reset to the caller when the connection breaks', async () => {
     const { subject, seen } = await openStream();
     await current().server.stop();
     await subject.waitFor(() => seen.closed.length === 1);
     expect(seen.closed[0]?.reason).toBe('reset');
   });
 
-  it('tells the caller cancelled and the server that it is over when the channel is closed', async () => {
+  it('reports cancelled to the caller and closes the server side when the channel is closed', async () => {
     const { subject, seen, server } = await openStream();
     current().channel.close();
     await subject.waitFor(() => seen.closed.length === 1 && server.seen.closed.length === 1);
@@ -139,7 +139,7 @@ function describeEndings(current: CurrentSetting): void {
     expect([undefined, 'cancelled', 'reset']).toContain(server.seen.closed[0]?.reason);
   });
 
-  it('ends with refused where nobody listens, and with UNIMPLEMENTED for an unknown method', async () => {
+  it('fails with refused if nothing listens, and with UNIMPLEMENTED for an unknown method', async () => {
     const { subject, channel } = current();
     const refused = recorded();
     const lost = subject.connector.connect(await subject.unusedEndpoint(), 'test');
@@ -153,7 +153,7 @@ function describeEndings(current: CurrentSetting): void {
   });
 }
 
-/** What bidirectional streams must do. */
+/** Defines the contract tests for bidirectional streams. */
 export function describeBidirectionalStreams(current: CurrentSetting): void {
   describeMessages(current);
   describeEndings(current);

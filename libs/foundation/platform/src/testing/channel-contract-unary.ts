@@ -13,7 +13,7 @@ function caller(current: CurrentSetting): Call {
 function describeAnswers(current: CurrentSetting): void {
   const call = caller(current);
 
-  it('carries a request and its answer, empty and large ones too', async () => {
+  it('delivers a request and its response, including empty and large ones', async () => {
     for (const size of [0, 5, 6 * 1024 * 1024]) {
       const request = Buffer.alloc(size, 'ab');
       const outcome = await call(CONTRACT_METHODS.echo, request);
@@ -22,7 +22,7 @@ function describeAnswers(current: CurrentSetting): void {
   });
 
   it.each([2 ** 31 - 1, 2 ** 31, Number.MAX_SAFE_INTEGER])(
-    'does not end at once with a timeout of %i ms',
+    'does not time out at once with a timeout of %i ms',
     async (ms) => {
       const { channel, subject } = current();
       let outcome: UnaryOutcome | undefined;
@@ -32,7 +32,7 @@ function describeAnswers(current: CurrentSetting): void {
     },
   );
 
-  it('brings a Failure across as that Failure', async () => {
+  it('returns the Failure of the handler to the caller', async () => {
     expect(await call(CONTRACT_METHODS.fail, bytes(''))).toEqual({
       ok: false,
       error: {
@@ -44,17 +44,17 @@ function describeAnswers(current: CurrentSetting): void {
     });
   });
 
-  it('answers INVALID_REQUEST when the handler cannot read the request', async () => {
+  it('fails with INVALID_REQUEST if the handler cannot parse the request', async () => {
     const outcome = await call(CONTRACT_METHODS.malformed, bytes(''));
     expect(outcome).toMatchObject({ error: { reason: 'status', failure: { code: 'INVALID_REQUEST' } } });
   });
 
-  it('answers UNIMPLEMENTED for a method nobody registered', async () => {
+  it('fails with UNIMPLEMENTED for an unregistered method', async () => {
     const outcome = await call(CONTRACT_METHODS.missing, bytes(''));
     expect(outcome).toMatchObject({ ok: false, error: { reason: 'status', status: 'UNIMPLEMENTED' } });
   });
 
-  it('hands the trace context to the handler', async () => {
+  it('passes the trace context to the handler', async () => {
     const { channel, subject } = current();
     const traceparent = '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01';
     const traced = channel.unary(CONTRACT_METHODS.trace, bytes(''), { timeoutMs: 5000, trace: { traceparent } });
@@ -62,7 +62,7 @@ function describeAnswers(current: CurrentSetting): void {
     expect(await call(CONTRACT_METHODS.trace, bytes(''))).toEqual({ ok: true, value: bytes('none') });
   });
 
-  it('hands the id of a call to the handler', async () => {
+  it('passes the call ID to the handler', async () => {
     const { channel, subject } = current();
     const callId = 'OzNYGJBrTPWiBNZpsvGO3w';
     const named = channel.unary(CONTRACT_METHODS.callId, bytes(''), { timeoutMs: 5000, callId });
@@ -74,14 +74,14 @@ function describeAnswers(current: CurrentSetting): void {
 function describeFailures(current: CurrentSetting): void {
   const call = caller(current);
 
-  it('ends with timeout when no answer comes', async () => {
+  it('fails with timeout if no response arrives', async () => {
     expect(await call(CONTRACT_METHODS.silent, bytes(''), 30)).toMatchObject({
       ok: false,
       error: { reason: 'timeout' },
     });
   });
 
-  it('ends with refused where nobody listens', async () => {
+  it('fails with refused if nothing listens', async () => {
     const { subject } = current();
     const channel = subject.connector.connect(await subject.unusedEndpoint(), 'test');
     const outcome = await subject.settle(channel.unary(CONTRACT_METHODS.echo, bytes(''), { timeoutMs: 5000 }));
@@ -89,7 +89,7 @@ function describeFailures(current: CurrentSetting): void {
     channel.close();
   });
 
-  it('ends with reset when the connection breaks before the answer', async () => {
+  it('fails with reset if the connection breaks before the response', async () => {
     const { subject, channel, server } = current();
     await call(CONTRACT_METHODS.echo, bytes('connected'));
     const outcome = channel.unary(CONTRACT_METHODS.silent, bytes(''), { timeoutMs: 5000 });
@@ -98,7 +98,7 @@ function describeFailures(current: CurrentSetting): void {
     expect(await subject.settle(outcome)).toMatchObject({ ok: false, error: { reason: 'reset' } });
   });
 
-  it('connects anew with the next call once the server is back', async () => {
+  it('reconnects on the next call once the server is back', async () => {
     const { server } = current();
     await call(CONTRACT_METHODS.echo, bytes('before'));
     await server.stop();
@@ -109,7 +109,7 @@ function describeFailures(current: CurrentSetting): void {
     expect(await call(CONTRACT_METHODS.echo, bytes('up'), 1000)).toMatchObject({ ok: true });
   });
 
-  it('ends with cancelled when the channel is closed, and after it', async () => {
+  it('fails with cancelled for calls that are in flight or start after the channel is closed', async () => {
     const { channel, subject } = current();
     const open = channel.unary(CONTRACT_METHODS.silent, bytes(''), { timeoutMs: 5000 });
     channel.close();
@@ -118,7 +118,7 @@ function describeFailures(current: CurrentSetting): void {
   });
 }
 
-/** What unary calls must do. */
+/** Defines the contract tests for unary calls. */
 export function describeUnaryCalls(current: CurrentSetting): void {
   describeAnswers(current);
   describeFailures(current);

@@ -8,7 +8,7 @@ import { describeBidirectionalStreams } from './channel-contract-streams';
 import { describeUnaryCalls } from './channel-contract-unary';
 
 function describeConnector(current: CurrentSetting): void {
-  it('tells a port that refuses from one that accepts', async () => {
+  it('distinguishes a port that refuses connections from one that accepts them', async () => {
     const { subject, server } = current();
     const { connector } = subject;
     expect(await subject.settle(connector.refuses(server.endpoint, 1000))).toBe(false);
@@ -18,9 +18,9 @@ function describeConnector(current: CurrentSetting): void {
   });
 }
 
-/** What every Connector with its ServiceHost must do. Runs as specs of the file that calls it. */
+/** Defines the contract tests that every Connector and its ServiceHost must pass, in the calling spec file. */
 export function describeChannelContract(name: string, makeSubject: () => Promise<ChannelContractSubject>): void {
-  describe(`${name} keeps the contract of Channel`, () => {
+  describe(`${name} satisfies the Channel contract`, () => {
     let setting: ContractSetting;
     beforeEach(async () => {
       const subject = await makeSubject();

@@ -3,9 +3,9 @@ import { DiskError, type Disk, type DiskFile } from '../disk';
 /** A disk under test. */
 export interface DiskContractSubject {
   readonly disk: Disk;
-  /** An empty folder to work in. */
+  /** An empty directory for the test. */
   readonly folder: string;
-  /** Waits for a promise of the disk, as its kind of time demands. */
+  /** Awaits a promise of the disk, advancing virtual time if the implementation uses it. */
   settle<T>(promise: Promise<T>): Promise<T>;
   cleanUp(): void;
 }
@@ -29,7 +29,7 @@ type Current = () => DiskContractSubject;
 function describeFiles(current: Current): void {
   const open = (name: string): DiskFile => current().disk.open(`${current().folder}/${name}`, { create: true });
 
-  it('refuses to open a missing file unless it is to be created', () => {
+  it('fails to open a missing file unless create is set', () => {
     const { disk, folder } = current();
     expect(codeOf(() => disk.open(`${folder}/missing`))).toBe('ENOENT');
     expect(codeOf(() => disk.open(`${folder}/no/folder`, { create: true }))).toBe('ENOENT');
@@ -38,7 +38,7 @@ function describeFiles(current: Current): void {
     expect(disk.open(`${folder}/made`).size()).toBe(0);
   });
 
-  it('reads what was written, short only at the end of the file', () => {
+  it('reads what was written, with a short read only at the end of the file', () => {
     const file = open('a');
     file.pwrite(Buffer.from('hello world'), 0);
     file.pwrite(Buffer.from('W'), 6);
@@ -50,7 +50,7 @@ function describeFiles(current: Current): void {
     file.close();
   });
 
-  it('keeps the content when a file is opened for creation again', () => {
+  it('preserves the content when an existing file is opened with create', () => {
     const file = open('a');
     file.pwrite(Buffer.from('kept'), 0);
     file.close();
@@ -64,7 +64,7 @@ function describeFiles(current: Current): void {
     file.close();
   });
 
-  it('cuts and extends a file, forgetting what was cut', () => {
+  it('truncates and extends a file, without restoring truncated data', () => {
     const file = open('a');
     file.pwrite(Buffer.from('abcdef'), 0);
     file.truncate(2);
@@ -74,7 +74,7 @@ function describeFiles(current: Current): void {
     file.close();
   });
 
-  it('shows one content through two open files', () => {
+  it('shows the same content through two handles of a file', () => {
     const writer = open('a');
     const reader = open('a');
     writer.pwrite(Buffer.from('seen'), 0);
@@ -83,7 +83,7 @@ function describeFiles(current: Current): void {
     reader.close();
   });
 
-  it('refuses to write to a file opened for reading, and any use of a closed one', async () => {
+  it('rejects writes to a read-only handle, and any use of a closed one', async () => {
     open('a').close();
     const file = current().disk.open(`${current().folder}/a`, { readOnly: true });
     expect(codeOf(() => file.pwrite(Buffer.from('x'), 0))).toBe('EBADF');
@@ -93,7 +93,7 @@ function describeFiles(current: Current): void {
     await expect(current().settle(file.fdatasync())).rejects.toMatchObject({ code: 'EBADF' });
   });
 
-  it('syncs files and folders', async () => {
+  it('syncs files and directories', async () => {
     const { disk, folder, settle } = current();
     const file = open('a');
     file.pwrite(Buffer.from('x'), 0);
@@ -105,7 +105,7 @@ function describeFiles(current: Current): void {
 }
 
 function describeSpace(current: Current): void {
-  it('says how much room there is', () => {
+  it('reports total and free space', () => {
     const { disk, folder } = current();
     const { totalBytes, freeBytes } = disk.space(folder);
     expect(totalBytes).toBeGreaterThan(0);
@@ -131,7 +131,7 @@ function describeModificationTimes(current: Current): void {
 }
 
 function describeNames(current: Current): void {
-  it('lists names in order, and nothing for a missing folder', () => {
+  it('lists entries in sorted order, and none for a missing directory', () => {
     const { disk, folder } = current();
     for (const name of ['b', 'a', 'c']) disk.open(`${folder}/${name}`, { create: true }).close();
     disk.makeFolder(`${folder}/aa/deep`);
@@ -143,7 +143,7 @@ function describeNames(current: Current): void {
     expect(codeOf(() => disk.list(`${folder}/a`))).toBe('ENOTDIR');
   });
 
-  it('makes a folder that exists without complaint', () => {
+  it('succeeds in creating a directory that already exists', () => {
     const { disk, folder } = current();
     disk.makeFolder(`${folder}/x/y`);
     disk.open(`${folder}/x/y/file`, { create: true }).close();
@@ -162,7 +162,7 @@ function describeNames(current: Current): void {
     file.close();
   });
 
-  it('renames and removes a file that nobody may write any more', () => {
+  it('renames and removes a read-only file', () => {
     const { disk, folder } = current();
     disk.open(`${folder}/frozen`, { create: true }).close();
     disk.makeReadOnly(`${folder}/frozen`);
@@ -172,7 +172,7 @@ function describeNames(current: Current): void {
     expect(codeOf(() => disk.makeReadOnly(`${folder}/moved`))).toBe('ENOENT');
   });
 
-  it('renames a folder with what is in it', () => {
+  it('renames a directory with its content', () => {
     const { disk, folder } = current();
     disk.makeFolder(`${folder}/t-0`);
     disk.open(`${folder}/t-0/log`, { create: true }).close();
@@ -182,7 +182,7 @@ function describeNames(current: Current): void {
     expect(codeOf(() => disk.rename(`${folder}/t-0`, `${folder}/other`))).toBe('ENOENT');
   });
 
-  it('removes files and folders, missing ones too', () => {
+  it('removes files and directories, and ignores missing ones', () => {
     const { disk, folder } = current();
     disk.makeFolder(`${folder}/x/y`);
     disk.open(`${folder}/x/y/file`, { create: true }).close();
@@ -194,7 +194,7 @@ function describeNames(current: Current): void {
     expect(disk.list(folder)).toEqual([]);
   });
 
-  it('keeps an open file usable after its name is gone', () => {
+  it('keeps an open file usable after it is unlinked', () => {
     const { disk, folder } = current();
     const file = disk.open(`${folder}/a`, { create: true });
     disk.removeFile(`${folder}/a`);
@@ -205,7 +205,7 @@ function describeNames(current: Current): void {
 }
 
 function describeLocks(current: Current): void {
-  it('gives a lock to one holder at a time, and says who has it', () => {
+  it('grants a lock to one holder at a time, and reports the holder', () => {
     const { disk, folder } = current();
     const path = `${folder}/.lock`;
     expect(disk.lockHolder(path)).toBeUndefined();
@@ -220,15 +220,15 @@ function describeLocks(current: Current): void {
     again?.release();
   });
 
-  it('refuses a lock in a folder that does not exist', () => {
+  it('fails to lock a file in a missing directory', () => {
     const { disk, folder } = current();
     expect(codeOf(() => disk.lock(`${folder}/missing/.lock`))).toBe('ENOENT');
   });
 }
 
-/** What every Disk must do. Runs as specs of the file that calls it. */
+/** Defines the contract tests that every Disk must pass, in the calling spec file. */
 export function describeDiskContract(name: string, makeSubject: () => DiskContractSubject): void {
-  describe(`${name} keeps the contract of Disk`, () => {
+  describe(`${name} satisfies the Disk contract`, () => {
     let subject: DiskContractSubject;
     beforeEach(() => {
       subject = makeSubject();

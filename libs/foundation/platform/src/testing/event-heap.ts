@@ -1,7 +1,7 @@
-/** Something that happens at a point of virtual time. Mutable: a cancelled event stays in the heap until its time comes. */
+/** An event scheduled in virtual time. A cancelled event stays in the heap until it is due. */
 export interface TimedEvent {
   readonly atMs: number;
-  /** Order of creation: decides between events of the same time. */
+  /** Creation order, which breaks ties between events with the same time. */
   readonly sequence: number;
   /** Undefined once cancelled. */
   run: (() => void) | undefined;
@@ -11,7 +11,7 @@ function isBefore(left: TimedEvent, right: TimedEvent): boolean {
   return left.atMs < right.atMs || (left.atMs === right.atMs && left.sequence < right.sequence);
 }
 
-/** A binary heap of events, earliest first; events of the same time come out in the order they were made. */
+/** A binary min-heap of events by time. Events with the same time come out in creation order. */
 export class EventHeap {
   readonly #events: TimedEvent[] = [];
 

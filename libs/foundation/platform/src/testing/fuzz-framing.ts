@@ -1,18 +1,21 @@
 import { fuzz } from './fuzz';
 
-/** A reader of frames that stand behind four bytes of length. */
+/** A decoder, under test, of frames with a 4-byte length prefix. */
 export interface FramingSubject {
-  /** Sent before the frames, and not damaged. */
+  /** Bytes sent before the frames, which the fuzzer does not mutate. */
   readonly preface?: Buffer;
   readonly isAllowed: (length: number) => boolean;
-  /** Makes a reader, and gives what takes its chunks. They go on after `onRefused`: a destroyed socket hands on what it had read. */
+  /**
+   * Creates a decoder and returns the function that feeds it chunks. Chunks continue after `onRefused`, because a
+   * destroyed socket still delivers what it has read.
+   */
   readonly open: (onFrame: (frame: Buffer) => void, onRefused: () => void) => (chunk: Buffer) => void;
 }
 
 const SOUND = `\0\0\0\x05first\0\0\0\x012\0\0\0\x30${'3'.repeat(0x30)}`;
 const REFUSED = 'refused';
 
-/** Damaged frames, in chunks of any size, have to come out as they do when all is there at once. */
+/** Fuzzes a frame decoder: mutated frames, split into random chunks, must decode exactly as they do in one piece. */
 export function fuzzFraming({ preface = Buffer.alloc(0), isAllowed, open }: FramingSubject): Promise<void> {
   return fuzz(SOUND, (bytes, random) => {
     const seen: string[] = [];

@@ -1,9 +1,9 @@
 import { createSeededRandom, type SeededRandom } from '../memory/seeded-random';
 
-/** From the environment, by `jest.config.cjs`. */
+/** The number of fuzz iterations, which `jest.config.cjs` takes from the environment. */
 declare const FUZZ_RUNS: number;
 
-/** What parsers of text and of lengths stumble over. */
+/** Byte sequences that tend to break text parsers and length fields. */
 const PIECES = [
   ...['', ',', '=', '=2C', 'a=', '"', '\\', '.', '\0', '\x01', '\n', ',p='.repeat(99)],
   ...['\xff\xff', '\xff\xff\xff\xff', '\x7f\xff\xff\xff', '\0\0\0\0', '\x80'.repeat(6)],
@@ -14,15 +14,16 @@ function mutated(sound: string, random: SeededRandom): Buffer {
   for (let left = random.below(4); left >= 0; left -= 1) {
     const at = random.below(text.length + 1);
     const piece = PIECES[random.below(2 * PIECES.length)] ?? String.fromCharCode(random.below(256));
-    // What overwrites leaves the lengths around it true.
+    // Overwriting, unlike inserting, leaves the surrounding length fields valid.
     text = text.slice(0, at) + piece + text.slice(at + (random.chance(0.5) ? piece.length : random.below(4)));
   }
   return Buffer.from(text, 'latin1');
 }
 
 /**
- * Gives a parser FUZZ_RUNS damaged copies of a sound message. `isTaken` throws for whatever must not
- * happen; some copies have to be taken and some refused, or the damage shows nothing.
+ * Feeds a parser FUZZ_RUNS mutations of a valid message. `isTaken` returns whether the parser accepted the input, and
+ * throws on any forbidden behaviour. Some mutations must be accepted and some rejected, or the test would prove
+ * nothing.
  */
 export async function fuzz(
   sound: Buffer | string,

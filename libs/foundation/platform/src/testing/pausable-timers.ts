@@ -1,8 +1,8 @@
 import type { Timer, Timers } from '../timers';
 
 /**
- * Timers of a machine that can be stopped and woken, as by SIGSTOP and SIGCONT: what comes due meanwhile fires in a burst
- * when it wakes, in its order, one event each.
+ * Timers of a process that can be paused and resumed, as with SIGSTOP and SIGCONT. Timers that become due during a
+ * pause fire on resume, in order, as separate events.
  */
 export interface PausableTimers {
   readonly timers: Timers;
@@ -11,7 +11,7 @@ export interface PausableTimers {
   resume(): void;
 }
 
-/** Makes some that run. */
+/** Wraps `timers` so that they can be paused. They start unpaused. */
 export function createPausableTimers(timers: Timers): PausableTimers {
   let paused = false;
   let due: (() => void)[] = [];

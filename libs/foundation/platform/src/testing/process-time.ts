@@ -2,27 +2,27 @@ import { timestampMs } from '@milena/model';
 import type { Clock } from '../clock';
 import type { Timer, Timers } from '../timers';
 
-/** Clock and timers of one simulated process on top of shared time. */
+/** The clock and timers of one simulated process, on top of the shared virtual time. */
 export interface ProcessTime {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Somebody sets the wall clock; the monotonic one and the timers do not notice. */
+  /** Steps the wall clock. The monotonic clock and the timers are not affected. */
   jump(byMs: number): void;
-  /** The process is gone: none of its timers fires any more, nor can it set new ones. */
+  /** Ends the process: its pending timers never fire, and new ones are ignored. */
   end(): void;
 }
 
-/** What a simulated process gets of the machine's time. */
+/** Options of `createProcessTime`: the shared clock and timers, and this process's clock skew and drift. */
 export interface ProcessTimeOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** How far this process's wall clock is off, milliseconds. */
+  /** Offset of this process's wall clock, in milliseconds. */
   readonly wallOffsetMs?: number;
-  /** How fast this process's clocks run against true time; 1 unless said otherwise. */
+  /** Speed of this process's clocks relative to true time. Default: 1. */
   readonly rate?: number;
 }
 
-/** The time of one process, which can be ended without touching that of the others. */
+/** Creates the clock and timers of one process, which can be ended without affecting other processes. */
 export function createProcessTime({ clock, timers, wallOffsetMs = 0, rate = 1 }: ProcessTimeOptions): ProcessTime {
   let alive = true;
   let jumpedMs = 0;

@@ -1,7 +1,7 @@
 import { createRecordingLogger } from './recording-logger';
 
 describe('the recording logger', () => {
-  it('keeps the lines of children with the facts of their parents', () => {
+  it('records the lines of child loggers with the fields of their parents', () => {
     const logger = createRecordingLogger();
     logger.info('became leader', { epoch: 3 });
     logger.child({ node: 1 }).child({ partition: 0 }).warn('fell behind', { lag: 9 });

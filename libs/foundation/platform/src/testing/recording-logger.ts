@@ -1,14 +1,14 @@
 import type { Logger } from '../logger';
 
-/** One line that was logged. */
+/** A log line captured by a `RecordingLogger`. */
 export interface LogLine {
   readonly level: 'debug' | 'info' | 'warn' | 'error';
   readonly message: string;
-  /** Facts of the line and of the loggers above it. */
+  /** The fields of the line, including those inherited from parent loggers. */
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-/** A logger that keeps its lines, those of its children included, oldest first. */
+/** A logger that records its lines and those of its child loggers, oldest first. */
 export interface RecordingLogger extends Logger {
   readonly lines: readonly LogLine[];
 }
@@ -28,7 +28,7 @@ function recorder(lines: LogLine[], inherited: Readonly<Record<string, unknown>>
   };
 }
 
-/** A logger for tests that ask what was said. */
+/** Creates a logger for tests that assert on log output. */
 export function createRecordingLogger(): RecordingLogger {
   return recorder([], {});
 }

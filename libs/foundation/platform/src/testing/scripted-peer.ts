@@ -2,19 +2,19 @@ import { Duplex } from 'node:stream';
 
 const LENGTH_BYTES = 4;
 
-/** How the bytes of a client reach the server. */
+/** The requests of a `ScriptedPeer`, and how its bytes reach the server. */
 export interface ScriptedPeerOptions {
-  /** What is sent: each text in a frame of its own, four bytes of length before it. */
+  /** The requests to send, each as one frame with a 4-byte length prefix. */
   readonly requests: readonly string[];
-  /** Bytes of each read, over and over; 0 reads to the end of the frame. */
+  /** The sizes of the server's reads in bytes, repeated cyclically. 0 reads to the end of the current frame. */
   readonly reads: readonly number[];
-  /** Bytes of unsent answers at which the server's socket asks for patience. */
+  /** Bytes of unsent responses at which the server's socket signals backpressure. */
   readonly highWaterMarkBytes: number;
 }
 
-/** The server's end of a connection; what is written waits until the peer takes it. */
+/** The server's side of a fake connection. A write stays pending until the peer reads it. */
 class ScriptedSocket extends Duplex {
-  /** Takes the write that waits. */
+  /** Completes the pending write; undefined if there is none. */
   takeWrite: (() => void) | undefined;
 
   constructor(
@@ -40,13 +40,14 @@ class ScriptedSocket extends Duplex {
 }
 
 /**
- * A client of a framed protocol that a spec drives step by step: it decides how the stream is cut into reads and when
- * answers are taken. `socket` is what the server holds; it has of `net.Socket` what the listeners use.
+ * A fake client of a framed protocol, driven step by step by a test. The test controls how the byte stream is split
+ * into reads and when responses are consumed. `socket` is the server's side, and implements the part of `net.Socket`
+ * that the listeners use.
  */
 export class ScriptedPeer {
   readonly socket: ScriptedSocket;
   readonly #bytes: Buffer;
-  /** Where the frames end in `#bytes`. */
+  /** The end offset of each frame in `#bytes`. */
   readonly #ends: readonly number[];
   readonly #reads: readonly number[];
   #sent = 0;
@@ -64,7 +65,7 @@ export class ScriptedPeer {
     });
   }
 
-  /** Hands the next read to the server, if it reads; false when it does not or everything was sent. */
+  /** Delivers the next chunk to the server. Returns false if the server has paused reading or everything was sent. */
   sendNext(): boolean {
     if (this.socket.isPaused() || this.#sent === this.#bytes.length) return false;
     const size = this.#reads[this.#readCount++ % this.#reads.length] ?? 0;
@@ -75,14 +76,14 @@ export class ScriptedPeer {
     return true;
   }
 
-  /** Takes one write of the server; false when there is none. */
+  /** Consumes one pending write of the server. Returns false if there is none. */
   takeNext(): boolean {
     const { takeWrite } = this.socket;
     takeWrite?.();
     return takeWrite !== undefined;
   }
 
-  /** The answers taken so far, whole ones. */
+  /** The complete responses received so far. */
   answers(): readonly string[] {
     const answers: string[] = [];
     for (let at = 0; at + LENGTH_BYTES <= this.#taken.length;) {

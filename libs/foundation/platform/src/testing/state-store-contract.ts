@@ -9,9 +9,9 @@ import {
 /** State stores under test. */
 export interface StateStoreContractSubject {
   readonly stateStores: StateStores;
-  /** A folder that does not exist yet, in one that does. */
+  /** A directory that does not exist yet, but whose parent does. */
   readonly folder: string;
-  /** Waits for a promise of a store, as its kind of time demands. */
+  /** Awaits a promise of a store, advancing virtual time if the implementation uses it. */
   settle<T>(promise: Promise<T>): Promise<T>;
   cleanUp(): void;
 }
@@ -37,14 +37,14 @@ async function keysOf({ store, settle }: ReturnType<Current>, range: StateRange)
 }
 
 function describeEntries(current: Current): void {
-  it('has no value for a key that was never written, and an empty one for a key written so', async () => {
+  it('distinguishes a missing key from an empty value', async () => {
     const { store, settle } = current();
     await settle(store.write([put('a', '')]));
     await expect(textOf(current(), 'a')).resolves.toBe('');
     await expect(textOf(current(), 'b')).resolves.toBeUndefined();
   });
 
-  it('overwrites and removes; of several changes of one key the last one counts', async () => {
+  it('overwrites and deletes keys, and the last change of a key wins', async () => {
     const { store, settle } = current();
     await settle(store.write([put('a', '1'), put('b', '1'), put('c', '1'), remove('c'), put('b', '2')]));
     await settle(store.write([remove('a'), remove('never'), put('a', '3'), put('d', '1')]));
@@ -55,7 +55,7 @@ function describeEntries(current: Current): void {
     await expect(textOf(current(), 'd')).resolves.toBeUndefined();
   });
 
-  it('applies batches in the order in which they were written, without waiting for each', async () => {
+  it('applies concurrent batches in submission order', async () => {
     const { store, settle } = current();
     const writes = Array.from({ length: 200 }, (_, index) => store.write([put('a', `${index}`), put(`b${index}`, '')]));
     await settle(Promise.all(writes));
@@ -63,7 +63,7 @@ function describeEntries(current: Current): void {
     await expect(keysOf(current(), { gte: bytes('b'), lt: bytes('c') })).resolves.toHaveLength(200);
   });
 
-  it('takes an empty batch, and one of many megabytes', async () => {
+  it('accepts an empty batch and a batch of many megabytes', async () => {
     const { store, settle } = current();
     await settle(store.write([]));
     const large = Buffer.alloc(3_000_000, 7);
@@ -77,7 +77,7 @@ function describeEntries(current: Current): void {
     expect(found?.equals(large)).toBe(true);
   });
 
-  it('hands out copies: changing one changes nothing', async () => {
+  it('returns copies, so modifying a result does not change the store', async () => {
     const { store, settle } = current();
     await settle(store.write([put('a', 'kept')]));
     (await settle(store.get(bytes('a'))))?.fill(0);
@@ -86,7 +86,7 @@ function describeEntries(current: Current): void {
 }
 
 function describeRanges(current: Current): void {
-  it('answers a range in the order of unsigned bytes, from its start to before its end', async () => {
+  it('returns a range in unsigned byte order, including its start and excluding its end', async () => {
     const { store, settle } = current();
     await settle(store.write(['b', 'a', 'ab', '\xff', '\x00', '\x7f', '\x80', 'a\x00'].map((key) => put(key, key))));
     const everything = { gte: Buffer.alloc(0), lt: bytes('\xff\xff') };
@@ -107,7 +107,7 @@ function describeRanges(current: Current): void {
     expect(entry).toEqual({ key: bytes('b'), value: bytes('b') });
   });
 
-  it('answers with as many entries as asked, never more than one answer may hold', async () => {
+  it('returns at most limit entries, and never more than MAX_RANGE_ENTRIES', async () => {
     const { store, settle } = current();
     const name = (index: number): string => `k${String(index).padStart(5, '0')}`;
     await settle(store.write(Array.from({ length: MAX_RANGE_ENTRIES + 500 }, (_, index) => put(name(index), 'x'))));
@@ -123,7 +123,7 @@ function describeRanges(current: Current): void {
 }
 
 function describeLives(current: Current): void {
-  it('keeps what was written over a close', async () => {
+  it('retains its data when it is closed and reopened', async () => {
     const { store, stateStores, folder, settle } = current();
     await settle(store.write([put('a', 'flushed')]));
     await settle(store.flush());
@@ -135,9 +135,9 @@ function describeLives(current: Current): void {
     await settle(again.close());
   });
 
-  it('finishes what is under way before it closes, and refuses what comes later', async () => {
+  it('completes in-flight calls before it closes, and rejects later ones', async () => {
     const { store, stateStores, folder, settle } = current();
-    const write = store.write([put('a', 'under way')]);
+    const write = store.write([put('a', 'in flight')]);
     const [read, range, flush] = [
       store.get(bytes('a')),
       store.range({ gte: bytes('a'), lt: bytes('b') }),
@@ -149,11 +149,11 @@ function describeLives(current: Current): void {
     for (const call of late)
       await expect(settle(call)).rejects.toMatchObject({ name: 'StateStoreError', code: 'CLOSED', folder });
     const again = await settle(stateStores.open(folder));
-    expect((await settle(again.get(bytes('a'))))?.toString()).toBe('under way');
+    expect((await settle(again.get(bytes('a'))))?.toString()).toBe('in flight');
     await settle(again.close());
   });
 
-  it('gives a folder to one store at a time, and stores in other folders know nothing of it', async () => {
+  it('locks its directory, and is independent of stores in other directories', async () => {
     const { store, stateStores, folder, settle } = current();
     await settle(store.write([put('a', 'mine')]));
     await expect(settle(stateStores.open(folder))).rejects.toMatchObject({
@@ -170,9 +170,9 @@ function describeLives(current: Current): void {
   });
 }
 
-/** What every StateStore must do. Runs as specs of the file that calls it. */
+/** Defines the contract tests that every StateStore must pass, in the calling spec file. */
 export function describeStateStoreContract(name: string, makeSubject: () => StateStoreContractSubject): void {
-  describe(`${name} keeps the contract of StateStore`, () => {
+  describe(`${name} satisfies the StateStore contract`, () => {
     let subject: StateStoreContractSubject;
     let store: StateStore;
     beforeEach(async () => {

@@ -9,10 +9,10 @@ export interface TimersContractSubject {
   waitFor(condition: () => boolean): Promise<void>;
 }
 
-/** What every pair of Clock and Timers must do. Runs as specs of the file that calls it. */
+/** Defines the contract tests that every pair of Clock and Timers must pass, in the calling spec file. */
 export function describeTimersContract(name: string, makeSubject: () => TimersContractSubject): void {
-  describe(`${name} keeps the contract of Clock and Timers`, () => {
-    it('never runs a timer inside the call that sets it', async () => {
+  describe(`${name} satisfies the Clock and Timers contract`, () => {
+    it('never runs a timer synchronously', async () => {
       const { timers, waitFor } = makeSubject();
       let ran = false;
       timers.after(0, () => void (ran = true));
@@ -21,7 +21,7 @@ export function describeTimersContract(name: string, makeSubject: () => TimersCo
       await waitFor(() => ran);
     });
 
-    it('runs a timer once, and not before its time', async () => {
+    it('runs a timer once, and not before it is due', async () => {
       const { clock, timers, waitFor } = makeSubject();
       const startMs = clock.monotonicMs();
       const ranAtMs: number[] = [];
@@ -33,7 +33,7 @@ export function describeTimersContract(name: string, makeSubject: () => TimersCo
       expect((ranAtMs[0] ?? 0) - startMs).toBeGreaterThanOrEqual(20);
     });
 
-    it('runs timers in the order of their times', async () => {
+    it('runs timers in the order of their deadlines', async () => {
       const { timers, waitFor } = makeSubject();
       const order: string[] = [];
       timers.after(30, () => void order.push('third'));
@@ -56,7 +56,7 @@ export function describeTimersContract(name: string, makeSubject: () => TimersCo
       expect(ran).toEqual(['kept', 'end']);
     });
 
-    it('has a wall clock in whole milliseconds of this century and a monotonic clock that never goes back', async () => {
+    it('has a wall clock in integer epoch milliseconds, and a monotonic clock that advances', async () => {
       const { clock, timers, waitFor } = makeSubject();
       const before = clock.monotonicMs();
       let passed = false;

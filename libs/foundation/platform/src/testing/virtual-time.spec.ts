@@ -18,7 +18,7 @@ describeTimersContract('the time of a process', () => {
 });
 
 describe('virtual time', () => {
-  it('runs events of one time in the order they were set', async () => {
+  it('runs events with the same time in scheduling order', async () => {
     const time = createVirtualTime();
     const order: number[] = [];
     for (let index = 0; index < 50; index++) time.timers.after(5, () => void order.push(index));
@@ -39,7 +39,7 @@ describe('virtual time', () => {
     expect(order).toEqual(['end of the chain', 'next event']);
   });
 
-  it('shows each event its own time, and stands where it was told to go', async () => {
+  it('sets the clock to the time of each event, and ends at the requested time', async () => {
     const time = createVirtualTime({ startMs: 1_000_000_000_000 });
     const seen: number[] = [];
     time.timers.after(10.5, () => {
@@ -52,7 +52,7 @@ describe('virtual time', () => {
     expect(time.clock.wallMs()).toBe(1_000_000_000_020);
   });
 
-  it('runs what continuations set, in the same advance', async () => {
+  it('runs timers set by continuations within the same advance', async () => {
     const time = createVirtualTime();
     const sleep = (ms: number): Promise<void> => new Promise((resolve) => void time.timers.after(ms, resolve));
     const woke: number[] = [];
@@ -67,7 +67,7 @@ describe('virtual time', () => {
     expect(woke).toEqual([10, 20, 30]);
   });
 
-  it('stops as soon as a condition holds, and says when it never did', async () => {
+  it('stops as soon as a condition holds, and returns false if it never does', async () => {
     const time = createVirtualTime();
     let count = 0;
     const again = (): void => {
@@ -81,7 +81,7 @@ describe('virtual time', () => {
     expect(time.nowMs()).toBe(80);
   });
 
-  it('passes on what an event throws', async () => {
+  it('propagates an exception from an event', async () => {
     const time = createVirtualTime();
     time.timers.after(1, () => {
       throw new Error('from an event');
@@ -90,7 +90,7 @@ describe('virtual time', () => {
     await time.advance(5);
   });
 
-  it('resolves a promise, and complains about one that cannot settle', async () => {
+  it('resolves a promise, and throws for one that never settles', async () => {
     const time = createVirtualTime();
     const later = new Promise<string>((resolve) => void time.timers.after(70, () => resolve('done')));
     expect(await time.resolve(later)).toBe('done');
@@ -98,7 +98,7 @@ describe('virtual time', () => {
     await expect(time.resolve(Promise.reject(new Error('refused')))).rejects.toThrow('refused');
   });
 
-  it('refuses to be run twice at once', async () => {
+  it('rejects concurrent runs', async () => {
     const time = createVirtualTime();
     const first = time.advance(5);
     await expect(time.advance(5)).rejects.toThrow('already being run');
@@ -120,8 +120,8 @@ describe('virtual time', () => {
   });
 });
 
-describe('the time of a process', () => {
-  it('never fires again once the process has ended', async () => {
+describe('createProcessTime', () => {
+  it('fires no timer after the process has ended', async () => {
     const time = createVirtualTime();
     const ran: string[] = [];
     const process = createProcessTime({ clock: time.clock, timers: time.timers });
@@ -132,7 +132,7 @@ describe('the time of a process', () => {
     expect(ran).toEqual([]);
   });
 
-  it('jumps only the wall clock of a process', async () => {
+  it('steps only the wall clock of one process', async () => {
     const time = createVirtualTime();
     const process = createProcessTime({ clock: time.clock, timers: time.timers });
     const [wallMs, monotonicMs] = [process.clock.wallMs(), process.clock.monotonicMs()];

@@ -4,46 +4,54 @@ import type { Timer, Timers } from '../timers';
 import { EventHeap, type TimedEvent } from './event-heap';
 
 /**
- * Time that passes only when told to. One event runs at a time: its function first, then every promise continuation that
- * became ready because of it, however long the chain; only then does the next event run. What happens between two events
- * thus depends on nothing but the program, and the same program runs the same way every time.
+ * Simulated time that advances only when the test drives it. Events run one at a time: first the event's function, then
+ * every promise continuation that it made ready, however long the chain, and only then the next event. Execution
+ * therefore depends only on the program and is fully deterministic.
  *
- * For this to hold, code under virtual time may wait only for promises that an event settles (a timer of `timers`, or a
- * fake port built on them). A promise settled by a real timer, a file or a socket is not seen.
+ * For this to hold, code under virtual time may await only promises that an event settles (a timer of `timers`, or a
+ * fake port built on them). Virtual time does not wait for a promise that a real timer, file or socket settles.
  */
 export interface VirtualTime {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** Milliseconds passed since the start; may have a fraction. */
+  /** Milliseconds since the start; may be fractional. */
   nowMs(): number;
   /**
    * Schedules `run` for exactly `atMs` (now, if that is in the past). Unlike with `timers.after`, neither the time nor the
    * order depends on when the call is made: these events run before timers of the same time, lowest `rank` first.
    */
   at(atMs: number, rank: number, run: () => void): void;
-  /** Count of timers that have not fired; cancelled ones count until their time has come. */
+  /** The number of timers that have not fired. A cancelled timer counts until it is due. */
   pending(): number;
-  /** Lets every promise continuation run that is ready. Time does not pass. */
+  /** Runs all ready promise continuations, without advancing time. */
   settle(): Promise<void>;
-  /** Runs the next event and settles; false, and no time passes, when there is none. */
+  /** Runs the next event and its continuations. Returns false, without advancing time, if there is no event. */
   step(): Promise<boolean>;
-  /** Lets `ms` pass: runs all events due by then, those they cause included. Rejects with what an event throws. */
+  /**
+   * Advances time by `ms` and runs all events due by then, including newly scheduled ones. Rejects if an event throws.
+   */
   advance(ms: number): Promise<void>;
-  /** Steps until `condition` holds, looked at after each event; false when it does not within `withinMs`. */
+  /**
+   * Runs events until `condition`, checked after each event, holds. Returns false if it does not hold within
+   * `withinMs`.
+   */
   runUntil(condition: () => boolean, withinMs?: number): Promise<boolean>;
   /** Steps until `promise` settles and returns its value; throws when it does not settle within `withinMs`. */
   resolve<T>(promise: Promise<T>, withinMs?: number): Promise<T>;
 }
 
-/** Start of virtual wall time when none is given: 2026-01-01 UTC. */
+/** The default start of the virtual wall clock: 2026-01-01 UTC. */
 const DEFAULT_START_MS = 1_767_225_600_000;
-const DEFAULT_PATIENCE_MS = 600_000;
-/** A delay lost in rounding would let no time pass: whoever waits for a deadline would look again for ever. */
+const DEFAULT_TIMEOUT_MS = 600_000;
+/**
+ * Smallest positive delay. A delay lost in rounding would not advance time, and code that waits for a deadline would
+ * loop forever.
+ */
 const LEAST_DELAY_MS = 0.001;
 
 /**
- * Continues when no promise continuation is ready any more. Node runs the tick queue only when the microtask queue is
- * empty, so this is exact for chains of any length, and three times cheaper than a turn of the event loop.
+ * Resolves when no promise continuation is ready. Node.js runs the nextTick queue only when the microtask queue is
+ * empty, so this is exact for chains of any length, and three times cheaper than an event loop iteration.
  */
 function microtasksDrained(): Promise<void> {
   // eslint-disable-next-line no-restricted-globals -- the only exact sign that the microtask queue is empty
@@ -105,7 +113,7 @@ class HeapTime implements VirtualTime {
     await this.runUntil(() => false, ms);
   }
 
-  async runUntil(condition: () => boolean, withinMs = DEFAULT_PATIENCE_MS): Promise<boolean> {
+  async runUntil(condition: () => boolean, withinMs = DEFAULT_TIMEOUT_MS): Promise<boolean> {
     return this.#exclusively(async () => {
       const untilMs = this.#nowMs + withinMs;
       await microtasksDrained();
@@ -128,7 +136,7 @@ class HeapTime implements VirtualTime {
     return promise;
   }
 
-  /** Two runs at once would interleave their events and their results. */
+  /** Prevents concurrent runs, which would interleave their events and results. */
   async #exclusively<T>(run: () => Promise<T>): Promise<T> {
     invariant(!this.#running, 'virtual time is already being run');
     this.#running = true;
@@ -139,7 +147,7 @@ class HeapTime implements VirtualTime {
     }
   }
 
-  /** Runs the next event that is due; false when there is none. What it makes ready has not run yet. */
+  /** Runs the next event that is due by `untilMs`, but not yet its continuations. Returns false if there is none. */
   #runNext(untilMs: number): boolean {
     for (let next = this.#heap.peek(); next !== undefined && next.atMs <= untilMs; next = this.#heap.peek()) {
       this.#heap.pop();
@@ -154,7 +162,7 @@ class HeapTime implements VirtualTime {
   }
 }
 
-/** Virtual time that stands at `startMs` of the wall clock (milliseconds since 1970 UTC). */
+/** Creates virtual time whose wall clock starts at `startMs` (milliseconds since the Unix epoch). */
 export function createVirtualTime({ startMs = DEFAULT_START_MS }: { readonly startMs?: number } = {}): VirtualTime {
   return new HeapTime(startMs);
 }

@@ -1,9 +1,9 @@
 import type { CompressionCodec, Compressor, DecompressionFailure } from '../../compressor';
 
 const CODECS = ['gzip', 'snappy', 'lz4', 'zstd'];
-/** Codec, and how much follows. */
+/** Length of the prefix: one byte for the codec and four for the content length. */
 const PREFIX_BYTES = 5;
-/** What is longer is answered later, as by a real one. */
+/** Longer inputs are returned asynchronously, as by a real compressor. */
 const AT_ONCE_BYTES = 100;
 
 function contentOf(codec: CompressionCodec, bytes: Buffer, bytesMax: number): Buffer | DecompressionFailure {
@@ -12,7 +12,7 @@ function contentOf(codec: CompressionCodec, bytes: Buffer, bytesMax: number): Bu
   return bytes.length - PREFIX_BYTES > bytesMax ? 'too large' : bytes.subarray(PREFIX_BYTES);
 }
 
-/** A compressor that compresses nothing, for tests and the simulator: it puts codec and length before the bytes. */
+/** A fake compressor for tests and the simulator. It only prefixes the bytes with the codec and the length. */
 export const memoryCompressor: Compressor = {
   decompress(codec, bytes, bytesMax) {
     const content = contentOf(codec, bytes, bytesMax);
@@ -24,7 +24,7 @@ export const memoryCompressor: Compressor = {
     prefix.writeUInt32BE(bytes.length, 1);
     return Promise.resolve(Buffer.concat([prefix, bytes]));
   },
-  // It takes no time.
+  // The fake takes no time, so there is nothing to report.
   timed() {
     return this;
   },
