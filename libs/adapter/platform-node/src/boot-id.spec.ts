@@ -1,10 +1,10 @@
 import { bootId } from './boot-id';
 
-it('is the same as long as the machine is up', () => {
+it('is stable until the machine reboots', () => {
   expect(bootId()).toBe(bootId());
   expect(bootId()).not.toBe('');
 });
 
-it('is made of the time of the boot where the system has no id', () => {
+it('falls back to the boot time if the system has no boot ID', () => {
   expect(bootId('/no/such/file')).toMatch(/^up since \d+$/);
 });

@@ -1,12 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 
-/** Where Linux tells a uuid that it draws at each boot. */
+/** The file in which Linux exposes a random UUID that changes at every boot. */
 const LINUX_BOOT_ID = '/proc/sys/kernel/random/boot_id';
-/** Two readings of one boot time differ by less, but for those at the border of two spans, which are taken for two boots. */
+/**
+ * The boot time is rounded to this interval, because two readings differ slightly. Readings on either side of a
+ * rounding boundary count as different boots.
+ */
 const BOOT_TIME_SPAN_MS = 10_000;
 
-/** Names the time since the machine went up: see `Disk.bootId`. Where the system draws no id it is the time of the boot. */
+/**
+ * Identifies the current boot of the machine (see `Disk.bootId`). If the operating system has no boot ID, the boot time
+ * is used.
+ */
 export function bootId(file = LINUX_BOOT_ID): string {
   try {
     return readFileSync(file, 'latin1').trim();

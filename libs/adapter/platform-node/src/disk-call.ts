@@ -1,12 +1,12 @@
 import { DiskError } from '@milena/platform';
 
-/** The system's code of a file system error. */
+/** The errno code (such as ENOENT) of a file system error; EIO if it has none. */
 export function systemCode(error: unknown): string {
   const { code } = error as NodeJS.ErrnoException;
   return typeof code === 'string' ? code : 'EIO';
 }
 
-/** The DiskError of an error from node:fs. */
+/** Wraps an error from node:fs in a DiskError. */
 export function diskError(error: unknown, path: string, operation: string): DiskError {
   return error instanceof DiskError ? error : new DiskError(systemCode(error), path, operation, { cause: error });
 }

@@ -5,19 +5,19 @@ import { diskCall, systemCode } from './disk-call';
 
 /** SQLite's SQLITE_BUSY: another connection, in this process or another, holds the lock. */
 const BUSY = 5;
-/** SQLITE_NOTADB: the file is not empty as it should be. Told only to who could have the lock. */
+/** SQLITE_NOTADB: the lock file has content but should be empty. SQLite reports it only if the lock is free. */
 const NOT_EMPTY = 26;
 
 /**
- * Node has no file locks, but the SQLite in it has: an exclusive transaction holds a POSIX record lock on the file until
- * the process ends, however it ends, and the kernel enforces it between all processes that see the file. The file stays
- * empty, as Kafka's `.lock` is, and Kafka's own lock on it conflicts with ours. Nobody may open and close the file by
- * other means in this process: POSIX drops all its locks at that moment.
+ * Node.js has no file locks, but its built-in SQLite does. An exclusive transaction holds a POSIX record lock on the
+ * file until the process exits or is killed, and the kernel enforces it between all processes that see the file. The
+ * file stays empty like Kafka's `.lock`, and Kafka's own lock on it conflicts with this one. No other code in this
+ * process may open and close the file, because POSIX then releases all of the process's locks on it.
  */
 function tryLock(path: string, isSecond = false): DatabaseSync | undefined {
   let database: DatabaseSync | undefined;
   try {
-    // Not imported: this file is loaded by versions of Node that have no SQLite, and take no locks.
+    // Loaded lazily: Node.js versions without SQLite also load this file, but never take locks.
     database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(path, { timeout: 0 });
     database.exec('PRAGMA journal_mode=MEMORY; BEGIN EXCLUSIVE');
     return database;
@@ -33,7 +33,10 @@ function tryLock(path: string, isSecond = false): DatabaseSync | undefined {
 
 const holderPath = (path: string): string => `${path}.holder`;
 
-/** The reason why a lock file cannot be used, which SQLite does not tell, found by opening it anew: only when not locked. */
+/**
+ * Finds out why a lock file is unusable, which SQLite does not report, by opening it again. Call it only while the file
+ * is not locked.
+ */
 function lockError(error: unknown, path: string): DiskError {
   try {
     writeFileSync(path, '', { flag: 'a' });
@@ -43,7 +46,10 @@ function lockError(error: unknown, path: string): DiskError {
   }
 }
 
-/** Takes the lock on a path; undefined when it is held. Beside it stands a file that says who holds it. */
+/**
+ * Locks a file, and writes the process ID to a `.holder` file next to it. Returns undefined if the lock is already
+ * held.
+ */
 export function takeFileLock(path: string): DiskLock | undefined {
   let database: DatabaseSync | undefined;
   try {
@@ -65,7 +71,7 @@ export function takeFileLock(path: string): DiskLock | undefined {
   };
 }
 
-/** Who holds the lock on a path; undefined when nobody does. */
+/** Describes the process that holds the lock on a file; undefined if the file is not locked. */
 export function fileLockHolder(path: string): string | undefined {
   let pid: string;
   try {

@@ -15,14 +15,14 @@ describeDiskContract('the disk of Node', () => {
   return { disk: nodeDisk, folder, settle: (promise) => promise, cleanUp: () => remove(folder) };
 });
 
-describe('the disk of Node', () => {
+describe('nodeDisk', () => {
   let folder: string;
   beforeEach(() => {
     folder = makeFolder();
   });
   afterEach(() => remove(folder));
 
-  it('keeps a file open until a sync under way is done, even when it is closed meanwhile', async () => {
+  it('keeps the descriptor of a closed file open until its in-flight sync completes', async () => {
     const file = nodeDisk.open(`${folder}/a`, { create: true });
     file.pwrite(Buffer.from('x'), 0);
     const syncs = [file.fdatasync(), file.fdatasync()];
@@ -33,7 +33,7 @@ describe('the disk of Node', () => {
     other.close();
   });
 
-  it('names path, operation and cause of an error', () => {
+  it('reports the path, operation and cause of an error', () => {
     writeFileSync(`${folder}/file`, '');
     try {
       nodeDisk.makeFolder(`${folder}/file/below`);
@@ -61,7 +61,7 @@ describe('the disk of Node', () => {
   });
 });
 
-/** Takes the lock of argv[1] as tryLock does, says so, and holds it until killed. */
+/** A script that locks the file argv[1] as `tryLock` does, prints a line, and holds the lock until it is killed. */
 const HOLDER = `
   const { DatabaseSync } = require('node:sqlite');
   const database = new DatabaseSync(process.argv[1], { timeout: 0 });
@@ -72,7 +72,7 @@ const HOLDER = `
 `;
 
 describe('a lock between processes', () => {
-  it('is refused while another process lives, names it, and is free once that process was killed', async () => {
+  it('is denied while another process holds it, names that process, and is free once it is killed', async () => {
     const folder = makeFolder();
     const path = `${folder}/.lock`;
     const child = spawn(process.execPath, ['-e', HOLDER, path], { stdio: ['ignore', 'pipe', 'inherit'] });
@@ -96,7 +96,7 @@ describe('a lock between processes', () => {
     }
   });
 
-  it('is taken on a file that was damaged, which is empty again', () => {
+  it('is acquired on a corrupt lock file, which is truncated', () => {
     const folder = makeFolder();
     writeFileSync(`${folder}/.lock`, 'this is no lock file, and long enough for SQLite to notice that '.repeat(20));
     const lock = nodeDisk.lock(`${folder}/.lock`);

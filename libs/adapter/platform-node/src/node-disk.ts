@@ -28,7 +28,7 @@ function openFlags({ create = false, readOnly = false }: OpenOptions): number {
   return (readOnly ? constants.O_RDONLY : constants.O_RDWR) | (create ? constants.O_CREAT : 0);
 }
 
-/** Runs a call for which a missing file is no error. */
+/** Runs a file system call, and returns `otherwise` if the file does not exist. */
 function unlessMissing<T>(operation: string, path: string, call: () => T, otherwise: T): T {
   try {
     return call();
@@ -42,7 +42,7 @@ function openDescriptor(path: string, options: OpenOptions = {}): number {
   return diskCall('open', path, () => openSync(path, openFlags(options), 0o644));
 }
 
-/** The file system of the operating system. */
+/** The `Disk` implementation for the real file system. */
 export const nodeDisk: Disk = {
   open: (path, options) => new NodeFile(path, openDescriptor(path, options)),
   exists: existsSync,

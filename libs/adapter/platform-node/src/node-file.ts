@@ -2,10 +2,10 @@ import { closeSync, fdatasync, fdatasyncSync, fstatSync, ftruncateSync, readSync
 import { DiskError, type DiskFile, type SyncOptions } from '@milena/platform';
 import { diskCall, diskError } from './disk-call';
 
-/** An open file of the operating system. */
+/** The `DiskFile` implementation for an operating system file descriptor. */
 export class NodeFile implements DiskFile {
   #open = true;
-  #syncsUnderWay = 0;
+  #syncsInFlight = 0;
 
   constructor(
     readonly path: string,
@@ -55,9 +55,9 @@ export class NodeFile implements DiskFile {
   #syncInThread(): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#checkOpen('fdatasync');
-      this.#syncsUnderWay += 1;
+      this.#syncsInFlight += 1;
       fdatasync(this.descriptor, (error) => {
-        this.#syncsUnderWay -= 1;
+        this.#syncsInFlight -= 1;
         this.#closeWhenIdle();
         if (error === null) resolve();
         else reject(diskError(error, this.path, 'fdatasync'));
@@ -65,9 +65,12 @@ export class NodeFile implements DiskFile {
     });
   }
 
-  /** The number of a closed file is given to the next one opened: a sync that still waits for its thread would hit that. */
+  /**
+   * Closes the descriptor only when no sync is in flight. The OS reuses descriptor numbers, so a queued sync could
+   * otherwise hit a different file.
+   */
   #closeWhenIdle(): void {
-    if (!this.#open && this.#syncsUnderWay === 0) diskCall('close', this.path, () => closeSync(this.descriptor));
+    if (!this.#open && this.#syncsInFlight === 0) diskCall('close', this.path, () => closeSync(this.descriptor));
   }
 
   #checkOpen(operation: string): void {

@@ -8,19 +8,19 @@ import { nodeTimers } from './node-timers';
 import { openFilesLimit } from './open-files-limit';
 import { createRocksDbStateStores } from './rocksdb-state-stores';
 
-/** Share of what the process may open that logs keep open; the rest is for sockets and for files opened for a moment. */
+/** Fraction of the open files limit that log files may use. The rest is for sockets and briefly opened files. */
 const LOG_FILES_SHARE = 5 / 8;
-/** More are of no use: opening one costs less than a read from disk. */
+/** More open log files bring no benefit, because reopening a file costs less than a disk read. */
 const LOG_FILES_MAX = 16_384;
 
-/** What the platform of a process cannot know by itself. */
+/** The telemetry dependencies that the caller supplies to `createNodePlatform`. */
 export interface NodePlatformOptions {
   readonly logger: Logger;
   readonly tracer: Tracer;
   readonly meter: Meter;
 }
 
-/** The platform of a real process. */
+/** Creates the `Platform` of a real process: system clock, timers, file system, RocksDB and native codecs. */
 export function createNodePlatform({ logger, tracer, meter }: NodePlatformOptions): Platform {
   return {
     clock: nodeClock,

@@ -1,6 +1,6 @@
 import { createNodeRandom } from './node-random';
 
-describe('randomness of Node', () => {
+describe('createNodeRandom', () => {
   it('stays below its bound and reaches every value', () => {
     const random = createNodeRandom();
     const seen = new Set(Array.from({ length: 2000 }, () => random.below(10)));

@@ -4,7 +4,7 @@ import type { Random } from '@milena/platform';
 
 const POOL_BYTES = 1024;
 
-/** Randomness of the operating system, fit for ids that nobody may guess. */
+/** Creates a cryptographically secure `Random`, suitable for IDs that must not be guessable. */
 export function createNodeRandom(): Random {
   const pool = Buffer.alloc(POOL_BYTES);
   let used = POOL_BYTES;
@@ -22,8 +22,12 @@ export function createNodeRandom(): Random {
   return {
     uint32,
     below(bound) {
-      invariant(Number.isInteger(bound) && bound >= 1 && bound <= 2 ** 32, 'a bound is in [1, 2^32]', { bound });
-      // Values past the last whole multiple of the bound would make the small results likelier.
+      invariant(
+        Number.isInteger(bound) && bound >= 1 && bound <= 2 ** 32,
+        'the bound must be an integer in [1, 2^32]',
+        { bound },
+      );
+      // Reject values above the largest multiple of the bound, which would bias the result towards small numbers.
       const limit = 2 ** 32 - (2 ** 32 % bound);
       let value = uint32();
       while (value >= limit) value = uint32();

@@ -15,7 +15,7 @@ describeTimersContract('Node', () => ({
 }));
 
 describe('Node timers', () => {
-  it('do not fire at once for a delay longer than setTimeout takes', async () => {
+  it('do not fire at once for a delay beyond the maximum of setTimeout', async () => {
     let fired = 0;
     const far = nodeTimers.after(2 ** 40, () => void (fired += 1));
     const never = nodeTimers.after(Infinity, () => void (fired += 1));

@@ -1,13 +1,14 @@
 import type { Timer, Timers } from '@milena/platform';
 
-/** Longest delay that setTimeout takes; a longer one would fire at once. */
+/** The longest delay that setTimeout supports; a longer one would fire at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
-/** From here on a millisecond too late is better than waking the process twice. */
+/** Timers of at least this delay get one extra millisecond, so that an early wake-up does not force a second one. */
 const LONG_MS = 200;
 
 /**
- * Timers of the event loop. A timer that has not fired keeps the process alive: whoever sets one cancels it when stopping,
- * and a process that does not exit shows who forgot. An infinite delay never fires and holds nothing.
+ * Timers on the event loop. A pending timer keeps the process alive, so its owner must cancel it on shutdown; a process
+ * that does not exit reveals a forgotten timer. A timer with an infinite delay never fires and does not keep the
+ * process alive.
  */
 export const nodeTimers: Timers = {
   after(delayMs, run): Timer {

@@ -1,15 +1,18 @@
 import { readFileSync } from 'node:fs';
 
-/** What the process may open when the system does not say: the usual limit of a shell. */
+/** The limit to assume if the operating system does not report one: the usual shell default. */
 const USUAL_LIMIT = 1024;
 
-/** Files and sockets that this process may have open at a time (`ulimit -n`; Node takes all that the hard limit gives). */
+/**
+ * The maximum number of files and sockets that this process may have open (`ulimit -n`). Node.js raises the soft limit
+ * to the hard limit.
+ */
 export function openFilesLimit(): number {
   let limits: string;
   try {
     limits = readFileSync('/proc/self/limits', 'utf8');
   } catch {
-    // Only Linux has the file; a report costs some milliseconds.
+    // Only Linux has this file. The diagnostic report works everywhere but takes a few milliseconds.
     return limitIn(JSON.stringify(process.report.getReport()), /"open_files":\{"soft":"?(\d+|unlimited)/);
   }
   return limitIn(limits, /^Max open files +(\d+|unlimited)/m);

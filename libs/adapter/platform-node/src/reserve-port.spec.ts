@@ -5,25 +5,25 @@ import { portProblem, reservePort, reservePorts } from './reserve-port';
 const HOST = '127.0.0.1';
 
 describe('a reserved port', () => {
-  it('can be listened on, and is given to nobody else while nobody does', async () => {
+  it('can be listened on, and is not reserved again while nothing listens on it', async () => {
     const port = await reservePort();
     expect(await portProblem(HOST, port)).toBeUndefined();
-    await expect(reservePort([port, port + 1])).rejects.toThrow(`no port from ${port} to ${port} is free`);
+    await expect(reservePort([port, port + 1])).rejects.toThrow(`no free port between ${port} and ${port}`);
   });
 
-  it('is none that somebody listens on', async () => {
+  it('is never a port that is in use', async () => {
     const server = createServer();
     await once(server.listen(0, HOST), 'listening');
     const { port } = server.address() as AddressInfo;
     try {
       expect(await portProblem(HOST, port)).toBe('EADDRINUSE');
-      await expect(reservePort([port, port + 1])).rejects.toThrow('is free');
+      await expect(reservePort([port, port + 1])).rejects.toThrow('no free port');
     } finally {
       server.close();
     }
   });
 
-  it('is none that an outgoing connection could take', async () => {
+  it('is never in the ephemeral range of outgoing connections', async () => {
     const ports = await reservePorts(20);
     expect(new Set(ports).size).toBe(20);
     expect(Math.max(...ports)).toBeLessThan(32_768);

@@ -5,17 +5,18 @@ import { createServer } from 'node:net';
 
 const LOOPBACK = '127.0.0.1';
 
-/** From the first to before the second. */
+/** A range of ports, from `first` inclusive to `end` exclusive. */
 type PortRange = readonly [first: number, end: number];
 
-/** Below those that systems give to outgoing connections: 32768 and up on Linux, 49152 and up elsewhere. */
+/** Ports below the ephemeral range for outgoing connections, which starts at 32768 on Linux and 49152 elsewhere. */
 const LISTENING_PORTS: PortRange = [10_000, 32_768];
 
 /**
- * A free TCP port of loopback that no other caller on this machine is given while this process lives, whether somebody listens
- * at it or not: a node that has not started yet, or is down for a while, must find its port free. Throws when there is none.
+ * Reserves a free TCP port on loopback for the lifetime of this process. No other caller on this machine gets the port,
+ * even while nothing listens on it, so a node that starts later or restarts finds it free. Throws if no port is free.
  *
- * The reservation is the UDP port of the same number. It is in no TCP listener's way, and the system ends it with the process.
+ * The reservation is a UDP socket bound to the same port number. It does not interfere with TCP listeners, and the
+ * operating system releases it when the process exits.
  */
 export async function reservePort([first, end]: PortRange = LISTENING_PORTS): Promise<number> {
   const count = end - first;
@@ -24,15 +25,17 @@ export async function reservePort([first, end]: PortRange = LISTENING_PORTS): Pr
     const port = first + ((from + step) % count);
     if (await reserve(port)) return port;
   }
-  throw new Error(`no port from ${first} to ${end - 1} is free`);
+  throw new Error(`no free port between ${first} and ${end - 1}`);
 }
 
-/** That many of them. */
+/** Reserves `count` ports with `reservePort`. */
 export function reservePorts(count: number): Promise<readonly number[]> {
   return Promise.all(Array.from({ length: count }, () => reservePort()));
 }
 
-/** Why the port cannot be listened on (`EADDRINUSE`, `EACCES`), undefined when it can. */
+/**
+ * Tries to listen on a port. Returns the error code (`EADDRINUSE`, `EACCES`), or undefined if the port is available.
+ */
 export async function portProblem(host: string, port: number): Promise<string | undefined> {
   const server = createServer((caller) => caller.destroy());
   try {
@@ -46,7 +49,7 @@ export async function portProblem(host: string, port: number): Promise<string | 
 
 async function reserve(port: number): Promise<boolean> {
   const reservation = createSocket('udp4').unref();
-  // Before the port is tried: trying takes it for a moment, in which its owner may want it.
+  // Reserve first and probe afterwards: the probe briefly occupies the TCP port, which could disturb its owner.
   const isOurs = await new Promise<boolean>((resolve) => {
     reservation.on('error', () => resolve(false));
     reservation.bind({ address: LOOPBACK, port, exclusive: true }, () => resolve(true));

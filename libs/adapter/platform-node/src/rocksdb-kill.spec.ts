@@ -13,7 +13,9 @@ const offsetKey = Buffer.from([0]);
 const firstKey = Buffer.from([1]);
 const behindKey = Buffer.from([2]);
 
-/** Goes on from the applied offset in the store, a batch of entries an offset, and says each offset that is written. */
+/**
+ * A script that resumes from the store's applied offset, writes one batch per offset, and prints each written offset.
+ */
 const WRITER = `
   import { silentLogger } from '@milena/platform';
   import { createRocksDbStateStores } from './rocksdb-state-stores';
@@ -50,7 +52,7 @@ function program(): string {
   return built.outputFiles[0]?.text ?? '';
 }
 
-/** Lets a writer live until it has said `count` offsets, kills it, and returns the last offset it said. */
+/** Runs the writer until it has printed `count` offsets, kills it, and returns the last printed offset. */
 async function killedWhileWriting(text: string, folder: string, count: number): Promise<number> {
   const child = spawn(process.execPath, ['-e', text, folder], { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] });
   const closed = once(child, 'close');
@@ -76,7 +78,7 @@ async function countEntries(store: StateStore): Promise<Map<number, number>> {
 }
 
 describe('a state store whose process is killed while it writes', () => {
-  it('has whole batches, all up to its applied offset, none behind it, and every one that was acknowledged', async () => {
+  it('has every acknowledged batch, and complete batches up to its applied offset but none after it', async () => {
     const parent = mkdtempSync(join(tmpdir(), 'milena-state-'));
     const folder = join(parent, '.state');
     try {

@@ -5,9 +5,9 @@
 declare module 'rocksdb-native' {
   class RocksDB {
     constructor(path: string, options?: RocksDB.Options);
-    /** Opens the database; rejects with the engine's words when it is locked or cannot be read. */
+    /** Opens the database. Rejects with RocksDB's error message if it is locked or unreadable. */
     ready(): Promise<void>;
-    /** Waits for batches and iterators, without end for a batch nobody destroyed. */
+    /** Waits for open batches and iterators. It never resolves if a batch is not destroyed. */
     close(): Promise<void>;
     /** Writes the memtable to files and syncs them. */
     flush(): Promise<void>;
@@ -24,7 +24,7 @@ declare module 'rocksdb-native' {
       readonly maxOpenFiles?: number;
     }
     interface BatchOptions {
-      /** Operations the batch has room for at first. */
+      /** Initial capacity of the batch, in operations. */
       readonly capacity?: number;
       /** Destroys the batch once it is flushed; without it the caller must. */
       readonly autoDestroy?: boolean;

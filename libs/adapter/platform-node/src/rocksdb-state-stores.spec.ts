@@ -33,7 +33,7 @@ describe('a state store on RocksDB', () => {
     await store.close();
   }
 
-  async function expectBegunAnew(): Promise<void> {
+  async function expectRecreated(): Promise<void> {
     const logger = createRecordingLogger();
     const store = await createRocksDbStateStores({ logger }).open(folder);
     await expect(store.get(KEY)).resolves.toBeUndefined();
@@ -41,35 +41,35 @@ describe('a state store on RocksDB', () => {
     await expect(store.get(KEY)).resolves.toEqual(Buffer.from('new'));
     await store.close();
     expect(logger.lines).toEqual([
-      expect.objectContaining({ level: 'warn', message: 'state store cannot be read and is begun anew' }),
+      expect.objectContaining({ level: 'warn', message: 'failed to open state store; deleting and re-creating it' }),
     ]);
   }
 
-  it('is begun anew, with one warning, when its manifest is damaged', async () => {
+  it('is re-created with one warning if its manifest is corrupt', async () => {
     await makeStore();
     for (const name of readdirSync(folder).filter((file) => file.startsWith('MANIFEST')))
       writeFileSync(join(folder, name), 'no manifest');
-    await expectBegunAnew();
+    await expectRecreated();
   });
 
-  it('is begun anew when one of its tables is gone', async () => {
+  it('is re-created if one of its SST files is missing', async () => {
     await makeStore();
     for (const name of readdirSync(folder).filter((file) => file.endsWith('.sst'))) rmSync(join(folder, name));
-    await expectBegunAnew();
+    await expectRecreated();
   });
 
-  it('is begun anew when the folder is of something else', async () => {
+  it('is re-created if the directory holds the files of another program', async () => {
     await makeStore();
     writeFileSync(join(folder, 'CURRENT'), 'what another program calls CURRENT\n');
-    await expectBegunAnew();
+    await expectRecreated();
   });
 
-  it('is begun anew when a file stands in place of the folder', async () => {
+  it('is re-created if a file exists at the path of its directory', async () => {
     writeFileSync(folder, 'a file');
-    await expectBegunAnew();
+    await expectRecreated();
   });
 
-  it('says so when its folder can be neither read nor made', async () => {
+  it('fails to open if its directory can be neither read nor created', async () => {
     writeFileSync(join(parent, 'file'), '');
     const opening = createRocksDbStateStores({ logger: silentLogger }).open(join(parent, 'file', 'below'));
     await expect(opening).rejects.toMatchObject({ name: 'StateStoreError', code: 'IO' });

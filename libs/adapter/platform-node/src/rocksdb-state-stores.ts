@@ -4,13 +4,16 @@ import { StateStoreError, type Logger, type StateStore, type StateStores } from 
 import type RocksDB from 'rocksdb-native';
 import { createRocksDbStore } from './rocksdb-store';
 
-/** The engine's words for a lock held by this process, and by another one. */
+/** Matches RocksDB's error messages for a lock held by this process and by another process. */
 const LOCK_HELD = /lock hold by current process|While lock file/;
 
-/** Small: what a store holds is read at a start and rarely after, and its memory belongs to the page cache and the logs. */
+/**
+ * Small buffers: a store is read at startup and rarely afterwards, so the memory is better left to the page cache and
+ * the logs.
+ */
 const OPTIONS: RocksDB.Options = { writeBufferSize: 8 * 2 ** 20, maxBackgroundJobs: 2, maxOpenFiles: 256 };
 
-/** Loads the engine: on first use, because most services never need it and all of them should start fast. */
+/** Loads RocksDB on first use, because most services never need it and all should start quickly. */
 async function loadEngine(folder: string): Promise<typeof RocksDB> {
   try {
     return (await import('rocksdb-native')).default;
@@ -39,7 +42,7 @@ async function openOrBegin(folder: string, logger: Logger): Promise<RocksDB> {
   } catch (error) {
     const reason = failure(error, folder);
     if (reason.code === 'LOCKED') throw reason;
-    logger.warn('state store cannot be read and is begun anew', { folder, error });
+    logger.warn('failed to open state store; deleting and re-creating it', { folder, error });
   }
   try {
     await rm(folder, { recursive: true, force: true });
@@ -49,7 +52,10 @@ async function openOrBegin(folder: string, logger: Logger): Promise<RocksDB> {
   }
 }
 
-/** State stores on RocksDB, a folder each. Native code is loaded when the first one is opened. */
+/**
+ * Creates state stores backed by RocksDB, one directory each. The native library is loaded when the first store is
+ * opened.
+ */
 export function createRocksDbStateStores({ logger }: { readonly logger: Logger }): StateStores {
   return {
     has: existsSync,

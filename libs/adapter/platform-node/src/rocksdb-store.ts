@@ -9,8 +9,9 @@ import {
 import type RocksDB from 'rocksdb-native';
 
 /**
- * A state store on an open RocksDB. Every batch is destroyed whatever happens, because the engine waits for an open one
- * without end when it closes; and one change at a time is with the engine, because its threads keep no order among batches.
+ * A state store on an open RocksDB database. Every batch is destroyed even on failure, because closing the database
+ * waits forever for an open batch. Writes are submitted one at a time, because RocksDB's threads do not preserve the
+ * order of batches.
  */
 class RocksDbStore implements StateStore {
   #changes: Promise<void> = Promise.resolve();
@@ -65,11 +66,15 @@ class RocksDbStore implements StateStore {
     });
   }
 
-  /** After a failure nothing is tried any more: what came behind a lost batch must not survive it. */
+  /**
+   * Queues a write or flush. After one has failed, all later ones fail too, so that no batch survives an earlier one
+   * that was lost.
+   */
   #change(operation: string, run: () => Promise<void>): Promise<void> {
     const done = this.#call(operation, () =>
       this.#changes.then(() => {
-        if (this.#failure !== undefined) throw new Error('a change before failed', { cause: this.#failure });
+        if (this.#failure !== undefined)
+          throw new Error('an earlier write to the state store failed', { cause: this.#failure });
         return run();
       }),
     );
@@ -78,7 +83,7 @@ class RocksDbStore implements StateStore {
   }
 }
 
-/** A state store on an open database, which it owns. */
+/** Creates a state store that takes ownership of an open RocksDB database. */
 export function createRocksDbStore(database: RocksDB, folder: string): StateStore {
   return new RocksDbStore(database, folder);
 }

@@ -8,7 +8,7 @@ const MESSAGES = `n=user,r=rOprNGfwEbeRWgbNEkqO,r=${NONCE},s=${SALT},i=4096,c=bi
 const PROOF = 'dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=';
 const SERVER_SIGNATURE = '6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=';
 
-it('derives the keys by which client and server of RFC 7677 believe each other', () => {
+it('derives the keys that verify the client proof and server signature of RFC 7677', () => {
   const salted = pbkdf2Sync('pencil', Buffer.from(SALT, 'base64'), 4096, 32, 'sha256');
   const { storedKey, serverKey } = deriveScramKeys('SCRAM-SHA-256', salted);
   const signed = (key: Buffer) => createHmac('sha256', key).update(MESSAGES).digest();
@@ -17,6 +17,6 @@ it('derives the keys by which client and server of RFC 7677 believe each other',
   expect(createHash('sha256').update(clientKey).digest()).toEqual(storedKey);
 });
 
-it('uses the other hash for SCRAM-SHA-512', () => {
+it('uses SHA-512 for SCRAM-SHA-512', () => {
   expect(deriveScramKeys('SCRAM-SHA-512', Buffer.alloc(64)).storedKey).toHaveLength(64);
 });

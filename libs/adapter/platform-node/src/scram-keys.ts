@@ -3,7 +3,10 @@ import { promisify } from 'node:util';
 
 const HASHES = { 'SCRAM-SHA-256': ['sha256', 32], 'SCRAM-SHA-512': ['sha512', 64] } as const;
 
-/** H, HMAC and Hi of RFC 5802, the last also away from the event loop, and a comparison in constant time. */
+/**
+ * The SCRAM functions H, HMAC and Hi (RFC 5802) for a mechanism, plus an asynchronous Hi and a constant-time
+ * comparison.
+ */
 export function scramHashes(mechanism: keyof typeof HASHES) {
   const [name, length] = HASHES[mechanism];
   return {
@@ -17,7 +20,7 @@ export function scramHashes(mechanism: keyof typeof HASHES) {
   };
 }
 
-/** StoredKey and ServerKey of RFC 5802, section 3. */
+/** Derives StoredKey and ServerKey from a salted password (RFC 5802, section 3). */
 export function deriveScramKeys(mechanism: keyof typeof HASHES, saltedPassword: Buffer) {
   const { hash, hmac } = scramHashes(mechanism);
   return { storedKey: hash(hmac(saltedPassword, 'Client Key')), serverKey: hmac(saltedPassword, 'Server Key') };

@@ -3,16 +3,16 @@ import type { Codec, Decompressed } from './codec';
 import { lz4FrameBound } from './lz4-frame';
 import { snappyBlocks, snappyBlockSize } from './snappy-blocks';
 
-/** A codec whose decoder knows no limit: what it would make is told from the bytes before it is asked. */
+/** A codec whose decoder has no output limit, so the decompressed size is derived from the input before decoding. */
 interface BlockCodec {
-  /** The pieces to decompress one by one, or why not. */
+  /** Splits the input into blocks to decompress one by one, or returns why it is rejected. */
   split(bytes: Buffer, bytesMax: number): readonly Buffer[] | DecompressionFailure;
   openSync(block: Buffer): unknown;
   open(block: Buffer): Promise<unknown>;
   readonly compress: Codec['compress'];
 }
 
-/** What does the work of such a codec; it throws when a block is damaged. */
+/** The library functions behind a `BlockCodec`. They throw on a corrupt block. */
 export type BlockLibrary = Omit<BlockCodec, 'split'>;
 
 function joined(contents: readonly unknown[], bytesMax: number): Decompressed {
@@ -49,7 +49,7 @@ function blockCodec({ split, openSync, open, compress }: BlockCodec): Codec {
   };
 }
 
-/** snappy, by a library that knows raw blocks. */
+/** The snappy codec, built on a library that handles raw snappy blocks. */
 export function snappyCodec(library: BlockLibrary): Codec {
   return blockCodec({
     ...library,
@@ -62,7 +62,7 @@ export function snappyCodec(library: BlockLibrary): Codec {
   });
 }
 
-/** LZ4, by a library that knows frames. */
+/** The LZ4 codec, built on a library that handles LZ4 frames. */
 export function lz4Codec(library: BlockLibrary): Codec {
   return blockCodec({
     ...library,

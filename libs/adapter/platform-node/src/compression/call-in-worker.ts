@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 
-/** The program of the thread; a text, so that it needs no bundle of its own. */
+/** Source code of the worker thread. It is a string so that it needs no separate bundle. */
 const PROGRAM = `
   const { parentPort, workerData: { name, bytes, options } } = require('node:worker_threads');
   try {
@@ -11,27 +11,27 @@ const PROGRAM = `
     parentPort.postMessage({ code });
   }`;
 
-/** What zlib gives when it is asked with `info`. */
+/** The result of a zlib call with the `info` option. */
 export interface ZlibResult {
   readonly buffer: Buffer;
   readonly engine: { readonly bytesWritten: number };
 }
 
-/** What zlib throws. */
+/** An error thrown by zlib. */
 export interface ZlibError {
   readonly code?: string;
 }
 
 /**
- * Calls a function of zlib that makes megabytes, in a thread that lives for this call. What is thrown away there is not left to
- * the collector of the event loop, which would stop everybody for it. Rejects when no thread is to be had.
+ * Runs a zlib function with a very large output in a short-lived worker thread. Its garbage is then not collected on
+ * the main thread, where the pause would stall all clients. Rejects if the thread cannot be started.
  */
 export async function callInWorker(
   name: 'gunzipSync' | 'zstdDecompressSync',
   input: Buffer,
   options: { readonly info: true },
 ): Promise<ZlibResult | ZlibError> {
-  // A view would take all of its buffer along.
+  // Copy the input: posting a view would copy its entire underlying buffer.
   const bytes = new Uint8Array(input);
   const workerData = { name, bytes, options };
   const worker = new Worker(PROGRAM, { eval: true, workerData, transferList: [bytes.buffer], env: {}, execArgv: [] });

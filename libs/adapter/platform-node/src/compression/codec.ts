@@ -1,16 +1,22 @@
 import type { CompressionCodec, DecompressionFailure } from '@milena/platform';
 
-/** What became of bytes to be decompressed. */
+/** The decompressed bytes, or the reason why decompression failed. */
 export type Decompressed = Buffer | DecompressionFailure;
 
-/** One way to compress, with and without leaving the event loop; limits and failures are those of the Compressor port. */
+/**
+ * A compression codec with synchronous and asynchronous decompression. Limits and failures are as described at
+ * `Compressor`.
+ */
 export interface Codec {
   decompressSync(bytes: Buffer, bytesMax: number): Decompressed;
   readonly decompress: (bytes: Buffer, bytesMax: number) => Promise<Decompressed>;
-  /** Of a codec whose few bytes can hold many megabytes without saying so: by a thread that has its own memory. */
+  /**
+   * Decompresses in a worker thread with its own heap. Set for codecs in which a few bytes can expand to many megabytes
+   * without declaring the size.
+   */
   readonly decompressApart?: Codec['decompress'];
   compress(bytes: Buffer, level?: number): Promise<Buffer>;
 }
 
-/** Gives each codec when it is first needed. */
+/** A loader for each codec, called when the codec is first needed. */
 export type Codecs = Readonly<Record<CompressionCodec, () => Codec | Promise<Codec>>>;

@@ -3,17 +3,18 @@ const VERSION_MASK = 0xc0;
 const VERSION = 0x40;
 const FLAG = { blockChecksum: 0x10, contentSize: 0x08, contentChecksum: 0x04, dictionary: 0x01 } as const;
 const STORED_AS_IS = 0x80000000;
-/** The best that the format can do: one byte of a long match stands for 255. */
+/** The highest compression ratio of LZ4: one byte of a long match encodes 255 bytes. */
 const RATIO_MAX = 255;
 
-/** The most that one block of a frame holds. */
+/** The maximum decompressed size of one block of an LZ4 frame, read from the frame header. */
 export function lz4BlockBytes(frame: Buffer): number {
   return 2 ** (8 + 2 * ((frame.readUInt8(5) >> 4) & 7));
 }
 
 /**
- * The most that all blocks of `frame` but the last can hold, from their lengths; undefined unless it is exactly one LZ4
- * frame. The decoder itself knows no limit, so it is asked only after this, and may then make one block more. Source: the LZ4 frame format, version 1.6.
+ * An upper bound for the decompressed size of all blocks of `frame` except the last, computed from their lengths.
+ * Undefined unless the input is exactly one LZ4 frame. The decoder has no output limit, so this check runs first; the
+ * output can exceed the bound by one block. Source: the LZ4 frame format, version 1.6.
  */
 export function lz4FrameBound(frame: Buffer): number | undefined {
   if (frame.length < 7 || frame.readUInt32LE(0) !== MAGIC) return undefined;

@@ -2,7 +2,10 @@ import { lz4Codec, snappyCodec } from './block-codecs';
 import type { Codecs } from './codec';
 import { gzipCodec, zstdCodec } from './zlib-codecs';
 
-/** gzip and zstd of Node itself, snappy and lz4 as native packages; all work on libuv's thread pool. */
+/**
+ * The codecs of a service process: gzip and zstd from Node.js, snappy and lz4 from native packages. All run on libuv's
+ * thread pool.
+ */
 export const NATIVE_CODECS: Codecs = {
   gzip: () => gzipCodec,
   zstd: () => zstdCodec,

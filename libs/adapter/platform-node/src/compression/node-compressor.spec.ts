@@ -33,17 +33,17 @@ describe('createNodeCompressor', () => {
     ['lz4', () => compressFrameSync(Buffer.alloc(200 * MIB))],
     ['zstd', () => zstdCompressSync(Buffer.alloc(200 * MIB))],
     ['snappy', () => Buffer.from('ffffffff0f0061', 'hex')],
-  ] as const)('does not unfold a bomb of %s', async (codec, make) => {
+  ] as const)('does not decompress a %s decompression bomb', async (codec, make) => {
     const bomb = make();
     const before = process.memoryUsage.rss();
     expect(await compressor.decompress(codec, bomb, 4 * MIB)).toBe('too large');
     expect(process.memoryUsage.rss() - before).toBeLessThan(100 * MIB);
   });
 
-  describe.each(['gzip', 'zstd'] as const)('with megabytes in a frame of %s', (codec) => {
+  describe.each(['gzip', 'zstd'] as const)('with a %s frame of many megabytes', (codec) => {
     const content = Buffer.alloc(20 * MIB, 'all work and no play');
 
-    it('gives them back, up to the limit and from a whole frame only', async () => {
+    it('decompresses it only within the limit and if the frame is intact', async () => {
       const frame = await compressor.compress(codec, content);
       const opened = await compressor.decompress(codec, frame, content.length);
       expect(Buffer.isBuffer(opened) && opened.equals(content)).toBe(true);
@@ -52,16 +52,16 @@ describe('createNodeCompressor', () => {
         expect(await compressor.decompress(codec, damaged, 64 * MIB)).toBe('damaged');
     });
 
-    it('tells of each piece of work, and only whom it is for', async () => {
+    it('reports the time of each task only to the view that submitted it', async () => {
       const [own, others]: [number[], number[]] = [[], []];
       const timed = compressor.timed((ms) => own.push(ms));
       const frame = await compressor.timed((ms) => others.push(ms)).compress(codec, content);
       expect(await timed.decompress(codec, frame, 16 * MIB)).toBe('too large');
-      // Once among the ordinary frames, and once apart.
+      // One attempt in the queue for ordinary frames, and one in a worker thread.
       expect([own, others].map((all) => all.map((ms) => ms > 0))).toEqual([[true, true], [true]]);
     });
 
-    it('lets an ordinary frame pass the bombs that came before it', async () => {
+    it('lets an ordinary frame overtake queued decompression bombs', async () => {
       const bomb = await compressor.compress(codec, content);
       const ordinary = await compressor.compress(codec, content.subarray(0, MIB));
       const outcomes: string[] = [];
@@ -75,7 +75,7 @@ describe('createNodeCompressor', () => {
     });
   });
 
-  it('opens megabytes all the same in a process that gets no further thread', () => {
+  it('decompresses large frames even if no worker thread can be started', () => {
     const contents = `
       import { gzipSync } from 'node:zlib';
       import { gzipCodec } from './zlib-codecs';
@@ -90,7 +90,7 @@ describe('createNodeCompressor', () => {
     expect(Number(said)).toBe(MIB);
   });
 
-  it('compresses harder at a higher level', async () => {
+  it('compresses better at a higher level', async () => {
     const text = Buffer.from(Array.from({ length: 20_000 }, (_, index) => `${index * index} `).join(''));
     for (const [codec, low, high] of [
       ['gzip', 1, 9],

@@ -2,17 +2,20 @@ import type { CompressionCodec, Compressor } from '@milena/platform';
 import type { Codec, Codecs, Decompressed } from './codec';
 import { WorkSlots } from './work-slots';
 
-/** Calls at a time: of libuv's four threads two stay free for syncs. */
+/** Maximum concurrent calls, so that two of libuv's four threads stay free for fsyncs. */
 const RUNNING_MAX = 2;
 /**
- * Up to here a thread costs more than the work itself, several times as much for the batches of a few KiB that most
- * producers send; the event loop is held for a fraction of a millisecond.
+ * Frames up to these sizes are decompressed on the event loop, which takes a fraction of a millisecond. Using a thread
+ * would cost more than the work itself: several times as much for the batches of a few KiB that most producers send.
  */
 const SMALL_BYTES = { compressed: 16 * 1024, content: 128 * 1024 } as const;
-/** A frame that holds more than both, as bombs do, waits in a line of its own, where one is served at a time. */
+/**
+ * A frame that expands beyond both limits, as a decompression bomb does, goes to a separate queue that runs one frame
+ * at a time.
+ */
 const ORDINARY = { bytes: 4 * 1024 * 1024, ratio: 8 } as const;
 
-/** What a compressor has in common with its timed views. */
+/** The state that a compressor shares with the views returned by `timed`. */
 interface Shared {
   readonly codecs: Codecs;
   readonly loaded: Map<CompressionCodec, Codec>;
@@ -61,7 +64,7 @@ class NodeCompressor implements Compressor {
   }
 }
 
-/** A compressor that has a few calls of `codecs` under way at a time. */
+/** Creates a compressor that runs a limited number of `codecs` calls concurrently and queues the rest. */
 export function createNodeCompressor(codecs: Codecs): Compressor {
   return new NodeCompressor({
     codecs,

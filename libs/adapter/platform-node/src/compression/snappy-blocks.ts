@@ -1,10 +1,10 @@
-/** How snappy-java begins a stream: its name, then two versions of four bytes. */
+/** The magic bytes that start a snappy-java stream. Two 4-byte version numbers follow. */
 const JAVA_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00]);
 const JAVA_HEADER_BYTES = 16;
 
 /**
- * The raw snappy blocks of what a producer sent: the blocks with their lengths of Java's clients and whoever follows them,
- * or one block, as librdkafka sends it. Undefined when a block is cut off.
+ * Splits a producer's snappy data into raw blocks. Java clients, and those that imitate them, send length-prefixed
+ * blocks; librdkafka sends a single raw block. Returns undefined if a block is truncated.
  */
 export function snappyBlocks(bytes: Buffer): readonly Buffer[] | undefined {
   if (!bytes.subarray(0, JAVA_MAGIC.length).equals(JAVA_MAGIC)) return [bytes];
@@ -20,7 +20,7 @@ export function snappyBlocks(bytes: Buffer): readonly Buffer[] | undefined {
   return position === bytes.length && blocks.length > 0 ? blocks : undefined;
 }
 
-/** How much a raw block says it holds: a varint before everything else, which the decoder then enforces. */
+/** The decompressed size that a raw snappy block declares in its leading varint. The decoder enforces this size. */
 export function snappyBlockSize(block: Buffer): number | undefined {
   let size = 0;
   for (let index = 0; index < 5; index += 1) {

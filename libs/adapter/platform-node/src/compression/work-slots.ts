@@ -1,6 +1,6 @@
 import { performance } from 'node:perf_hooks';
 
-/** Lets at most `count` pieces of work run at a time; the others begin in the order in which they came. */
+/** A semaphore that runs at most `count` tasks concurrently. Waiting tasks start in arrival order. */
 export class WorkSlots {
   #free: number;
   readonly #waiting: (() => void)[] = [];
@@ -9,7 +9,7 @@ export class WorkSlots {
     this.#free = count;
   }
 
-  /** `onWork` hears how long the slot was held, milliseconds. */
+  /** Runs `work` once a slot is free. `onWork` receives the time in milliseconds for which the slot was held. */
   async run<T>(work: () => Promise<T>, onWork?: (ms: number) => void): Promise<T> {
     if (this.#free > 0) this.#free -= 1;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));

@@ -3,7 +3,9 @@ import zlib from 'node:zlib';
 import { callInWorker, type ZlibError, type ZlibResult } from './call-in-worker';
 import type { Codec, Decompressed } from './codec';
 
-/** Pieces in which zlib hands out what it makes; its usual 16 KiB cost the event loop more than they are worth. */
+/**
+ * Bounds for zlib's output chunk size. With the default of 16 KiB, large outputs cause too many event loop callbacks.
+ */
 const CHUNK_BYTES = { min: 16 * 1024, max: 1024 * 1024 } as const;
 
 interface DecompressOptions {
@@ -21,14 +23,15 @@ function failureOf(error: unknown): Decompressed {
   return (error as ZlibError).code === 'ERR_BUFFER_TOO_LARGE' ? 'too large' : 'damaged';
 }
 
-/** `isWhole` is asked of a content that zlib has no objection to. */
+/** Builds a codec on zlib. `isWhole` is an additional integrity check on output that zlib has accepted. */
 function zlibCodec(
   name: 'gunzip' | 'zstdDecompress',
   compress: Codec['compress'],
   isWhole: (bytes: Buffer, content: Buffer) => boolean = () => true,
 ): Codec {
   const checked = (bytes: Buffer, result: unknown): Decompressed => {
-    // With `info`, zlib hands over the engine too, which knows how much of the input it took: what follows the frame it ignores.
+    // zlib ignores bytes after the frame. With `info` it also returns the engine, which shows how much input was
+    // consumed.
     const { buffer, engine } = result as ZlibResult;
     return engine.bytesWritten === bytes.length && isWhole(bytes, buffer) ? buffer : 'damaged';
   };
@@ -49,21 +52,24 @@ function zlibCodec(
     decompressApart: (bytes, bytesMax) =>
       callInWorker(`${name}Sync`, bytes, optionsFor(bytes, bytesMax)).then(
         (outcome) => ('buffer' in outcome ? checked(bytes, outcome) : failureOf(outcome)),
-        // That there is no thread or no descriptor for it says nothing about the bytes.
+        // Failing to start a worker (no thread or file descriptor) does not mean corrupt input, so use the thread pool.
         () => decompress(bytes, bytesMax),
       ),
     compress,
   };
 }
 
-/** gzip, one member, which ends with its length: zlib reads several as one, librdkafka the first only. */
+/**
+ * The gzip codec. It accepts only a single member, checked by the trailing length, because zlib concatenates several
+ * members while librdkafka reads only the first.
+ */
 export const gzipCodec: Codec = zlibCodec(
   'gunzip',
   (bytes, level = zlib.constants.Z_DEFAULT_COMPRESSION) => promisify(zlib.gzip)(bytes, { level }),
   (bytes, content) => bytes.readUInt32LE(bytes.length - 4) === content.length,
 );
 
-/** Zstandard, one frame. */
+/** The Zstandard codec. It accepts exactly one frame. */
 export const zstdCodec: Codec = zlibCodec('zstdDecompress', (bytes, level = zlib.constants.ZSTD_CLEVEL_DEFAULT) =>
   promisify(zlib.zstdCompress)(bytes, { params: { [zlib.constants.ZSTD_c_compressionLevel]: level } }),
 );

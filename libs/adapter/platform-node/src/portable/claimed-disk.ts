@@ -6,12 +6,15 @@ import type { Disk, DiskLock } from '@milena/platform';
 import { systemCode } from '../disk-call';
 import { nodeDisk } from '../node-disk';
 
-/** Of macOS and the BSDs; Node has no name for it. */
+/** The open(2) flag for an exclusive lock on macOS and the BSDs. Node.js has no constant for it. */
 const O_EXLOCK = 0x20;
-/** Where names of sockets are no files, and go with their process. */
+/** Prefixes of socket names that are not files and disappear with their process: abstract sockets and named pipes. */
 const SOCKET_NAMES: Partial<Record<NodeJS.Platform, string>> = { linux: '\0', win32: '\\\\.\\pipe\\' };
 
-/** Makes a folder and takes it until the lock is released or this thread ends, however; undefined when another has it. */
+/**
+ * Creates a directory and locks it until the lock is released or this thread ends for any reason. Returns undefined if
+ * the directory is already locked.
+ */
 export async function claimFolder(folder: string): Promise<DiskLock | undefined> {
   mkdirSync(folder, { recursive: true });
   const prefix = SOCKET_NAMES[process.platform];
@@ -21,7 +24,7 @@ export async function claimFolder(folder: string): Promise<DiskLock | undefined>
       return { release: () => closeSync(file) };
     }
     const name = createHash('sha256').update(realpathSync(folder)).digest('hex');
-    // A socket's name has 108 bytes, which some versions of Node fill up with zeros and others do not.
+    // Pad the name to the full 108 bytes, because only some Node.js versions pad it with zeros.
     const server = createServer((socket) => socket.destroy()).listen(`${prefix}milena-${name}`.padEnd(108, '-'));
     await once(server, 'listening');
     return { release: () => void server.close() };
@@ -31,7 +34,10 @@ export async function claimFolder(folder: string): Promise<DiskLock | undefined>
   }
 }
 
-/** The file system below a folder that is claimed, so that nothing in it needs a lock. Windows cannot sync a folder. */
+/**
+ * A `Disk` for use inside a directory locked with `claimFolder`, so its own locks do nothing. On Windows, which cannot
+ * sync a directory, `fsyncDirectory` does nothing either.
+ */
 export const claimedDisk: Disk = {
   ...nodeDisk,
   lock: () => ({ release() {} }),

@@ -1,7 +1,7 @@
 import { buf as ieee } from 'crc-32';
 import { buf } from 'crc-32/crc32c';
 
-/** Takes the place of the native package in bundles that must run anywhere. */
+/** CRC-32C in JavaScript. It replaces the native package in bundles that must run on any platform. */
 export function crc32c(bytes: Uint8Array): number {
   return buf(bytes) >>> 0;
 }

@@ -14,7 +14,10 @@ function inPlace(open: Work, compress: Work): BlockLibrary {
   };
 }
 
-/** Codecs for any Node from 20 on, on any system. What Node has not is JavaScript, which looks at no checksum of a frame and holds up the event loop. */
+/**
+ * Codecs that run on Node.js 20 and later, on any platform. Codecs that Node.js lacks are implemented in JavaScript,
+ * which verifies no frame checksums and blocks the event loop.
+ */
 export const PORTABLE_CODECS: Codecs = {
   gzip: () => gzipCodec,
   zstd: async () => ('zstdCompress' in zlib ? zstdCodec : (await import('./script-zstd.js')).scriptZstd),
@@ -24,7 +27,7 @@ export const PORTABLE_CODECS: Codecs = {
   },
   async lz4() {
     const { compress, decompress } = (await import('lz4js')).default;
-    // Left to itself it makes room for as much as the frame claims to hold.
+    // Without an explicit size, lz4js allocates as much as the frame header claims.
     const open: Work = (frame) => Buffer.from(decompress(frame, (lz4FrameBound(frame) ?? 0) + lz4BlockBytes(frame)));
     return lz4Codec(inPlace(open, (bytes) => Buffer.from(compress(bytes))));
   },

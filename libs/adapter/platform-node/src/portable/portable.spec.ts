@@ -16,7 +16,7 @@ const TEXT = Buffer.from(Array.from({ length: 40_000 }, (_, index) => `${index *
 describeCompressorContract('the portable compressor', () => portable);
 
 describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
-  it('reads what the native one writes, and is read by it', async () => {
+  it('is compatible with the native codec in both directions', async () => {
     for (const [from, to] of [
       [native, portable],
       [portable, native],
@@ -26,7 +26,7 @@ describe.each(['snappy', 'lz4', 'zstd'] as const)('portable %s', (codec) => {
       );
   });
 
-  it('works on after 2,000 damaged frames', async () => {
+  it('still works after 2,000 corrupt frames', async () => {
     const text = Buffer.from('again and '.repeat(20));
     const frame = await native.compress(codec, text);
     for (let count = 0; count < 2_000; count += 1) {
@@ -42,7 +42,7 @@ it('the portable CRC is Castagnoli', () => {
   expect(crc32c(Buffer.from('123456789'))).toBe(0xe3069283);
 });
 
-it('a folder is claimed by one at a time, under whichever name', async () => {
+it('a directory can be claimed only once at a time, even through another path', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'milena-claim-'));
   const claim = await claimFolder(folder);
   expect(await claimFolder(`${folder}/.`)).toBeUndefined();

@@ -6,10 +6,13 @@ const FRAME_HEAD = Buffer.from('28b52ffd0038', 'hex');
 const BLOCK_BYTES = 128 * 1024;
 const BLOCK_HEAD_BYTES = 3;
 const RUN_BLOCK = 1;
-/** What the reference decoder allows by default. */
+/** The largest window that the reference zstd decoder allows by default. */
 const WINDOW_BYTES_MAX = 2 ** 27;
 
-/** Whether the bytes are exactly one frame with a window that can be afforded: the decoder allocates what it is told. */
+/**
+ * Whether the input is exactly one zstd frame with an acceptable window size. The decoder allocates whatever window the
+ * header declares.
+ */
 function isOneFrame(bytes: Buffer): boolean {
   if (bytes.readUInt32LE() !== FRAME_HEAD.readUInt32LE()) return false;
   const flags = bytes.readUInt8(4);
@@ -51,7 +54,7 @@ function storedFrame(bytes: Buffer): Buffer {
   return Buffer.concat([FRAME_HEAD, ...blocks.flat()]);
 }
 
-/** Zstandard for a Node before 22.15. The frames that it makes are valid, and no smaller than what is in them. */
+/** Zstandard in JavaScript, for Node.js before 22.15. It writes valid frames of uncompressed blocks. */
 export const scriptZstd: Codec = {
   decompressSync,
   decompress: async (bytes, bytesMax) => decompressSync(bytes, bytesMax),
