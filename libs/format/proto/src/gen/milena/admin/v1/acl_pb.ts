@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/acl.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API. Conventions: see cluster.proto.
+// The public admin API. For its conventions, see cluster.proto.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,55 +15,56 @@ export const file_milena_admin_v1_acl: GenFile = /*@__PURE__*/
   fileDesc("ChltaWxlbmEvYWRtaW4vdjEvYWNsLnByb3RvEg9taWxlbmEuYWRtaW4udjEilgEKA0FjbBIVCg1yZXNvdXJjZV90eXBlGAEgASgJEhUKDXJlc291cmNlX25hbWUYAiABKAkSFAoMcGF0dGVybl90eXBlGAMgASgJEhEKCXByaW5jaXBhbBgEIAEoCRIMCgRob3N0GAUgASgJEhEKCW9wZXJhdGlvbhgGIAEoCRIXCg9wZXJtaXNzaW9uX3R5cGUYByABKAkiOAoPTGlzdEFjbHNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJIk8KEExpc3RBY2xzUmVzcG9uc2USIgoEYWNscxgBIAMoCzIULm1pbGVuYS5hZG1pbi52MS5BY2wSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIjUKEENyZWF0ZUFjbFJlcXVlc3QSIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCI2ChFDcmVhdGVBY2xSZXNwb25zZRIhCgNhY2wYASABKAsyFC5taWxlbmEuYWRtaW4udjEuQWNsIjUKEERlbGV0ZUFjbFJlcXVlc3QSIQoDYWNsGAEgASgLMhQubWlsZW5hLmFkbWluLnYxLkFjbCITChFEZWxldGVBY2xSZXNwb25zZTKKAgoKQWNsU2VydmljZRJUCghMaXN0QWNscxIgLm1pbGVuYS5hZG1pbi52MS5MaXN0QWNsc1JlcXVlc3QaIS5taWxlbmEuYWRtaW4udjEuTGlzdEFjbHNSZXNwb25zZSIDkAIBElIKCUNyZWF0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5DcmVhdGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkNyZWF0ZUFjbFJlc3BvbnNlElIKCURlbGV0ZUFjbBIhLm1pbGVuYS5hZG1pbi52MS5EZWxldGVBY2xSZXF1ZXN0GiIubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUFjbFJlc3BvbnNlYgZwcm90bzM");
 
 /**
- * A rule, in the words of Kafka's tools.
+ * An ACL binding: allows or denies a principal an operation on a resource. Values are spelled as in kafka-acls.sh.
  *
  * @generated from message milena.admin.v1.Acl
  */
 export type Acl = Message<"milena.admin.v1.Acl"> & {
   /**
-   * TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN or USER.
+   * Resource type: TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN or USER.
    *
    * @generated from field: string resource_type = 1;
    */
   resourceType: string;
 
   /**
-   * A name, the beginning of names, or `*` for all; the cluster is `kafka-cluster`.
+   * Resource name, name prefix, or `*` for all resources of the type. The name of the cluster is `kafka-cluster`.
    *
    * @generated from field: string resource_name = 2;
    */
   resourceName: string;
 
   /**
-   * LITERAL, by default, or PREFIXED.
+   * How `resource_name` is matched: LITERAL (default) or PREFIXED.
    *
    * @generated from field: string pattern_type = 3;
    */
   patternType: string;
 
   /**
-   * `User:alice`, or `User:*` for everybody.
+   * Principal that the ACL applies to, e.g. `User:alice`; `User:*` matches all users.
    *
    * @generated from field: string principal = 4;
    */
   principal: string;
 
   /**
-   * The client's IP address, or a CIDR range such as `10.0.0.0/8`; `*` by default.
+   * Client IP address or CIDR range, e.g. `10.0.0.0/8`. Default: `*`, any host.
    *
    * @generated from field: string host = 5;
    */
   host: string;
 
   /**
-   * ALL, READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS, ALTER_CONFIGS ...
+   * Operation that is allowed or denied: ALL, READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, DESCRIBE_CONFIGS,
+   * ALTER_CONFIGS, etc.
    *
    * @generated from field: string operation = 6;
    */
   operation: string;
 
   /**
-   * ALLOW, by default, or DENY.
+   * Permission type: ALLOW (default) or DENY.
    *
    * @generated from field: string permission_type = 7;
    */
@@ -78,20 +79,20 @@ export const AclSchema: GenMessage<Acl> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_acl, 0);
 
 /**
- * Asks for a page of ACLs.
+ * Request for one page of ACLs.
  *
  * @generated from message milena.admin.v1.ListAclsRequest
  */
 export type ListAclsRequest = Message<"milena.admin.v1.ListAclsRequest"> & {
   /**
-   * Most ACLs in the answer.
+   * Maximum number of ACLs to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 1;
    */
   pageSize: number;
 
   /**
-   * From the answer before.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 2;
    */
@@ -112,14 +113,14 @@ export const ListAclsRequestSchema: GenMessage<ListAclsRequest> = /*@__PURE__*/
  */
 export type ListAclsResponse = Message<"milena.admin.v1.ListAclsResponse"> & {
   /**
-   * By resource.
+   * The ACLs, sorted by resource.
    *
    * @generated from field: repeated milena.admin.v1.Acl acls = 1;
    */
   acls: Acl[];
 
   /**
-   * Empty on the last page.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -134,13 +135,13 @@ export const ListAclsResponseSchema: GenMessage<ListAclsResponse> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_acl, 2);
 
 /**
- * Asks for an ACL to be added.
+ * Request to create an ACL.
  *
  * @generated from message milena.admin.v1.CreateAclRequest
  */
 export type CreateAclRequest = Message<"milena.admin.v1.CreateAclRequest"> & {
   /**
-   * Which.
+   * The ACL to create.
    *
    * @generated from field: milena.admin.v1.Acl acl = 1;
    */
@@ -155,13 +156,13 @@ export const CreateAclRequestSchema: GenMessage<CreateAclRequest> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_acl, 3);
 
 /**
- * It is there.
+ * Confirms that the ACL exists.
  *
  * @generated from message milena.admin.v1.CreateAclResponse
  */
 export type CreateAclResponse = Message<"milena.admin.v1.CreateAclResponse"> & {
   /**
-   * With its defaults.
+   * The created ACL, with defaults filled in.
    *
    * @generated from field: milena.admin.v1.Acl acl = 1;
    */
@@ -176,13 +177,13 @@ export const CreateAclResponseSchema: GenMessage<CreateAclResponse> = /*@__PURE_
   messageDesc(file_milena_admin_v1_acl, 4);
 
 /**
- * Asks for an ACL to be removed.
+ * Request to delete an ACL.
  *
  * @generated from message milena.admin.v1.DeleteAclRequest
  */
 export type DeleteAclRequest = Message<"milena.admin.v1.DeleteAclRequest"> & {
   /**
-   * Which.
+   * The ACL to delete.
    *
    * @generated from field: milena.admin.v1.Acl acl = 1;
    */
@@ -197,7 +198,7 @@ export const DeleteAclRequestSchema: GenMessage<DeleteAclRequest> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_acl, 5);
 
 /**
- * It is gone.
+ * Confirms that the ACL was deleted.
  *
  * @generated from message milena.admin.v1.DeleteAclResponse
  */
@@ -212,13 +213,14 @@ export const DeleteAclResponseSchema: GenMessage<DeleteAclResponse> = /*@__PURE_
   messageDesc(file_milena_admin_v1_acl, 6);
 
 /**
- * Who may do what. FAILED_PRECONDITION where the gateway has no `authorizer.class.name`.
+ * Manages access control lists (ACLs). Every method fails with FAILED_PRECONDITION if `authorizer.class.name` is not
+ * set on the gateway.
  *
  * @generated from service milena.admin.v1.AclService
  */
 export const AclService: GenService<{
   /**
-   * Lists the ACLs by resource.
+   * Lists the ACLs, sorted by resource.
    *
    * @generated from rpc milena.admin.v1.AclService.ListAcls
    */
@@ -228,7 +230,7 @@ export const AclService: GenService<{
     output: typeof ListAclsResponseSchema;
   },
   /**
-   * Adds one; one that is there stays.
+   * Creates an ACL. Succeeds without a change if the ACL already exists.
    *
    * @generated from rpc milena.admin.v1.AclService.CreateAcl
    */
@@ -238,7 +240,7 @@ export const AclService: GenService<{
     output: typeof CreateAclResponseSchema;
   },
   /**
-   * Removes exactly this one; NOT_FOUND when it is not there.
+   * Deletes the ACL that matches exactly. Fails with NOT_FOUND if there is none.
    *
    * @generated from rpc milena.admin.v1.AclService.DeleteAcl
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/broker.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API. Conventions: see cluster.proto.
+// The public admin API. For its conventions, see cluster.proto.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -19,27 +19,27 @@ export const file_milena_admin_v1_broker: GenFile = /*@__PURE__*/
   fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvYnJva2VyLnByb3RvEg9taWxlbmEuYWRtaW4udjEidwoSTGlzdEJyb2tlcnNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlgKE0xpc3RCcm9rZXJzUmVzcG9uc2USKAoHYnJva2VycxgBIAMoCzIXLm1pbGVuYS5hZG1pbi52MS5Ccm9rZXISFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIlwKEEdldEJyb2tlclJlcXVlc3QSDAoEbmFtZRgBIAEoCRI6ChByZWFkX2NvbnNpc3RlbmN5GAIgASgOMiAubWlsZW5hLmFkbWluLnYxLlJlYWRDb25zaXN0ZW5jeSI8ChFHZXRCcm9rZXJSZXNwb25zZRInCgZicm9rZXIYASABKAsyFy5taWxlbmEuYWRtaW4udjEuQnJva2VyIj4KF1VucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0EgwKBG5hbWUYASABKAkSFQoNdmFsaWRhdGVfb25seRgCIAEoCCJMChhVbnJlZ2lzdGVyQnJva2VyUmVzcG9uc2USHAoPbWV0YWRhdGFfb2Zmc2V0GAEgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldCL8AwoGQnJva2VyEgwKBG5hbWUYASABKAkSEQoJYnJva2VyX2lkGAIgASgFEiwKBXN0YXRlGAMgASgOMh0ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdGF0ZRIUCgxicm9rZXJfZXBvY2gYBCABKAMSFgoOaW5jYXJuYXRpb25faWQYBSABKAkSDAoEcmFjaxgGIAEoCRIyCglsaXN0ZW5lcnMYByADKAsyHy5taWxlbmEuYWRtaW4udjEuQnJva2VyTGlzdGVuZXISFQoNcmVwbGljYV9jb3VudBgIIAEoBRIUCgxsZWFkZXJfY291bnQYCSABKAUSSgoSc3VwcG9ydGVkX2ZlYXR1cmVzGAogAygLMi4ubWlsZW5hLmFkbWluLnYxLkJyb2tlci5TdXBwb3J0ZWRGZWF0dXJlc0VudHJ5GlcKFlN1cHBvcnRlZEZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEiwKBXZhbHVlGAIgASgLMh0ubWlsZW5hLmFkbWluLnYxLkZlYXR1cmVSYW5nZToCOAEiYQoFU3RhdGUSFQoRU1RBVEVfVU5TUEVDSUZJRUQQABIQCgxTVEFURV9BQ1RJVkUQARIQCgxTVEFURV9GRU5DRUQQAhIdChlTVEFURV9DT05UUk9MTEVEX1NIVVRET1dOEAMiwQIKDkJyb2tlckxpc3RlbmVyEgwKBG5hbWUYASABKAkSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFEksKEXNlY3VyaXR5X3Byb3RvY29sGAQgASgOMjAubWlsZW5hLmFkbWluLnYxLkJyb2tlckxpc3RlbmVyLlNlY3VyaXR5UHJvdG9jb2witwEKEFNlY3VyaXR5UHJvdG9jb2wSIQodU0VDVVJJVFlfUFJPVE9DT0xfVU5TUEVDSUZJRUQQABIfChtTRUNVUklUWV9QUk9UT0NPTF9QTEFJTlRFWFQQARIZChVTRUNVUklUWV9QUk9UT0NPTF9TU0wQAhIkCiBTRUNVUklUWV9QUk9UT0NPTF9TQVNMX1BMQUlOVEVYVBADEh4KGlNFQ1VSSVRZX1BST1RPQ09MX1NBU0xfU1NMEAQiTwoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkiZQoXTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2USMQoMcmVwbGljYV9sb2dzGAEgAygLMhsubWlsZW5hLmFkbWluLnYxLlJlcGxpY2FMb2cSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIp8BCgpSZXBsaWNhTG9nEg0KBXRvcGljGAEgASgJEhEKCXBhcnRpdGlvbhgCIAEoBRIYChBsb2dfc3RhcnRfb2Zmc2V0GAMgASgDEhYKDmxvZ19lbmRfb2Zmc2V0GAQgASgDEhYKDmhpZ2hfd2F0ZXJtYXJrGAUgASgDEhIKCnNpemVfYnl0ZXMYBiABKAMSEQoJaXNfbGVhZGVyGAcgASgIMpsDCg1Ccm9rZXJTZXJ2aWNlEl0KC0xpc3RCcm9rZXJzEiMubWlsZW5hLmFkbWluLnYxLkxpc3RCcm9rZXJzUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5MaXN0QnJva2Vyc1Jlc3BvbnNlIgOQAgESVwoJR2V0QnJva2VyEiEubWlsZW5hLmFkbWluLnYxLkdldEJyb2tlclJlcXVlc3QaIi5taWxlbmEuYWRtaW4udjEuR2V0QnJva2VyUmVzcG9uc2UiA5ACARJpCg9MaXN0UmVwbGljYUxvZ3MSJy5taWxlbmEuYWRtaW4udjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBooLm1pbGVuYS5hZG1pbi52MS5MaXN0UmVwbGljYUxvZ3NSZXNwb25zZSIDkAIBEmcKEFVucmVnaXN0ZXJCcm9rZXISKC5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuVW5yZWdpc3RlckJyb2tlclJlc3BvbnNlYgZwcm90bzM", [file_milena_admin_v1_cluster, file_milena_admin_v1_consistency]);
 
 /**
- * Asks for brokers.
+ * Request for one page of brokers.
  *
  * @generated from message milena.admin.v1.ListBrokersRequest
  */
 export type ListBrokersRequest = Message<"milena.admin.v1.ListBrokersRequest"> & {
   /**
-   * Most brokers to return.
+   * Maximum number of brokers to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 1;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 2;
    */
   pageToken: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 3;
    */
@@ -60,14 +60,14 @@ export const ListBrokersRequestSchema: GenMessage<ListBrokersRequest> = /*@__PUR
  */
 export type ListBrokersResponse = Message<"milena.admin.v1.ListBrokersResponse"> & {
   /**
-   * The brokers, by id.
+   * The brokers, sorted by id.
    *
    * @generated from field: repeated milena.admin.v1.Broker brokers = 1;
    */
   brokers: Broker[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -82,20 +82,20 @@ export const ListBrokersResponseSchema: GenMessage<ListBrokersResponse> = /*@__P
   messageDesc(file_milena_admin_v1_broker, 1);
 
 /**
- * Asks for one broker.
+ * Request to describe a broker.
  *
  * @generated from message milena.admin.v1.GetBrokerRequest
  */
 export type GetBrokerRequest = Message<"milena.admin.v1.GetBrokerRequest"> & {
   /**
-   * Resource name, `brokers/1`.
+   * Resource name of the broker, e.g. `brokers/1`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */
@@ -110,7 +110,7 @@ export const GetBrokerRequestSchema: GenMessage<GetBrokerRequest> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_broker, 2);
 
 /**
- * One broker.
+ * The description of the requested broker.
  *
  * @generated from message milena.admin.v1.GetBrokerResponse
  */
@@ -131,20 +131,20 @@ export const GetBrokerResponseSchema: GenMessage<GetBrokerResponse> = /*@__PURE_
   messageDesc(file_milena_admin_v1_broker, 3);
 
 /**
- * Asks to forget a broker.
+ * Request to unregister a broker.
  *
  * @generated from message milena.admin.v1.UnregisterBrokerRequest
  */
 export type UnregisterBrokerRequest = Message<"milena.admin.v1.UnregisterBrokerRequest"> & {
   /**
-   * Resource name, `brokers/1`.
+   * Resource name of the broker, e.g. `brokers/1`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Checks only, and forgets nothing.
+   * If true, only validates the request and does not unregister the broker.
    *
    * @generated from field: bool validate_only = 2;
    */
@@ -159,13 +159,13 @@ export const UnregisterBrokerRequestSchema: GenMessage<UnregisterBrokerRequest> 
   messageDesc(file_milena_admin_v1_broker, 4);
 
 /**
- * The broker is not registered any more, or could be forgotten.
+ * Confirms that the broker was unregistered or, with `validate_only`, that it could be.
  *
  * @generated from message milena.admin.v1.UnregisterBrokerResponse
  */
 export type UnregisterBrokerResponse = Message<"milena.admin.v1.UnregisterBrokerResponse"> & {
   /**
-   * Offset of the metadata log from which on it is gone; unset when it was only validated.
+   * Metadata log offset at which the broker was unregistered; unset with `validate_only`.
    *
    * @generated from field: optional int64 metadata_offset = 1;
    */
@@ -186,7 +186,7 @@ export const UnregisterBrokerResponseSchema: GenMessage<UnregisterBrokerResponse
  */
 export type Broker = Message<"milena.admin.v1.Broker"> & {
   /**
-   * Resource name, `brokers/1`.
+   * Resource name of the broker, e.g. `brokers/1`.
    *
    * @generated from field: string name = 1;
    */
@@ -200,56 +200,56 @@ export type Broker = Message<"milena.admin.v1.Broker"> & {
   brokerId: number;
 
   /**
-   * What it may do.
+   * Lifecycle state of the broker.
    *
    * @generated from field: milena.admin.v1.Broker.State state = 3;
    */
   state: Broker_State;
 
   /**
-   * Broker epoch: offset of its registration in the metadata log; larger with each start.
+   * Broker epoch: the metadata log offset of the broker's registration. Increases with each restart.
    *
    * @generated from field: int64 broker_epoch = 4;
    */
   brokerEpoch: bigint;
 
   /**
-   * Drawn anew at each start of the process, a uuid.
+   * Incarnation id: a random UUID that is generated at each start of the broker process.
    *
    * @generated from field: string incarnation_id = 5;
    */
   incarnationId: string;
 
   /**
-   * Rack; empty when none is configured.
+   * The broker's rack (`broker.rack`); empty if none is configured.
    *
    * @generated from field: string rack = 6;
    */
   rack: string;
 
   /**
-   * Where it listens, for clients and for its peers.
+   * The broker's advertised listeners, both for clients and for inter-broker traffic.
    *
    * @generated from field: repeated milena.admin.v1.BrokerListener listeners = 7;
    */
   listeners: BrokerListener[];
 
   /**
-   * Count of partitions it has a replica of.
+   * Number of partitions that have a replica on this broker.
    *
    * @generated from field: int32 replica_count = 8;
    */
   replicaCount: number;
 
   /**
-   * Count of partitions it leads.
+   * Number of partitions that this broker leads.
    *
    * @generated from field: int32 leader_count = 9;
    */
   leaderCount: number;
 
   /**
-   * Levels it supports by feature.
+   * Range of levels that the broker supports, by feature name.
    *
    * @generated from field: map<string, milena.admin.v1.FeatureRange> supported_features = 10;
    */
@@ -264,34 +264,35 @@ export const BrokerSchema: GenMessage<Broker> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_broker, 6);
 
 /**
- * What a broker may do.
+ * Lifecycle state of the broker.
  *
  * @generated from enum milena.admin.v1.Broker.State
  */
 export enum Broker_State {
   /**
-   * Never sent.
+   * Default value; the server never returns it.
    *
    * @generated from enum value: STATE_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * Alive: may lead partitions and be in sync.
+   * The broker is unfenced: it can lead partitions and be in the ISR.
    *
    * @generated from enum value: STATE_ACTIVE = 1;
    */
   ACTIVE = 1,
 
   /**
-   * Not heard of in time, or not caught up yet: leads nothing and is hidden from clients.
+   * The broker's session has expired, or the broker has not caught up with the metadata log yet. It leads no
+   * partitions and is hidden from clients.
    *
    * @generated from enum value: STATE_FENCED = 2;
    */
   FENCED = 2,
 
   /**
-   * Leaving in good order: its leaderships move away.
+   * The broker is in controlled shutdown: leadership of its partitions is moving to other brokers.
    *
    * @generated from enum value: STATE_CONTROLLED_SHUTDOWN = 3;
    */
@@ -305,7 +306,7 @@ export const Broker_StateSchema: GenEnum<Broker_State> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_broker, 6, 0);
 
 /**
- * Where a broker can be reached.
+ * An advertised listener of a broker.
  *
  * @generated from message milena.admin.v1.BrokerListener
  */
@@ -318,7 +319,7 @@ export type BrokerListener = Message<"milena.admin.v1.BrokerListener"> & {
   name: string;
 
   /**
-   * Host name or address as advertised.
+   * Advertised host name or IP address.
    *
    * @generated from field: string host = 2;
    */
@@ -332,7 +333,7 @@ export type BrokerListener = Message<"milena.admin.v1.BrokerListener"> & {
   port: number;
 
   /**
-   * How connections are protected.
+   * Security protocol of the listener.
    *
    * @generated from field: milena.admin.v1.BrokerListener.SecurityProtocol security_protocol = 4;
    */
@@ -347,20 +348,20 @@ export const BrokerListenerSchema: GenMessage<BrokerListener> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_broker, 7);
 
 /**
- * How connections are protected.
+ * Security protocol of the listener.
  *
  * @generated from enum milena.admin.v1.BrokerListener.SecurityProtocol
  */
 export enum BrokerListener_SecurityProtocol {
   /**
-   * Never sent.
+   * Default value; the server never returns it.
    *
    * @generated from enum value: SECURITY_PROTOCOL_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * Plain text, nobody is authenticated.
+   * No encryption and no authentication.
    *
    * @generated from enum value: SECURITY_PROTOCOL_PLAINTEXT = 1;
    */
@@ -374,7 +375,7 @@ export enum BrokerListener_SecurityProtocol {
   SSL = 2,
 
   /**
-   * Plain text with SASL authentication.
+   * SASL authentication without encryption.
    *
    * @generated from enum value: SECURITY_PROTOCOL_SASL_PLAINTEXT = 3;
    */
@@ -395,27 +396,27 @@ export const BrokerListener_SecurityProtocolSchema: GenEnum<BrokerListener_Secur
   enumDesc(file_milena_admin_v1_broker, 7, 0);
 
 /**
- * Asks what a broker has on its disk.
+ * Request for one page of the replica logs on a broker.
  *
  * @generated from message milena.admin.v1.ListReplicaLogsRequest
  */
 export type ListReplicaLogsRequest = Message<"milena.admin.v1.ListReplicaLogsRequest"> & {
   /**
-   * The broker, `brokers/1`.
+   * Resource name of the broker, e.g. `brokers/1`.
    *
    * @generated from field: string parent = 1;
    */
   parent: string;
 
   /**
-   * Most replicas to return.
+   * Maximum number of replica logs to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 2;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 3;
    */
@@ -430,20 +431,20 @@ export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = 
   messageDesc(file_milena_admin_v1_broker, 8);
 
 /**
- * One page of replicas.
+ * One page of replica logs.
  *
  * @generated from message milena.admin.v1.ListReplicaLogsResponse
  */
 export type ListReplicaLogsResponse = Message<"milena.admin.v1.ListReplicaLogsResponse"> & {
   /**
-   * The replicas, by topic and partition.
+   * The replica logs, sorted by topic and partition.
    *
    * @generated from field: repeated milena.admin.v1.ReplicaLog replica_logs = 1;
    */
   replicaLogs: ReplicaLog[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -458,48 +459,48 @@ export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> 
   messageDesc(file_milena_admin_v1_broker, 9);
 
 /**
- * The log of one replica.
+ * Offsets and size of the log of one partition replica.
  *
  * @generated from message milena.admin.v1.ReplicaLog
  */
 export type ReplicaLog = Message<"milena.admin.v1.ReplicaLog"> & {
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 2;
    */
   partition: number;
 
   /**
-   * First offset still there.
+   * Log start offset: the first offset that is still retained.
    *
    * @generated from field: int64 log_start_offset = 3;
    */
   logStartOffset: bigint;
 
   /**
-   * Offset after the last record.
+   * Log end offset: the offset after the last record.
    *
    * @generated from field: int64 log_end_offset = 4;
    */
   logEndOffset: bigint;
 
   /**
-   * Offset before which everything is committed, as far as this replica knows.
+   * High watermark known to this replica: all records below this offset are committed.
    *
    * @generated from field: int64 high_watermark = 5;
    */
   highWatermark: bigint;
 
   /**
-   * Bytes of its segments.
+   * Total size of the log's segments, in bytes.
    *
    * @generated from field: int64 size_bytes = 6;
    */
@@ -521,13 +522,13 @@ export const ReplicaLogSchema: GenMessage<ReplicaLog> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_broker, 10);
 
 /**
- * The brokers. Registrations are answered from the metadata, logs are asked of the brokers.
+ * Describes and unregisters brokers. Registrations come from the cluster metadata, log details from the brokers.
  *
  * @generated from service milena.admin.v1.BrokerService
  */
 export const BrokerService: GenService<{
   /**
-   * Lists the registered brokers by id.
+   * Lists the registered brokers, sorted by id.
    *
    * @generated from rpc milena.admin.v1.BrokerService.ListBrokers
    */
@@ -547,7 +548,7 @@ export const BrokerService: GenService<{
     output: typeof GetBrokerResponseSchema;
   },
   /**
-   * Lists the replicas a broker has on its disk, by topic and partition. The broker is asked at every call.
+   * Lists the replica logs on a broker's disks, sorted by topic and partition. Every call queries that broker.
    *
    * @generated from rpc milena.admin.v1.BrokerService.ListReplicaLogs
    */
@@ -557,8 +558,8 @@ export const BrokerService: GenService<{
     output: typeof ListReplicaLogsResponseSchema;
   },
   /**
-   * Forgets the registration of a broker that is gone for good. Its replicas stay assigned until they are reassigned; a
-   * broker that is alive registers again.
+   * Unregisters a broker that has been removed permanently. Its replicas stay assigned to it until they are reassigned.
+   * A broker that is still running registers again.
    *
    * @generated from rpc milena.admin.v1.BrokerService.UnregisterBroker
    */

@@ -2,14 +2,17 @@
 // @generated from file milena/admin/v1/cluster.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API, after Google's API improvement proposals (aip.dev).
+// The public admin API. It follows Google's API Improvement Proposals (aip.dev).
 //
-// Conventions of this package: things are named by resource names, `topics/orders`, `brokers/1`, `groups/billing`. Lists are
-// paged: page_size 0 means 100, more than 1000 counts as 1000, a negative one is refused; next_page_token is empty on the last
-// page, and a token is only good for the request it came from. A change is answered when it is committed and visible to reads
-// at the same gateway. Every error carries google.rpc.ErrorInfo: its reason is Kafka's name of the error, its domain
-// `kafka.apache.org`, its metadata holds `kafka_error_code` and what the error is about; invalid requests also carry
-// google.rpc.BadRequest. Reads of the metadata are linearizable unless their read_consistency says STALE.
+// Conventions of this package:
+// - Resources are identified by resource names such as `topics/orders`, `brokers/1` and `groups/billing`.
+// - Lists are paginated. A `page_size` of 0 means 100, a value above 1000 is treated as 1000, and a negative value is
+//   rejected. `next_page_token` is empty on the last page. A token is valid only for the request that returned it.
+// - A write returns once it is committed and visible to reads on the same gateway.
+// - Every error carries a google.rpc.ErrorInfo. Its reason is the Kafka error name, its domain is `kafka.apache.org`,
+//   and its metadata holds `kafka_error_code` and the affected resource. Errors for invalid requests also carry a
+//   google.rpc.BadRequest.
+// - Metadata reads are linearizable unless `read_consistency` is STALE.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -26,13 +29,13 @@ export const file_milena_admin_v1_cluster: GenFile = /*@__PURE__*/
   fileDesc("Ch1taWxlbmEvYWRtaW4vdjEvY2x1c3Rlci5wcm90bxIPbWlsZW5hLmFkbWluLnYxIk8KEUdldENsdXN0ZXJSZXF1ZXN0EjoKEHJlYWRfY29uc2lzdGVuY3kYASABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5Ij8KEkdldENsdXN0ZXJSZXNwb25zZRIpCgdjbHVzdGVyGAEgASgLMhgubWlsZW5hLmFkbWluLnYxLkNsdXN0ZXIi7gIKB0NsdXN0ZXISEgoKY2x1c3Rlcl9pZBgBIAEoCRIhChRhY3RpdmVfY29udHJvbGxlcl9pZBgCIAEoBUgAiAEBEhgKEGNvbnRyb2xsZXJfZXBvY2gYAyABKAUSFAoMYnJva2VyX2NvdW50GAQgASgFEhMKC3RvcGljX2NvdW50GAUgASgFEhcKD3BhcnRpdGlvbl9jb3VudBgGIAEoBRIXCg9tZXRhZGF0YV9vZmZzZXQYByABKBISMQoNbWV0YWRhdGFfdGltZRgIIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASOAoIZmVhdHVyZXMYCSADKAsyJi5taWxlbmEuYWRtaW4udjEuQ2x1c3Rlci5GZWF0dXJlc0VudHJ5Gi8KDUZlYXR1cmVzRW50cnkSCwoDa2V5GAEgASgJEg0KBXZhbHVlGAIgASgFOgI4AUIXChVfYWN0aXZlX2NvbnRyb2xsZXJfaWQiGQoXR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QiSgoYR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlEi4KBmhlYWx0aBgBIAEoCzIeLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoIuYCCg1DbHVzdGVySGVhbHRoEjUKBnN0YXR1cxgBIAEoDjIlLm1pbGVuYS5hZG1pbi52MS5DbHVzdGVySGVhbHRoLlN0YXR1cxIPCgdyZWFzb25zGAIgAygJEhgKEGluYWN0aXZlX2Jyb2tlcnMYAyADKAkSIgoabGVhZGVybGVzc19wYXJ0aXRpb25fY291bnQYBCABKAUSKAogdW5kZXJfcmVwbGljYXRlZF9wYXJ0aXRpb25fY291bnQYBSABKAUSJQoddW5kZXJfbWluX2lzcl9wYXJ0aXRpb25fY291bnQYBiABKAUSGwoTYWZmZWN0ZWRfcGFydGl0aW9ucxgHIAMoCSJhCgZTdGF0dXMSFgoSU1RBVFVTX1VOU1BFQ0lGSUVEEAASEgoOU1RBVFVTX0hFQUxUSFkQARITCg9TVEFUVVNfREVHUkFERUQQAhIWChJTVEFUVVNfVU5BVkFJTEFCTEUQAyJ4ChNMaXN0RmVhdHVyZXNSZXF1ZXN0EhEKCXBhZ2Vfc2l6ZRgBIAEoBRISCgpwYWdlX3Rva2VuGAIgASgJEjoKEHJlYWRfY29uc2lzdGVuY3kYAyABKA4yIC5taWxlbmEuYWRtaW4udjEuUmVhZENvbnNpc3RlbmN5IlsKFExpc3RGZWF0dXJlc1Jlc3BvbnNlEioKCGZlYXR1cmVzGAEgAygLMhgubWlsZW5hLmFkbWluLnYxLkZlYXR1cmUSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJIl0KEUdldEZlYXR1cmVSZXF1ZXN0EgwKBG5hbWUYASABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgCIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiPwoSR2V0RmVhdHVyZVJlc3BvbnNlEikKB2ZlYXR1cmUYASABKAsyGC5taWxlbmEuYWRtaW4udjEuRmVhdHVyZSKLAgoUVXBkYXRlRmVhdHVyZVJlcXVlc3QSDAoEbmFtZRgBIAEoCRINCgVsZXZlbBgCIAEoBRJCCglkaXJlY3Rpb24YAyABKA4yLy5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QuRGlyZWN0aW9uEhUKDXZhbGlkYXRlX29ubHkYBCABKAgiewoJRGlyZWN0aW9uEhkKFURJUkVDVElPTl9VTlNQRUNJRklFRBAAEhUKEURJUkVDVElPTl9VUEdSQURFEAESHAoYRElSRUNUSU9OX1NBRkVfRE9XTkdSQURFEAISHgoaRElSRUNUSU9OX1VOU0FGRV9ET1dOR1JBREUQAyJ0ChVVcGRhdGVGZWF0dXJlUmVzcG9uc2USKQoHZmVhdHVyZRgBIAEoCzIYLm1pbGVuYS5hZG1pbi52MS5GZWF0dXJlEhwKD21ldGFkYXRhX29mZnNldBgCIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiYgoHRmVhdHVyZRIMCgRuYW1lGAEgASgJEhcKD2ZpbmFsaXplZF9sZXZlbBgCIAEoBRIwCglzdXBwb3J0ZWQYAyABKAsyHS5taWxlbmEuYWRtaW4udjEuRmVhdHVyZVJhbmdlIjQKDEZlYXR1cmVSYW5nZRIRCgltaW5fbGV2ZWwYASABKAUSEQoJbWF4X2xldmVsGAIgASgFMvgDCg5DbHVzdGVyU2VydmljZRJaCgpHZXRDbHVzdGVyEiIubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkdldENsdXN0ZXJSZXNwb25zZSIDkAIBEmwKEEdldENsdXN0ZXJIZWFsdGgSKC5taWxlbmEuYWRtaW4udjEuR2V0Q2x1c3RlckhlYWx0aFJlcXVlc3QaKS5taWxlbmEuYWRtaW4udjEuR2V0Q2x1c3RlckhlYWx0aFJlc3BvbnNlIgOQAgESYAoMTGlzdEZlYXR1cmVzEiQubWlsZW5hLmFkbWluLnYxLkxpc3RGZWF0dXJlc1JlcXVlc3QaJS5taWxlbmEuYWRtaW4udjEuTGlzdEZlYXR1cmVzUmVzcG9uc2UiA5ACARJaCgpHZXRGZWF0dXJlEiIubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkdldEZlYXR1cmVSZXNwb25zZSIDkAIBEl4KDVVwZGF0ZUZlYXR1cmUSJS5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlcXVlc3QaJi5taWxlbmEuYWRtaW4udjEuVXBkYXRlRmVhdHVyZVJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp, file_milena_admin_v1_consistency]);
 
 /**
- * Asks for the cluster.
+ * Request to describe the cluster.
  *
  * @generated from message milena.admin.v1.GetClusterRequest
  */
 export type GetClusterRequest = Message<"milena.admin.v1.GetClusterRequest"> & {
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 1;
    */
@@ -47,7 +50,7 @@ export const GetClusterRequestSchema: GenMessage<GetClusterRequest> = /*@__PURE_
   messageDesc(file_milena_admin_v1_cluster, 0);
 
 /**
- * The cluster.
+ * The description of the cluster.
  *
  * @generated from message milena.admin.v1.GetClusterResponse
  */
@@ -68,69 +71,69 @@ export const GetClusterResponseSchema: GenMessage<GetClusterResponse> = /*@__PUR
   messageDesc(file_milena_admin_v1_cluster, 1);
 
 /**
- * A cluster.
+ * Summary of the cluster's metadata.
  *
  * @generated from message milena.admin.v1.Cluster
  */
 export type Cluster = Message<"milena.admin.v1.Cluster"> & {
   /**
-   * Cluster id, 22 characters of base64url as a rule.
+   * Cluster id, usually 22 base64url characters.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * Node id of the active controller; unset while none is known.
+   * Node id of the active controller; unset if none is known.
    *
    * @generated from field: optional int32 active_controller_id = 2;
    */
   activeControllerId?: number | undefined;
 
   /**
-   * Leader epoch of the metadata log: grows with every new active controller.
+   * Leader epoch of the metadata log. Increases with every new active controller.
    *
    * @generated from field: int32 controller_epoch = 3;
    */
   controllerEpoch: number;
 
   /**
-   * Count of registered brokers, fenced ones included.
+   * Number of registered brokers, including fenced brokers.
    *
    * @generated from field: int32 broker_count = 4;
    */
   brokerCount: number;
 
   /**
-   * Count of topics, internal ones included.
+   * Number of topics, including internal topics.
    *
    * @generated from field: int32 topic_count = 5;
    */
   topicCount: number;
 
   /**
-   * Count of partitions over all topics.
+   * Total number of partitions of all topics.
    *
    * @generated from field: int32 partition_count = 6;
    */
   partitionCount: number;
 
   /**
-   * Offset of the last metadata record that this answer contains; -1 before the first.
+   * Offset of the last metadata record that this response reflects; -1 if there is none yet.
    *
    * @generated from field: sint64 metadata_offset = 7;
    */
   metadataOffset: bigint;
 
   /**
-   * When the active controller wrote that record; unset before the first.
+   * Time at which the active controller wrote the record at `metadata_offset`; unset if there is none yet.
    *
    * @generated from field: google.protobuf.Timestamp metadata_time = 8;
    */
   metadataTime?: Timestamp | undefined;
 
   /**
-   * Finalized level by feature, e.g. `metadata.version`.
+   * Finalized level of each feature, by feature name, e.g. `metadata.version`.
    *
    * @generated from field: map<string, int32> features = 9;
    */
@@ -145,7 +148,7 @@ export const ClusterSchema: GenMessage<Cluster> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_cluster, 2);
 
 /**
- * Asks for the cluster's health.
+ * Request for the cluster's health report.
  *
  * @generated from message milena.admin.v1.GetClusterHealthRequest
  */
@@ -160,13 +163,13 @@ export const GetClusterHealthRequestSchema: GenMessage<GetClusterHealthRequest> 
   messageDesc(file_milena_admin_v1_cluster, 3);
 
 /**
- * The cluster's health.
+ * The cluster's health report.
  *
  * @generated from message milena.admin.v1.GetClusterHealthResponse
  */
 export type GetClusterHealthResponse = Message<"milena.admin.v1.GetClusterHealthResponse"> & {
   /**
-   * The health.
+   * The cluster's health report.
    *
    * @generated from field: milena.admin.v1.ClusterHealth health = 1;
    */
@@ -181,55 +184,56 @@ export const GetClusterHealthResponseSchema: GenMessage<GetClusterHealthResponse
   messageDesc(file_milena_admin_v1_cluster, 4);
 
 /**
- * How well the cluster can do its work.
+ * Health of the cluster: an overall status and the problems that cause it.
  *
  * @generated from message milena.admin.v1.ClusterHealth
  */
 export type ClusterHealth = Message<"milena.admin.v1.ClusterHealth"> & {
   /**
-   * The verdict.
+   * Overall health status of the cluster.
    *
    * @generated from field: milena.admin.v1.ClusterHealth.Status status = 1;
    */
   status: ClusterHealth_Status;
 
   /**
-   * The reasons in words, worst first; empty when all is well.
+   * Human-readable descriptions of the problems, most severe first; empty if the cluster is healthy.
    *
    * @generated from field: repeated string reasons = 2;
    */
   reasons: string[];
 
   /**
-   * Resource names of the brokers that are fenced or leaving.
+   * Resource names of the brokers that are fenced or in controlled shutdown.
    *
    * @generated from field: repeated string inactive_brokers = 3;
    */
   inactiveBrokers: string[];
 
   /**
-   * Count of partitions without a leader.
+   * Number of offline partitions, which have no leader.
    *
    * @generated from field: int32 leaderless_partition_count = 4;
    */
   leaderlessPartitionCount: number;
 
   /**
-   * Count of partitions with fewer replicas in sync than they have.
+   * Number of partitions whose ISR is smaller than their replica set.
    *
    * @generated from field: int32 under_replicated_partition_count = 5;
    */
   underReplicatedPartitionCount: number;
 
   /**
-   * Count of partitions with fewer replicas in sync than min.insync.replicas, which refuse writes with acks=all.
+   * Number of partitions whose ISR is smaller than `min.insync.replicas`. They reject writes with acks=all.
    *
    * @generated from field: int32 under_min_isr_partition_count = 6;
    */
   underMinIsrPartitionCount: number;
 
   /**
-   * Some of the partitions counted above, `topics/<topic>/partitions/<index>`; at most 100, those without a leader first.
+   * Up to 100 of the offline, under-replicated and under-min-ISR partitions, as `topics/<topic>/partitions/<index>`.
+   * Offline partitions come first.
    *
    * @generated from field: repeated string affected_partitions = 7;
    */
@@ -244,34 +248,34 @@ export const ClusterHealthSchema: GenMessage<ClusterHealth> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_cluster, 5);
 
 /**
- * A verdict on the whole.
+ * Overall health status of the cluster.
  *
  * @generated from enum milena.admin.v1.ClusterHealth.Status
  */
 export enum ClusterHealth_Status {
   /**
-   * Never sent.
+   * Default value; the server never returns it.
    *
    * @generated from enum value: STATUS_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * Every partition has all its replicas in sync, every registered broker is active.
+   * All replicas of every partition are in sync, and every registered broker is active.
    *
    * @generated from enum value: STATUS_HEALTHY = 1;
    */
   HEALTHY = 1,
 
   /**
-   * Everything is available, but replicas are missing or a broker is.
+   * All partitions are available, but some are under-replicated or a broker is not active.
    *
    * @generated from enum value: STATUS_DEGRADED = 2;
    */
   DEGRADED = 2,
 
   /**
-   * Some partitions have no leader, or no active controller answers: something does not work.
+   * Some partitions have no leader, or no active controller is reachable.
    *
    * @generated from enum value: STATUS_UNAVAILABLE = 3;
    */
@@ -285,27 +289,27 @@ export const ClusterHealth_StatusSchema: GenEnum<ClusterHealth_Status> = /*@__PU
   enumDesc(file_milena_admin_v1_cluster, 5, 0);
 
 /**
- * Asks for the features.
+ * Request for one page of features.
  *
  * @generated from message milena.admin.v1.ListFeaturesRequest
  */
 export type ListFeaturesRequest = Message<"milena.admin.v1.ListFeaturesRequest"> & {
   /**
-   * Most features to return.
+   * Maximum number of features to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 1;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 2;
    */
   pageToken: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 3;
    */
@@ -326,14 +330,14 @@ export const ListFeaturesRequestSchema: GenMessage<ListFeaturesRequest> = /*@__P
  */
 export type ListFeaturesResponse = Message<"milena.admin.v1.ListFeaturesResponse"> & {
   /**
-   * The features, by name.
+   * The features, sorted by name.
    *
    * @generated from field: repeated milena.admin.v1.Feature features = 1;
    */
   features: Feature[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -348,20 +352,20 @@ export const ListFeaturesResponseSchema: GenMessage<ListFeaturesResponse> = /*@_
   messageDesc(file_milena_admin_v1_cluster, 7);
 
 /**
- * Asks for one feature.
+ * Request to describe a feature.
  *
  * @generated from message milena.admin.v1.GetFeatureRequest
  */
 export type GetFeatureRequest = Message<"milena.admin.v1.GetFeatureRequest"> & {
   /**
-   * Resource name, `features/metadata.version`.
+   * Resource name of the feature, e.g. `features/metadata.version`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */
@@ -376,7 +380,7 @@ export const GetFeatureRequestSchema: GenMessage<GetFeatureRequest> = /*@__PURE_
   messageDesc(file_milena_admin_v1_cluster, 8);
 
 /**
- * One feature.
+ * The description of the requested feature.
  *
  * @generated from message milena.admin.v1.GetFeatureResponse
  */
@@ -397,34 +401,34 @@ export const GetFeatureResponseSchema: GenMessage<GetFeatureResponse> = /*@__PUR
   messageDesc(file_milena_admin_v1_cluster, 9);
 
 /**
- * Asks for another level of a feature.
+ * Request to change the finalized level of a feature.
  *
  * @generated from message milena.admin.v1.UpdateFeatureRequest
  */
 export type UpdateFeatureRequest = Message<"milena.admin.v1.UpdateFeatureRequest"> & {
   /**
-   * Resource name, `features/metadata.version`.
+   * Resource name of the feature, e.g. `features/metadata.version`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Level it is to have; 0 puts it out of force.
+   * New finalized level; 0 disables the feature.
    *
    * @generated from field: int32 level = 2;
    */
   level: number;
 
   /**
-   * Which way that may be.
+   * Whether the update is an upgrade or a downgrade (Kafka's upgrade type).
    *
    * @generated from field: milena.admin.v1.UpdateFeatureRequest.Direction direction = 3;
    */
   direction: UpdateFeatureRequest_Direction;
 
   /**
-   * Checks only, and changes nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -439,34 +443,34 @@ export const UpdateFeatureRequestSchema: GenMessage<UpdateFeatureRequest> = /*@_
   messageDesc(file_milena_admin_v1_cluster, 10);
 
 /**
- * Which way the level may go.
+ * Whether the update is an upgrade or a downgrade (Kafka's upgrade type).
  *
  * @generated from enum milena.admin.v1.UpdateFeatureRequest.Direction
  */
 export enum UpdateFeatureRequest_Direction {
   /**
-   * Refused.
+   * Not a valid value: the request is rejected.
    *
    * @generated from enum value: DIRECTION_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * Up only.
+   * Allows only an upgrade.
    *
    * @generated from enum value: DIRECTION_UPGRADE = 1;
    */
   UPGRADE = 1,
 
   /**
-   * Down, if no metadata is lost by that.
+   * Allows a downgrade that loses no metadata.
    *
    * @generated from enum value: DIRECTION_SAFE_DOWNGRADE = 2;
    */
   SAFE_DOWNGRADE = 2,
 
   /**
-   * Down, whatever is lost.
+   * Allows a downgrade even if it loses metadata.
    *
    * @generated from enum value: DIRECTION_UNSAFE_DOWNGRADE = 3;
    */
@@ -486,14 +490,14 @@ export const UpdateFeatureRequest_DirectionSchema: GenEnum<UpdateFeatureRequest_
  */
 export type UpdateFeatureResponse = Message<"milena.admin.v1.UpdateFeatureResponse"> & {
   /**
-   * The feature; with validate_only as it was.
+   * The updated feature; with `validate_only`, the unchanged feature.
    *
    * @generated from field: milena.admin.v1.Feature feature = 1;
    */
   feature?: Feature | undefined;
 
   /**
-   * Offset of the metadata log at which the level holds; unset when it was only validated, or nothing changed.
+   * Metadata log offset at which the new level took effect; unset with `validate_only` or if nothing changed.
    *
    * @generated from field: optional int64 metadata_offset = 2;
    */
@@ -514,14 +518,14 @@ export const UpdateFeatureResponseSchema: GenMessage<UpdateFeatureResponse> = /*
  */
 export type Feature = Message<"milena.admin.v1.Feature"> & {
   /**
-   * Resource name, `features/metadata.version`.
+   * Resource name of the feature, e.g. `features/metadata.version`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Level that is in force; 0 while the feature was never set.
+   * Finalized level of the feature; 0 if it has never been set.
    *
    * @generated from field: int32 finalized_level = 2;
    */
@@ -543,7 +547,7 @@ export const FeatureSchema: GenMessage<Feature> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_cluster, 12);
 
 /**
- * A range of levels of one feature, both ends included.
+ * An inclusive range of feature levels.
  *
  * @generated from message milena.admin.v1.FeatureRange
  */
@@ -571,7 +575,7 @@ export const FeatureRangeSchema: GenMessage<FeatureRange> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_cluster, 13);
 
 /**
- * The cluster as a whole.
+ * Describes the cluster and its health, and manages feature levels.
  *
  * @generated from service milena.admin.v1.ClusterService
  */
@@ -587,8 +591,8 @@ export const ClusterService: GenService<{
     output: typeof GetClusterResponseSchema;
   },
   /**
-   * Tells what is wrong with the cluster, if anything is, from the metadata this gateway has applied: a diagnosis that works
-   * when no controller answers, and says so.
+   * Reports the health of the cluster, based on the metadata that this gateway has applied. Also works when no active
+   * controller is reachable, and then reports that as a problem.
    *
    * @generated from rpc milena.admin.v1.ClusterService.GetClusterHealth
    */
@@ -598,7 +602,7 @@ export const ClusterService: GenService<{
     output: typeof GetClusterHealthResponseSchema;
   },
   /**
-   * Lists the features of the cluster with their levels (KIP-584), by name.
+   * Lists the cluster's features and their levels (KIP-584), sorted by name.
    *
    * @generated from rpc milena.admin.v1.ClusterService.ListFeatures
    */
@@ -618,7 +622,7 @@ export const ClusterService: GenService<{
     output: typeof GetFeatureResponseSchema;
   },
   /**
-   * Changes the level of a feature.
+   * Changes the finalized level of a feature.
    *
    * @generated from rpc milena.admin.v1.ClusterService.UpdateFeature
    */

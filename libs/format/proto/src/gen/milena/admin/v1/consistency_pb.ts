@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/consistency.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// How fresh the answers to reads are. Conventions: see cluster.proto.
+// Consistency levels of metadata reads. For the conventions of this package, see cluster.proto.
 
 import type { GenEnum, GenFile } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc } from "@bufbuild/protobuf/codegenv2";
@@ -14,30 +14,31 @@ export const file_milena_admin_v1_consistency: GenFile = /*@__PURE__*/
   fileDesc("CiFtaWxlbmEvYWRtaW4vdjEvY29uc2lzdGVuY3kucHJvdG8SD21pbGVuYS5hZG1pbi52MSpyCg9SZWFkQ29uc2lzdGVuY3kSIAocUkVBRF9DT05TSVNURU5DWV9VTlNQRUNJRklFRBAAEiEKHVJFQURfQ09OU0lTVEVOQ1lfTElORUFSSVpBQkxFEAESGgoWUkVBRF9DT05TSVNURU5DWV9TVEFMRRACYgZwcm90bzM");
 
 /**
- * How fresh an answer from the cluster's metadata must be.
+ * Consistency level of a read of the cluster metadata.
  *
  * @generated from enum milena.admin.v1.ReadConsistency
  */
 export enum ReadConsistency {
   /**
-   * As LINEARIZABLE.
+   * Treated as READ_CONSISTENCY_LINEARIZABLE.
    *
    * @generated from enum value: READ_CONSISTENCY_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * The answer contains every change that was acknowledged to anybody, at any gateway or broker, before the call. The gateway
-   * asks the active controller at each call, which asks a majority of the controllers; without them the call fails with
-   * LEADER_NOT_AVAILABLE (gRPC status UNAVAILABLE) after 5 seconds at most.
+   * The response reflects every change that any gateway or broker acknowledged before the call. For each call the
+   * gateway contacts the active controller, which confirms its leadership with a majority of the controllers. Without a
+   * majority, the call fails within 5 seconds with LEADER_NOT_AVAILABLE (gRPC status UNAVAILABLE).
    *
    * @generated from enum value: READ_CONSISTENCY_LINEARIZABLE = 1;
    */
   LINEARIZABLE = 1,
 
   /**
-   * The answer is what this gateway has applied of the metadata log, be it behind or cut off from it. It asks no controller, so
-   * it works while none answers. `Cluster.metadata_offset` and `metadata_time` tell how old that is.
+   * The response reflects the metadata that this gateway has applied, even if the gateway lags or is disconnected. No
+   * controller is contacted, so the read works while the quorum is down. `Cluster.metadata_offset` and
+   * `Cluster.metadata_time` show how old the metadata is.
    *
    * @generated from enum value: READ_CONSISTENCY_STALE = 2;
    */

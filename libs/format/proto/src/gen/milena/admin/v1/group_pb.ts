@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/group.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API. Conventions: see cluster.proto.
+// The public admin API. For its conventions, see cluster.proto.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,27 +17,27 @@ export const file_milena_admin_v1_group: GenFile = /*@__PURE__*/
   fileDesc("ChttaWxlbmEvYWRtaW4vdjEvZ3JvdXAucHJvdG8SD21pbGVuYS5hZG1pbi52MSJnChFMaXN0R3JvdXBzUmVxdWVzdBIRCglwYWdlX3NpemUYASABKAUSEgoKcGFnZV90b2tlbhgCIAEoCRIrCgZzdGF0ZXMYAyADKA4yGy5taWxlbmEuYWRtaW4udjEuR3JvdXBTdGF0ZSJqChJMaXN0R3JvdXBzUmVzcG9uc2USJgoGZ3JvdXBzGAEgAygLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwEhcKD25leHRfcGFnZV90b2tlbhgCIAEoCRITCgt1bnJlYWNoYWJsZRgDIAMoCSIfCg9HZXRHcm91cFJlcXVlc3QSDAoEbmFtZRgBIAEoCSI5ChBHZXRHcm91cFJlc3BvbnNlEiUKBWdyb3VwGAEgASgLMhYubWlsZW5hLmFkbWluLnYxLkdyb3VwIsUBCgVHcm91cBIMCgRuYW1lGAEgASgJEhAKCGdyb3VwX2lkGAIgASgJEioKBXN0YXRlGAMgASgOMhsubWlsZW5hLmFkbWluLnYxLkdyb3VwU3RhdGUSFQoNcHJvdG9jb2xfdHlwZRgEIAEoCRIVCg1wcm90b2NvbF9uYW1lGAUgASgJEhMKC2Nvb3JkaW5hdG9yGAYgASgJEi0KB21lbWJlcnMYByADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBNZW1iZXIi1gEKC0dyb3VwTWVtYmVyEhEKCW1lbWJlcl9pZBgBIAEoCRIeChFncm91cF9pbnN0YW5jZV9pZBgCIAEoCUgAiAEBEhEKCWNsaWVudF9pZBgDIAEoCRITCgtjbGllbnRfaG9zdBgEIAEoCRIZChFzdWJzY3JpYmVkX3RvcGljcxgFIAMoCRI7Cgthc3NpZ25tZW50cxgGIAMoCzImLm1pbGVuYS5hZG1pbi52MS5Hcm91cE1lbWJlckFzc2lnbm1lbnRCFAoSX2dyb3VwX2luc3RhbmNlX2lkIjoKFUdyb3VwTWVtYmVyQXNzaWdubWVudBINCgV0b3BpYxgBIAEoCRISCgpwYXJ0aXRpb25zGAIgAygFIjkKEkRlbGV0ZUdyb3VwUmVxdWVzdBIMCgRuYW1lGAEgASgJEhUKDXZhbGlkYXRlX29ubHkYAiABKAgiFQoTRGVsZXRlR3JvdXBSZXNwb25zZSJQChdMaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkidwoYTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQSFwoPbmV4dF9wYWdlX3Rva2VuGAIgASgJEhMKC3VucmVhY2hhYmxlGAMgAygJItEBCgtHcm91cE9mZnNldBINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUSGAoQY29tbWl0dGVkX29mZnNldBgDIAEoAxIZCgxsZWFkZXJfZXBvY2gYBCABKAVIAIgBARIQCghtZXRhZGF0YRgFIAEoCRIbCg5oaWdoX3dhdGVybWFyaxgGIAEoA0gBiAEBEhAKA2xhZxgHIAEoA0gCiAEBQg8KDV9sZWFkZXJfZXBvY2hCEQoPX2hpZ2hfd2F0ZXJtYXJrQgYKBF9sYWci4wEKGFJlc2V0R3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFEjAKCHBvc2l0aW9uGAQgASgOMhwubWlsZW5hLmFkbWluLnYxLkxvZ1Bvc2l0aW9uSAASEAoGb2Zmc2V0GAUgASgDSAASKgoEdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXBIABIVCg12YWxpZGF0ZV9vbmx5GAcgASgIQggKBnRhcmdldCJKChlSZXNldEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEi0KB29mZnNldHMYASADKAsyHC5taWxlbmEuYWRtaW4udjEuR3JvdXBPZmZzZXQiUwoZRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBIMCgRuYW1lGAEgASgJEg0KBXRvcGljGAIgASgJEhkKEXBhcnRpdGlvbl9pbmRleGVzGAMgAygFIhwKGkRlbGV0ZUdyb3VwT2Zmc2V0c1Jlc3BvbnNlKowCCgpHcm91cFN0YXRlEhsKF0dST1VQX1NUQVRFX1VOU1BFQ0lGSUVEEAASFQoRR1JPVVBfU1RBVEVfRU1QVFkQARIjCh9HUk9VUF9TVEFURV9QUkVQQVJJTkdfUkVCQUxBTkNFEAISJAogR1JPVVBfU1RBVEVfQ09NUExFVElOR19SRUJBTEFOQ0UQAxIWChJHUk9VUF9TVEFURV9TVEFCTEUQBBIUChBHUk9VUF9TVEFURV9ERUFEEAUSGQoVR1JPVVBfU1RBVEVfQVNTSUdOSU5HEAYSGwoXR1JPVVBfU1RBVEVfUkVDT05DSUxJTkcQBxIZChVHUk9VUF9TVEFURV9OT1RfUkVBRFkQCCpZCgtMb2dQb3NpdGlvbhIcChhMT0dfUE9TSVRJT05fVU5TUEVDSUZJRUQQABIWChJMT0dfUE9TSVRJT05fU1RBUlQQARIUChBMT0dfUE9TSVRJT05fRU5EEAIy4wQKDEdyb3VwU2VydmljZRJaCgpMaXN0R3JvdXBzEiIubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXF1ZXN0GiMubWlsZW5hLmFkbWluLnYxLkxpc3RHcm91cHNSZXNwb25zZSIDkAIBElQKCEdldEdyb3VwEiAubWlsZW5hLmFkbWluLnYxLkdldEdyb3VwUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5HZXRHcm91cFJlc3BvbnNlIgOQAgESWAoLRGVsZXRlR3JvdXASIy5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBSZXF1ZXN0GiQubWlsZW5hLmFkbWluLnYxLkRlbGV0ZUdyb3VwUmVzcG9uc2USbAoQTGlzdEdyb3VwT2Zmc2V0cxIoLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBopLm1pbGVuYS5hZG1pbi52MS5MaXN0R3JvdXBPZmZzZXRzUmVzcG9uc2UiA5ACARJqChFSZXNldEdyb3VwT2Zmc2V0cxIpLm1pbGVuYS5hZG1pbi52MS5SZXNldEdyb3VwT2Zmc2V0c1JlcXVlc3QaKi5taWxlbmEuYWRtaW4udjEuUmVzZXRHcm91cE9mZnNldHNSZXNwb25zZRJtChJEZWxldGVHcm91cE9mZnNldHMSKi5taWxlbmEuYWRtaW4udjEuRGVsZXRlR3JvdXBPZmZzZXRzUmVxdWVzdBorLm1pbGVuYS5hZG1pbi52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZWIGcHJvdG8z", [file_google_protobuf_timestamp]);
 
 /**
- * Asks for groups.
+ * Request for one page of groups.
  *
  * @generated from message milena.admin.v1.ListGroupsRequest
  */
 export type ListGroupsRequest = Message<"milena.admin.v1.ListGroupsRequest"> & {
   /**
-   * Most groups to return.
+   * Maximum number of groups to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 1;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 2;
    */
   pageToken: string;
 
   /**
-   * Only groups in one of these states; empty for all.
+   * Returns only groups in one of these states; empty for all groups.
    *
    * @generated from field: repeated milena.admin.v1.GroupState states = 3;
    */
@@ -58,21 +58,21 @@ export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE_
  */
 export type ListGroupsResponse = Message<"milena.admin.v1.ListGroupsResponse"> & {
   /**
-   * The groups, by id.
+   * The groups, sorted by group id.
    *
    * @generated from field: repeated milena.admin.v1.Group groups = 1;
    */
   groups: Group[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
   nextPageToken: string;
 
   /**
-   * Resource names of the brokers that did not answer (AIP-217): their groups are missing.
+   * Resource names of the brokers that did not respond (AIP-217). The groups that they coordinate are missing.
    *
    * @generated from field: repeated string unreachable = 3;
    */
@@ -87,13 +87,13 @@ export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PUR
   messageDesc(file_milena_admin_v1_group, 1);
 
 /**
- * Asks for one group.
+ * Request to describe a group.
  *
  * @generated from message milena.admin.v1.GetGroupRequest
  */
 export type GetGroupRequest = Message<"milena.admin.v1.GetGroupRequest"> & {
   /**
-   * Resource name, `groups/billing`. The id is everything behind the first slash.
+   * Resource name of the group, e.g. `groups/billing`. The group id is everything after the first slash.
    *
    * @generated from field: string name = 1;
    */
@@ -108,7 +108,7 @@ export const GetGroupRequestSchema: GenMessage<GetGroupRequest> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_group, 2);
 
 /**
- * One group.
+ * The description of the requested group.
  *
  * @generated from message milena.admin.v1.GetGroupResponse
  */
@@ -135,7 +135,7 @@ export const GetGroupResponseSchema: GenMessage<GetGroupResponse> = /*@__PURE__*
  */
 export type Group = Message<"milena.admin.v1.Group"> & {
   /**
-   * Resource name, `groups/billing`.
+   * Resource name of the group, e.g. `groups/billing`.
    *
    * @generated from field: string name = 1;
    */
@@ -149,35 +149,35 @@ export type Group = Message<"milena.admin.v1.Group"> & {
   groupId: string;
 
   /**
-   * What it is doing.
+   * State of the group.
    *
    * @generated from field: milena.admin.v1.GroupState state = 3;
    */
   state: GroupState;
 
   /**
-   * What its members do together, `consumer` for consumers; empty while it has had no member.
+   * Protocol type, e.g. `consumer`; empty if the group has never had a member.
    *
    * @generated from field: string protocol_type = 4;
    */
   protocolType: string;
 
   /**
-   * Protocol the members agreed on, e.g. `range`; only in GetGroup.
+   * Protocol (assignor) selected for the group, e.g. `range`. Set only by GetGroup.
    *
    * @generated from field: string protocol_name = 5;
    */
   protocolName: string;
 
   /**
-   * Resource name of the broker that coordinates it, `brokers/1`.
+   * Resource name of the group coordinator, e.g. `brokers/1`.
    *
    * @generated from field: string coordinator = 6;
    */
   coordinator: string;
 
   /**
-   * Its members, by id; only in GetGroup.
+   * The group's members, sorted by member id. Set only by GetGroup.
    *
    * @generated from field: repeated milena.admin.v1.GroupMember members = 7;
    */
@@ -205,35 +205,35 @@ export type GroupMember = Message<"milena.admin.v1.GroupMember"> & {
   memberId: string;
 
   /**
-   * Group instance id of a static member (KIP-345); unset for others.
+   * The `group.instance.id` of a static member (KIP-345); unset for a dynamic member.
    *
    * @generated from field: optional string group_instance_id = 2;
    */
   groupInstanceId?: string | undefined;
 
   /**
-   * Client id the member named.
+   * The member's `client.id`.
    *
    * @generated from field: string client_id = 3;
    */
   clientId: string;
 
   /**
-   * Address it comes from.
+   * Address from which the member connected.
    *
    * @generated from field: string client_host = 4;
    */
   clientHost: string;
 
   /**
-   * Topics it subscribed to; empty when its metadata is not a consumer's.
+   * Topics that the member subscribes to; empty if its metadata is not in the consumer protocol format.
    *
    * @generated from field: repeated string subscribed_topics = 5;
    */
   subscribedTopics: string[];
 
   /**
-   * Partitions assigned to it; empty when the assignment is not a consumer's.
+   * Partitions assigned to the member; empty if its assignment is not in the consumer protocol format.
    *
    * @generated from field: repeated milena.admin.v1.GroupMemberAssignment assignments = 6;
    */
@@ -254,14 +254,14 @@ export const GroupMemberSchema: GenMessage<GroupMember> = /*@__PURE__*/
  */
 export type GroupMemberAssignment = Message<"milena.admin.v1.GroupMemberAssignment"> & {
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Indices of the partitions.
+   * Partition indexes.
    *
    * @generated from field: repeated int32 partitions = 2;
    */
@@ -276,20 +276,20 @@ export const GroupMemberAssignmentSchema: GenMessage<GroupMemberAssignment> = /*
   messageDesc(file_milena_admin_v1_group, 6);
 
 /**
- * Asks to delete a group.
+ * Request to delete a group.
  *
  * @generated from message milena.admin.v1.DeleteGroupRequest
  */
 export type DeleteGroupRequest = Message<"milena.admin.v1.DeleteGroupRequest"> & {
   /**
-   * Resource name, `groups/billing`.
+   * Resource name of the group, e.g. `groups/billing`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Checks only, and deletes nothing.
+   * If true, only validates the request and deletes nothing.
    *
    * @generated from field: bool validate_only = 2;
    */
@@ -304,7 +304,7 @@ export const DeleteGroupRequestSchema: GenMessage<DeleteGroupRequest> = /*@__PUR
   messageDesc(file_milena_admin_v1_group, 7);
 
 /**
- * The group is gone, or could be deleted.
+ * Confirms that the group was deleted or, with `validate_only`, that it could be.
  *
  * @generated from message milena.admin.v1.DeleteGroupResponse
  */
@@ -319,27 +319,27 @@ export const DeleteGroupResponseSchema: GenMessage<DeleteGroupResponse> = /*@__P
   messageDesc(file_milena_admin_v1_group, 8);
 
 /**
- * Asks for the offsets of a group.
+ * Request for one page of a group's committed offsets.
  *
  * @generated from message milena.admin.v1.ListGroupOffsetsRequest
  */
 export type ListGroupOffsetsRequest = Message<"milena.admin.v1.ListGroupOffsetsRequest"> & {
   /**
-   * The group, `groups/billing`.
+   * Resource name of the group, e.g. `groups/billing`.
    *
    * @generated from field: string parent = 1;
    */
   parent: string;
 
   /**
-   * Most offsets to return.
+   * Maximum number of offsets to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 2;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 3;
    */
@@ -354,27 +354,27 @@ export const ListGroupOffsetsRequestSchema: GenMessage<ListGroupOffsetsRequest> 
   messageDesc(file_milena_admin_v1_group, 9);
 
 /**
- * One page of offsets.
+ * One page of committed offsets.
  *
  * @generated from message milena.admin.v1.ListGroupOffsetsResponse
  */
 export type ListGroupOffsetsResponse = Message<"milena.admin.v1.ListGroupOffsetsResponse"> & {
   /**
-   * The offsets, by topic and partition.
+   * The committed offsets, sorted by topic and partition.
    *
    * @generated from field: repeated milena.admin.v1.GroupOffset offsets = 1;
    */
   offsets: GroupOffset[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
   nextPageToken: string;
 
   /**
-   * Resource names of the brokers that were asked for the ends of logs and did not answer: lags are missing.
+   * Resource names of the partition leaders that did not respond. Their partitions have no high watermark and no lag.
    *
    * @generated from field: repeated string unreachable = 3;
    */
@@ -389,20 +389,20 @@ export const ListGroupOffsetsResponseSchema: GenMessage<ListGroupOffsetsResponse
   messageDesc(file_milena_admin_v1_group, 10);
 
 /**
- * An offset that a group committed.
+ * A group's committed offset for one partition.
  *
  * @generated from message milena.admin.v1.GroupOffset
  */
 export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 2;
    */
@@ -416,28 +416,28 @@ export type GroupOffset = Message<"milena.admin.v1.GroupOffset"> & {
   committedOffset: bigint;
 
   /**
-   * Leader epoch of the last record read; unset when the client told none.
+   * Leader epoch of the last consumed record; unset if the client did not commit one.
    *
    * @generated from field: optional int32 leader_epoch = 4;
    */
   leaderEpoch?: number | undefined;
 
   /**
-   * What the client stored beside it.
+   * Metadata string that the client committed with the offset.
    *
    * @generated from field: string metadata = 5;
    */
   metadata: string;
 
   /**
-   * High watermark of the partition; unset when its leader did not answer.
+   * High watermark of the partition; unset if the partition leader did not respond.
    *
    * @generated from field: optional int64 high_watermark = 6;
    */
   highWatermark?: bigint | undefined;
 
   /**
-   * Records the group has yet to read; unset without the high watermark.
+   * Consumer lag: the number of records that the group has not consumed yet. Unset if `high_watermark` is unset.
    *
    * @generated from field: optional int64 lag = 7;
    */
@@ -452,40 +452,40 @@ export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_group, 11);
 
 /**
- * Says where a group is to go on.
+ * Request to reset a group's committed offsets for a topic.
  *
  * @generated from message milena.admin.v1.ResetGroupOffsetsRequest
  */
 export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffsetsRequest"> & {
   /**
-   * Resource name, `groups/billing`.
+   * Resource name of the group, e.g. `groups/billing`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * The topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string topic = 2;
    */
   topic: string;
 
   /**
-   * Partitions of it; all when empty.
+   * Partitions whose offsets are reset; empty for all partitions of the topic.
    *
    * @generated from field: repeated int32 partition_indexes = 3;
    */
   partitionIndexes: number[];
 
   /**
-   * Where, in each of them.
+   * The position to which each partition's offset is reset.
    *
    * @generated from oneof milena.admin.v1.ResetGroupOffsetsRequest.target
    */
   target: {
     /**
-     * At one of its ends.
+     * Resets to the earliest or the latest offset.
      *
      * @generated from field: milena.admin.v1.LogPosition position = 4;
      */
@@ -493,7 +493,8 @@ export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffset
     case: "position";
   } | {
     /**
-     * At this offset, or at the end that is nearest to it.
+     * Resets to this offset. An offset that is out of range is replaced by the earliest or latest offset, whichever is
+     * nearer.
      *
      * @generated from field: int64 offset = 5;
      */
@@ -501,7 +502,8 @@ export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffset
     case: "offset";
   } | {
     /**
-     * At the first record of this time or later, or at the end.
+     * Resets to the first record with this timestamp or a later one, or to the latest offset if there is no such
+     * record.
      *
      * @generated from field: google.protobuf.Timestamp time = 6;
      */
@@ -510,7 +512,7 @@ export type ResetGroupOffsetsRequest = Message<"milena.admin.v1.ResetGroupOffset
   } | { case: undefined; value?: undefined };
 
   /**
-   * Tells the offsets, and commits nothing.
+   * If true, returns the new offsets without committing them (dry run).
    *
    * @generated from field: bool validate_only = 7;
    */
@@ -525,13 +527,13 @@ export const ResetGroupOffsetsRequestSchema: GenMessage<ResetGroupOffsetsRequest
   messageDesc(file_milena_admin_v1_group, 12);
 
 /**
- * Where the group goes on.
+ * The result of an offset reset.
  *
  * @generated from message milena.admin.v1.ResetGroupOffsetsResponse
  */
 export type ResetGroupOffsetsResponse = Message<"milena.admin.v1.ResetGroupOffsetsResponse"> & {
   /**
-   * The offsets, by partition.
+   * The new offsets, sorted by partition.
    *
    * @generated from field: repeated milena.admin.v1.GroupOffset offsets = 1;
    */
@@ -546,27 +548,27 @@ export const ResetGroupOffsetsResponseSchema: GenMessage<ResetGroupOffsetsRespon
   messageDesc(file_milena_admin_v1_group, 13);
 
 /**
- * Asks that offsets be forgotten.
+ * Request to delete a group's committed offsets for a topic.
  *
  * @generated from message milena.admin.v1.DeleteGroupOffsetsRequest
  */
 export type DeleteGroupOffsetsRequest = Message<"milena.admin.v1.DeleteGroupOffsetsRequest"> & {
   /**
-   * Resource name, `groups/billing`.
+   * Resource name of the group, e.g. `groups/billing`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * The topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string topic = 2;
    */
   topic: string;
 
   /**
-   * Partitions of it; all when empty.
+   * Partitions whose offsets are deleted; empty for all partitions of the topic.
    *
    * @generated from field: repeated int32 partition_indexes = 3;
    */
@@ -581,7 +583,7 @@ export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsReque
   messageDesc(file_milena_admin_v1_group, 14);
 
 /**
- * The offsets are gone.
+ * Confirms that the offsets were deleted.
  *
  * @generated from message milena.admin.v1.DeleteGroupOffsetsResponse
  */
@@ -596,34 +598,34 @@ export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResp
   messageDesc(file_milena_admin_v1_group, 15);
 
 /**
- * What a group is doing.
+ * State of a group in the group coordinator.
  *
  * @generated from enum milena.admin.v1.GroupState
  */
 export enum GroupState {
   /**
-   * In a filter: any.
+   * In a filter, matches any state.
    *
    * @generated from enum value: GROUP_STATE_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * No members; offsets may be there.
+   * The group has no members, but may have committed offsets.
    *
    * @generated from enum value: GROUP_STATE_EMPTY = 1;
    */
   EMPTY = 1,
 
   /**
-   * Waiting for the members to join.
+   * A rebalance has started, and the coordinator is waiting for the members to join.
    *
    * @generated from enum value: GROUP_STATE_PREPARING_REBALANCE = 2;
    */
   PREPARING_REBALANCE = 2,
 
   /**
-   * Waiting for the leader's assignment.
+   * The coordinator is waiting for the group leader's assignment.
    *
    * @generated from enum value: GROUP_STATE_COMPLETING_REBALANCE = 3;
    */
@@ -637,28 +639,29 @@ export enum GroupState {
   STABLE = 4,
 
   /**
-   * No such group, or one that is being removed.
+   * The group does not exist or is being deleted.
    *
    * @generated from enum value: GROUP_STATE_DEAD = 5;
    */
   DEAD = 5,
 
   /**
-   * The coordinator has to share the partitions anew. Groups of the KIP-848 protocol only.
+   * The coordinator has to compute a new target assignment. Only for groups that use the KIP-848 protocol.
    *
    * @generated from enum value: GROUP_STATE_ASSIGNING = 6;
    */
   ASSIGNING = 6,
 
   /**
-   * Members have not all let go of what others are to have, or taken what they are to have. Groups of the KIP-848 protocol only.
+   * Members are still revoking or acquiring partitions to reach the target assignment. Only for groups that use the
+   * KIP-848 protocol.
    *
    * @generated from enum value: GROUP_STATE_RECONCILING = 7;
    */
   RECONCILING = 7,
 
   /**
-   * Topics that an application needs are missing, or have other numbers of partitions than they need. Groups of Kafka Streams only.
+   * Topics that the application needs are missing or have the wrong partition count. Only for Kafka Streams groups.
    *
    * @generated from enum value: GROUP_STATE_NOT_READY = 8;
    */
@@ -672,27 +675,27 @@ export const GroupStateSchema: GenEnum<GroupState> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_group, 0);
 
 /**
- * An end of a partition.
+ * The start or the end of a partition's log.
  *
  * @generated from enum milena.admin.v1.LogPosition
  */
 export enum LogPosition {
   /**
-   * None.
+   * No position is given.
    *
    * @generated from enum value: LOG_POSITION_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * The oldest record that is kept.
+   * The earliest offset: the log start offset.
    *
    * @generated from enum value: LOG_POSITION_START = 1;
    */
   START = 1,
 
   /**
-   * Behind the newest record that can be read.
+   * The latest offset: the offset after the last record that consumers can read.
    *
    * @generated from enum value: LOG_POSITION_END = 2;
    */
@@ -706,13 +709,13 @@ export const LogPositionSchema: GenEnum<LogPosition> = /*@__PURE__*/
   enumDesc(file_milena_admin_v1_group, 1);
 
 /**
- * Consumer groups. Each is asked of the broker that coordinates it, at every call.
+ * Manages consumer groups and their committed offsets. Every call is forwarded to the group coordinator.
  *
  * @generated from service milena.admin.v1.GroupService
  */
 export const GroupService: GenService<{
   /**
-   * Lists the groups of all coordinators by id.
+   * Lists the groups of all group coordinators, sorted by group id.
    *
    * @generated from rpc milena.admin.v1.GroupService.ListGroups
    */
@@ -732,7 +735,7 @@ export const GroupService: GenService<{
     output: typeof GetGroupResponseSchema;
   },
   /**
-   * Deletes a group without members, and the offsets it committed.
+   * Deletes a group and its committed offsets. The group must have no members.
    *
    * @generated from rpc milena.admin.v1.GroupService.DeleteGroup
    */
@@ -742,7 +745,7 @@ export const GroupService: GenService<{
     output: typeof DeleteGroupResponseSchema;
   },
   /**
-   * Lists the offsets a group committed, by topic and partition, and how far it lags behind.
+   * Lists a group's committed offsets and consumer lag, sorted by topic and partition.
    *
    * @generated from rpc milena.admin.v1.GroupService.ListGroupOffsets
    */
@@ -752,7 +755,7 @@ export const GroupService: GenService<{
     output: typeof ListGroupOffsetsResponseSchema;
   },
   /**
-   * Says where a group without members goes on in a topic. A group that is not there yet comes into being.
+   * Resets a group's committed offsets for a topic. The group must have no members; it is created if it does not exist.
    *
    * @generated from rpc milena.admin.v1.GroupService.ResetGroupOffsets
    */
@@ -762,7 +765,7 @@ export const GroupService: GenService<{
     output: typeof ResetGroupOffsetsResponseSchema;
   },
   /**
-   * Forgets what a group committed in a topic that none of its members reads.
+   * Deletes a group's committed offsets for a topic. No member of the group may be subscribed to the topic.
    *
    * @generated from rpc milena.admin.v1.GroupService.DeleteGroupOffsets
    */

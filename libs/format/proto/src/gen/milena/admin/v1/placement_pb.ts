@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/placement.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// Where the replicas of a topic are and who leads them: messages of TopicService. Conventions: see cluster.proto.
+// TopicService messages for partition reassignment and leader election. For conventions, see cluster.proto.
 
 import type { GenEnum, GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,20 +17,20 @@ export const file_milena_admin_v1_placement: GenFile = /*@__PURE__*/
   fileDesc("Ch9taWxlbmEvYWRtaW4vdjEvcGxhY2VtZW50LnByb3RvEg9taWxlbmEuYWRtaW4udjEiNwoSUGFydGl0aW9uUGxhY2VtZW50Eg0KBWluZGV4GAEgASgFEhIKCmJyb2tlcl9pZHMYAiADKAUimgEKGVJlYXNzaWduUGFydGl0aW9uc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRI3CgpwbGFjZW1lbnRzGAIgAygLMiMubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvblBsYWNlbWVudBIfChdrZWVwX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoCBIVCg12YWxpZGF0ZV9vbmx5GAQgASgIIkYKEFBhcnRpdGlvbkZhaWx1cmUSEQoJcGFydGl0aW9uGAEgASgJEg4KBnJlYXNvbhgCIAEoCRIPCgdtZXNzYWdlGAMgASgJIrkBChpSZWFzc2lnblBhcnRpdGlvbnNSZXNwb25zZRI0Cg1yZWFzc2lnbm1lbnRzGAEgAygLMh0ubWlsZW5hLmFkbWluLnYxLlJlYXNzaWdubWVudBIzCghmYWlsdXJlcxgCIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25GYWlsdXJlEhwKD21ldGFkYXRhX29mZnNldBgDIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQiXAoaQ2FuY2VsUmVhc3NpZ25tZW50c1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBRIVCg12YWxpZGF0ZV9vbmx5GAMgASgIIpgBChtDYW5jZWxSZWFzc2lnbm1lbnRzUmVzcG9uc2USEgoKcGFydGl0aW9ucxgBIAMoCRIzCghmYWlsdXJlcxgCIAMoCzIhLm1pbGVuYS5hZG1pbi52MS5QYXJ0aXRpb25GYWlsdXJlEhwKD21ldGFkYXRhX29mZnNldBgDIAEoA0gAiAEBQhIKEF9tZXRhZGF0YV9vZmZzZXQijQEKGExpc3RSZWFzc2lnbm1lbnRzUmVxdWVzdBIOCgZwYXJlbnQYASABKAkSEQoJcGFnZV9zaXplGAIgASgFEhIKCnBhZ2VfdG9rZW4YAyABKAkSOgoQcmVhZF9jb25zaXN0ZW5jeRgEIAEoDjIgLm1pbGVuYS5hZG1pbi52MS5SZWFkQ29uc2lzdGVuY3kiagoZTGlzdFJlYXNzaWdubWVudHNSZXNwb25zZRI0Cg1yZWFzc2lnbm1lbnRzGAEgAygLMh0ubWlsZW5hLmFkbWluLnYxLlJlYXNzaWdubWVudBIXCg9uZXh0X3BhZ2VfdG9rZW4YAiABKAkigQEKDFJlYXNzaWdubWVudBIRCglwYXJ0aXRpb24YASABKAkSEwoLcmVwbGljYV9pZHMYAiADKAUSGgoSYWRkaW5nX3JlcGxpY2FfaWRzGAMgAygFEhwKFHJlbW92aW5nX3JlcGxpY2FfaWRzGAQgAygFEg8KB2lzcl9pZHMYBSADKAUihgIKE0VsZWN0TGVhZGVyc1JlcXVlc3QSDAoEbmFtZRgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBRJICg1lbGVjdGlvbl90eXBlGAMgASgOMjEubWlsZW5hLmFkbWluLnYxLkVsZWN0TGVhZGVyc1JlcXVlc3QuRWxlY3Rpb25UeXBlEhUKDXZhbGlkYXRlX29ubHkYBCABKAgiZQoMRWxlY3Rpb25UeXBlEh0KGUVMRUNUSU9OX1RZUEVfVU5TUEVDSUZJRUQQABIbChdFTEVDVElPTl9UWVBFX1BSRUZFUlJFRBABEhkKFUVMRUNUSU9OX1RZUEVfVU5DTEVBThACIpEBChRFbGVjdExlYWRlcnNSZXNwb25zZRISCgpwYXJ0aXRpb25zGAEgAygJEjMKCGZhaWx1cmVzGAIgAygLMiEubWlsZW5hLmFkbWluLnYxLlBhcnRpdGlvbkZhaWx1cmUSHAoPbWV0YWRhdGFfb2Zmc2V0GAMgASgDSACIAQFCEgoQX21ldGFkYXRhX29mZnNldGIGcHJvdG8z", [file_milena_admin_v1_consistency]);
 
 /**
- * The brokers one existing partition is to be on.
+ * The target replicas of an existing partition.
  *
  * @generated from message milena.admin.v1.PartitionPlacement
  */
 export type PartitionPlacement = Message<"milena.admin.v1.PartitionPlacement"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 1;
    */
   index: number;
 
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 broker_ids = 2;
    */
@@ -45,34 +45,35 @@ export const PartitionPlacementSchema: GenMessage<PartitionPlacement> = /*@__PUR
   messageDesc(file_milena_admin_v1_placement, 0);
 
 /**
- * Asks to move replicas of a topic.
+ * Request to reassign partitions of a topic.
  *
  * @generated from message milena.admin.v1.ReassignPartitionsRequest
  */
 export type ReassignPartitionsRequest = Message<"milena.admin.v1.ReassignPartitionsRequest"> & {
   /**
-   * Resource name of the topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Where its partitions are to be; those not named stay. A reassignment under way is replaced.
+   * Target replicas by partition. Partitions that are not listed are unchanged. A new target replaces a reassignment
+   * that is in progress.
    *
    * @generated from field: repeated milena.admin.v1.PartitionPlacement placements = 2;
    */
   placements: PartitionPlacement[];
 
   /**
-   * Refuses placements that have more or fewer brokers than the partition has replicas (KIP-860).
+   * If true, rejects a placement that would change the partition's replication factor (KIP-860).
    *
    * @generated from field: bool keep_replication_factor = 3;
    */
   keepReplicationFactor: boolean;
 
   /**
-   * Checks only, and moves nothing.
+   * If true, only validates the request and changes no reassignment.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -87,27 +88,27 @@ export const ReassignPartitionsRequestSchema: GenMessage<ReassignPartitionsReque
   messageDesc(file_milena_admin_v1_placement, 1);
 
 /**
- * A partition for which a request could not be carried out.
+ * The error for one partition of a request.
  *
  * @generated from message milena.admin.v1.PartitionFailure
  */
 export type PartitionFailure = Message<"milena.admin.v1.PartitionFailure"> & {
   /**
-   * Resource name, `topics/orders/partitions/0`.
+   * Resource name of the partition, e.g. `topics/orders/partitions/0`.
    *
    * @generated from field: string partition = 1;
    */
   partition: string;
 
   /**
-   * Kafka's name of the error, e.g. `NO_REASSIGNMENT_IN_PROGRESS`.
+   * Kafka error name, e.g. `NO_REASSIGNMENT_IN_PROGRESS`.
    *
    * @generated from field: string reason = 2;
    */
   reason: string;
 
   /**
-   * The error in words.
+   * Human-readable error message.
    *
    * @generated from field: string message = 3;
    */
@@ -122,27 +123,28 @@ export const PartitionFailureSchema: GenMessage<PartitionFailure> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_placement, 2);
 
 /**
- * What has begun. Replicas are copied from now on; ListReassignments tells when that is over.
+ * The reassignments that were started. Replicas are copied in the background; poll ListReassignments for completion.
  *
  * @generated from message milena.admin.v1.ReassignPartitionsResponse
  */
 export type ReassignPartitionsResponse = Message<"milena.admin.v1.ReassignPartitionsResponse"> & {
   /**
-   * The partitions asked for that are on the move now; one whose new replicas were in sync already is not.
+   * The requested reassignments that are in progress. A partition whose target replicas were already in sync is
+   * omitted.
    *
    * @generated from field: repeated milena.admin.v1.Reassignment reassignments = 1;
    */
   reassignments: Reassignment[];
 
   /**
-   * Partitions that stay as they were. When that is all of them, the call fails with the first one's error instead.
+   * Partitions for which the request failed. If it failed for all of them, the call itself fails with the first error.
    *
    * @generated from field: repeated milena.admin.v1.PartitionFailure failures = 2;
    */
   failures: PartitionFailure[];
 
   /**
-   * Offset of the metadata log at which the moves have begun; unset when it was only validated, or nothing changed.
+   * Metadata log offset at which the reassignments started; unset with `validate_only` or if nothing changed.
    *
    * @generated from field: optional int64 metadata_offset = 3;
    */
@@ -157,27 +159,27 @@ export const ReassignPartitionsResponseSchema: GenMessage<ReassignPartitionsResp
   messageDesc(file_milena_admin_v1_placement, 3);
 
 /**
- * Asks to take reassignments back.
+ * Request to cancel reassignments that are in progress.
  *
  * @generated from message milena.admin.v1.CancelReassignmentsRequest
  */
 export type CancelReassignmentsRequest = Message<"milena.admin.v1.CancelReassignmentsRequest"> & {
   /**
-   * Resource name of the topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Indexes of the partitions; empty for all of the topic that are on the move.
+   * Partitions whose reassignment is cancelled; empty for all partitions of the topic that are being reassigned.
    *
    * @generated from field: repeated int32 partition_indexes = 2;
    */
   partitionIndexes: number[];
 
   /**
-   * Checks only, and cancels nothing.
+   * If true, only validates the request and cancels nothing.
    *
    * @generated from field: bool validate_only = 3;
    */
@@ -192,27 +194,27 @@ export const CancelReassignmentsRequestSchema: GenMessage<CancelReassignmentsReq
   messageDesc(file_milena_admin_v1_placement, 4);
 
 /**
- * What was taken back: the partitions have the replicas again that they had.
+ * The cancelled reassignments. Their partitions are back on their original replicas.
  *
  * @generated from message milena.admin.v1.CancelReassignmentsResponse
  */
 export type CancelReassignmentsResponse = Message<"milena.admin.v1.CancelReassignmentsResponse"> & {
   /**
-   * Resource names of the partitions, `topics/orders/partitions/0`.
+   * Resource names of the partitions whose reassignment was cancelled, e.g. `topics/orders/partitions/0`.
    *
    * @generated from field: repeated string partitions = 1;
    */
   partitions: string[];
 
   /**
-   * Partitions that stay as they were. When that is all of them, the call fails with the first one's error instead.
+   * Partitions for which the request failed. If it failed for all of them, the call itself fails with the first error.
    *
    * @generated from field: repeated milena.admin.v1.PartitionFailure failures = 2;
    */
   failures: PartitionFailure[];
 
   /**
-   * Offset of the metadata log at which that holds; unset when it was only validated, or nothing changed.
+   * Metadata log offset at which the change took effect; unset with `validate_only` or if nothing changed.
    *
    * @generated from field: optional int64 metadata_offset = 3;
    */
@@ -227,34 +229,34 @@ export const CancelReassignmentsResponseSchema: GenMessage<CancelReassignmentsRe
   messageDesc(file_milena_admin_v1_placement, 5);
 
 /**
- * Asks for the reassignments under way.
+ * Request for one page of the reassignments in progress.
  *
  * @generated from message milena.admin.v1.ListReassignmentsRequest
  */
 export type ListReassignmentsRequest = Message<"milena.admin.v1.ListReassignmentsRequest"> & {
   /**
-   * The topic, `topics/orders`; `topics/-` for all topics.
+   * Resource name of the topic, e.g. `topics/orders`, or `topics/-` for all topics.
    *
    * @generated from field: string parent = 1;
    */
   parent: string;
 
   /**
-   * Most reassignments to return.
+   * Maximum number of reassignments to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 2;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 3;
    */
   pageToken: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 4;
    */
@@ -275,14 +277,14 @@ export const ListReassignmentsRequestSchema: GenMessage<ListReassignmentsRequest
  */
 export type ListReassignmentsResponse = Message<"milena.admin.v1.ListReassignmentsResponse"> & {
   /**
-   * The partitions on the move, by topic and index.
+   * The reassignments in progress, sorted by topic and partition.
    *
    * @generated from field: repeated milena.admin.v1.Reassignment reassignments = 1;
    */
   reassignments: Reassignment[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -297,7 +299,7 @@ export const ListReassignmentsResponseSchema: GenMessage<ListReassignmentsRespon
   messageDesc(file_milena_admin_v1_placement, 7);
 
 /**
- * A partition on the move.
+ * A partition reassignment that is in progress.
  *
  * @generated from message milena.admin.v1.Reassignment
  */
@@ -310,28 +312,28 @@ export type Reassignment = Message<"milena.admin.v1.Reassignment"> & {
   partition: string;
 
   /**
-   * Broker ids of its replicas at the moment: where it will be, and behind that what will be removed.
+   * Broker ids of the current replicas: first the target replicas, then the replicas that will be removed.
    *
    * @generated from field: repeated int32 replica_ids = 2;
    */
   replicaIds: number[];
 
   /**
-   * Replicas that are being added.
+   * Broker ids of the replicas that are being added.
    *
    * @generated from field: repeated int32 adding_replica_ids = 3;
    */
   addingReplicaIds: number[];
 
   /**
-   * Replicas that will be removed once those added are in sync.
+   * Broker ids of the replicas that will be removed once the added replicas are in sync.
    *
    * @generated from field: repeated int32 removing_replica_ids = 4;
    */
   removingReplicaIds: number[];
 
   /**
-   * Broker ids of the replicas in sync.
+   * Broker ids of the in-sync replicas (ISR).
    *
    * @generated from field: repeated int32 isr_ids = 5;
    */
@@ -346,34 +348,35 @@ export const ReassignmentSchema: GenMessage<Reassignment> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_placement, 8);
 
 /**
- * Asks for elections now.
+ * Request to trigger leader elections.
  *
  * @generated from message milena.admin.v1.ElectLeadersRequest
  */
 export type ElectLeadersRequest = Message<"milena.admin.v1.ElectLeadersRequest"> & {
   /**
-   * Resource name of the topic, `topics/orders`; `topics/-` for all topics, then without indexes.
+   * Resource name of the topic, e.g. `topics/orders`, or `topics/-` for all topics (`partition_indexes` must then be
+   * empty).
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Indexes of the partitions; empty for all that need such an election.
+   * Partitions to elect a leader for; empty for all partitions that need this type of election.
    *
    * @generated from field: repeated int32 partition_indexes = 2;
    */
   partitionIndexes: number[];
 
   /**
-   * The kind of election.
+   * Type of leader election.
    *
    * @generated from field: milena.admin.v1.ElectLeadersRequest.ElectionType election_type = 3;
    */
   electionType: ElectLeadersRequest_ElectionType;
 
   /**
-   * Checks only, and elects nobody.
+   * If true, only validates the request and elects no leader.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -388,27 +391,28 @@ export const ElectLeadersRequestSchema: GenMessage<ElectLeadersRequest> = /*@__P
   messageDesc(file_milena_admin_v1_placement, 9);
 
 /**
- * A kind of election.
+ * Type of leader election.
  *
  * @generated from enum milena.admin.v1.ElectLeadersRequest.ElectionType
  */
 export enum ElectLeadersRequest_ElectionType {
   /**
-   * Refused.
+   * Not a valid value: the request is rejected.
    *
    * @generated from enum value: ELECTION_TYPE_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * The first replica of each partition, if it is in sync.
+   * Preferred leader election: elects the first replica of each partition if it is in the ISR.
    *
    * @generated from enum value: ELECTION_TYPE_PREFERRED = 1;
    */
   PREFERRED = 1,
 
   /**
-   * For partitions without a leader: any replica whose broker is active, although records may be lost.
+   * Unclean leader election, for partitions without a leader: may elect any replica on an active broker. Records may
+   * be lost.
    *
    * @generated from enum value: ELECTION_TYPE_UNCLEAN = 2;
    */
@@ -422,27 +426,27 @@ export const ElectLeadersRequest_ElectionTypeSchema: GenEnum<ElectLeadersRequest
   enumDesc(file_milena_admin_v1_placement, 9, 0);
 
 /**
- * Who was elected.
+ * The result of the leader elections.
  *
  * @generated from message milena.admin.v1.ElectLeadersResponse
  */
 export type ElectLeadersResponse = Message<"milena.admin.v1.ElectLeadersResponse"> & {
   /**
-   * Resource names of the partitions with a new leader, `topics/orders/partitions/0`.
+   * Resource names of the partitions that have a new leader, e.g. `topics/orders/partitions/0`.
    *
    * @generated from field: repeated string partitions = 1;
    */
   partitions: string[];
 
   /**
-   * Partitions that stay as they were. When that is all of them, the call fails with the first one's error instead.
+   * Partitions for which the request failed. If it failed for all of them, the call itself fails with the first error.
    *
    * @generated from field: repeated milena.admin.v1.PartitionFailure failures = 2;
    */
   failures: PartitionFailure[];
 
   /**
-   * Offset of the metadata log at which that holds; unset when it was only validated, or nothing changed.
+   * Metadata log offset at which the change took effect; unset with `validate_only` or if nothing changed.
    *
    * @generated from field: optional int64 metadata_offset = 3;
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/quorum.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API. Conventions: see cluster.proto.
+// The public admin API. For its conventions, see cluster.proto.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -17,7 +17,7 @@ export const file_milena_admin_v1_quorum: GenFile = /*@__PURE__*/
   fileDesc("ChxtaWxlbmEvYWRtaW4vdjEvcXVvcnVtLnByb3RvEg9taWxlbmEuYWRtaW4udjEiEgoQR2V0UXVvcnVtUmVxdWVzdCI8ChFHZXRRdW9ydW1SZXNwb25zZRInCgZxdW9ydW0YASABKAsyFy5taWxlbmEuYWRtaW4udjEuUXVvcnVtIsQBCgZRdW9ydW0SEQoJbGVhZGVyX2lkGAEgASgFEhQKDGxlYWRlcl9lcG9jaBgCIAEoBRIbCg5oaWdoX3dhdGVybWFyaxgDIAEoA0gAiAEBEi4KBnZvdGVycxgEIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5RdW9ydW1SZXBsaWNhEjEKCW9ic2VydmVycxgFIAMoCzIeLm1pbGVuYS5hZG1pbi52MS5RdW9ydW1SZXBsaWNhQhEKD19oaWdoX3dhdGVybWFyayKIAgoNUXVvcnVtUmVwbGljYRIPCgdub2RlX2lkGAEgASgFEhQKDGRpcmVjdG9yeV9pZBgCIAEoCRIbCg5sb2dfZW5kX29mZnNldBgDIAEoA0gAiAEBEhAKA2xhZxgEIAEoA0gBiAEBEjMKD2xhc3RfZmV0Y2hfdGltZRgFIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASNwoTbGFzdF9jYXVnaHRfdXBfdGltZRgGIAEoCzIaLmdvb2dsZS5wcm90b2J1Zi5UaW1lc3RhbXASGAoQc29mdHdhcmVfdmVyc2lvbhgHIAEoCUIRCg9fbG9nX2VuZF9vZmZzZXRCBgoEX2xhZyJoCg9BZGRWb3RlclJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkSDAoEaG9zdBgDIAEoCRIMCgRwb3J0GAQgASgFEhIKCnRpbWVvdXRfbXMYBSABKAUiEgoQQWRkVm90ZXJSZXNwb25zZSI7ChJSZW1vdmVWb3RlclJlcXVlc3QSDwoHbm9kZV9pZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkiFQoTUmVtb3ZlVm90ZXJSZXNwb25zZTKTAgoNUXVvcnVtU2VydmljZRJXCglHZXRRdW9ydW0SIS5taWxlbmEuYWRtaW4udjEuR2V0UXVvcnVtUmVxdWVzdBoiLm1pbGVuYS5hZG1pbi52MS5HZXRRdW9ydW1SZXNwb25zZSIDkAIBEk8KCEFkZFZvdGVyEiAubWlsZW5hLmFkbWluLnYxLkFkZFZvdGVyUmVxdWVzdBohLm1pbGVuYS5hZG1pbi52MS5BZGRWb3RlclJlc3BvbnNlElgKC1JlbW92ZVZvdGVyEiMubWlsZW5hLmFkbWluLnYxLlJlbW92ZVZvdGVyUmVxdWVzdBokLm1pbGVuYS5hZG1pbi52MS5SZW1vdmVWb3RlclJlc3BvbnNlYgZwcm90bzM", [file_google_protobuf_timestamp]);
 
 /**
- * Asks for the quorum.
+ * Request to describe the quorum.
  *
  * @generated from message milena.admin.v1.GetQuorumRequest
  */
@@ -32,7 +32,7 @@ export const GetQuorumRequestSchema: GenMessage<GetQuorumRequest> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_quorum, 0);
 
 /**
- * The quorum.
+ * The description of the quorum.
  *
  * @generated from message milena.admin.v1.GetQuorumResponse
  */
@@ -53,7 +53,7 @@ export const GetQuorumResponseSchema: GenMessage<GetQuorumResponse> = /*@__PURE_
   messageDesc(file_milena_admin_v1_quorum, 1);
 
 /**
- * The replicas of the metadata log.
+ * State of the controller quorum: its leader, voters and observers.
  *
  * @generated from message milena.admin.v1.Quorum
  */
@@ -66,28 +66,28 @@ export type Quorum = Message<"milena.admin.v1.Quorum"> & {
   leaderId: number;
 
   /**
-   * Epoch it leads.
+   * Current leader epoch.
    *
    * @generated from field: int32 leader_epoch = 2;
    */
   leaderEpoch: number;
 
   /**
-   * Offset before which everything is committed; unset while the leader does not know it yet.
+   * High watermark of the metadata log: all records below it are committed. Unset until the leader knows it.
    *
    * @generated from field: optional int64 high_watermark = 3;
    */
   highWatermark?: bigint | undefined;
 
   /**
-   * The voters, the leader among them, by node id.
+   * The voters, including the leader, sorted by node id.
    *
    * @generated from field: repeated milena.admin.v1.QuorumReplica voters = 4;
    */
   voters: QuorumReplica[];
 
   /**
-   * Everybody else who fetched lately, brokers and gateways among them, by node id.
+   * Non-voting replicas that fetched recently, including brokers and gateways, sorted by node id.
    *
    * @generated from field: repeated milena.admin.v1.QuorumReplica observers = 5;
    */
@@ -102,7 +102,7 @@ export const QuorumSchema: GenMessage<Quorum> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_quorum, 2);
 
 /**
- * How far one replica of the metadata log has come.
+ * Replication progress of one replica of the metadata log.
  *
  * @generated from message milena.admin.v1.QuorumReplica
  */
@@ -115,35 +115,35 @@ export type QuorumReplica = Message<"milena.admin.v1.QuorumReplica"> & {
   nodeId: number;
 
   /**
-   * Directory id of its log, a uuid; empty when unknown.
+   * Directory id (UUID) of the replica's metadata log directory; empty if unknown.
    *
    * @generated from field: string directory_id = 2;
    */
   directoryId: string;
 
   /**
-   * Its log end offset as of its last fetch; unset before the first.
+   * The replica's log end offset at its last fetch; unset before its first fetch.
    *
    * @generated from field: optional int64 log_end_offset = 3;
    */
   logEndOffset?: bigint | undefined;
 
   /**
-   * Offsets it is behind the leader's log end; unset before its first fetch.
+   * Number of offsets by which the replica is behind the leader's log end offset; unset before its first fetch.
    *
    * @generated from field: optional int64 lag = 4;
    */
   lag?: bigint | undefined;
 
   /**
-   * When it fetched last, at the leader itself the time of the answer; unset before the first fetch.
+   * Time of the replica's last fetch; unset before its first fetch. For the leader, the time of this response.
    *
    * @generated from field: google.protobuf.Timestamp last_fetch_time = 5;
    */
   lastFetchTime?: Timestamp | undefined;
 
   /**
-   * When it was last level with the leader's log end; unset before that.
+   * Time at which the replica was last caught up with the leader's log end offset; unset if it never was.
    *
    * @generated from field: google.protobuf.Timestamp last_caught_up_time = 6;
    */
@@ -166,7 +166,7 @@ export const QuorumReplicaSchema: GenMessage<QuorumReplica> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_quorum, 3);
 
 /**
- * Asks for a new voter.
+ * Request to add a voter to the quorum.
  *
  * @generated from message milena.admin.v1.AddVoterRequest
  */
@@ -179,28 +179,28 @@ export type AddVoterRequest = Message<"milena.admin.v1.AddVoterRequest"> & {
   nodeId: number;
 
   /**
-   * Directory id of its log, as `milena storage info` shows it.
+   * Directory id of the controller's metadata log directory, as shown by `milena storage info`.
    *
    * @generated from field: string directory_id = 2;
    */
   directoryId: string;
 
   /**
-   * Host name or address at which it serves the quorum.
+   * Host name or IP address of the controller's listener.
    *
    * @generated from field: string host = 3;
    */
   host: string;
 
   /**
-   * TCP port there.
+   * TCP port of the controller's listener.
    *
    * @generated from field: int32 port = 4;
    */
   port: number;
 
   /**
-   * How long the quorum may take, milliseconds, at most 60000; 0 means 30000.
+   * Timeout for adding the voter, in milliseconds. At most 60000; 0 means 30000.
    *
    * @generated from field: int32 timeout_ms = 5;
    */
@@ -215,7 +215,7 @@ export const AddVoterRequestSchema: GenMessage<AddVoterRequest> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_quorum, 4);
 
 /**
- * The controller votes.
+ * Confirms that the controller is now a voter.
  *
  * @generated from message milena.admin.v1.AddVoterResponse
  */
@@ -230,7 +230,7 @@ export const AddVoterResponseSchema: GenMessage<AddVoterResponse> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_quorum, 5);
 
 /**
- * Asks for a voter to go.
+ * Request to remove a voter from the quorum.
  *
  * @generated from message milena.admin.v1.RemoveVoterRequest
  */
@@ -243,7 +243,7 @@ export type RemoveVoterRequest = Message<"milena.admin.v1.RemoveVoterRequest"> &
   nodeId: number;
 
   /**
-   * Its directory id, as GetQuorum shows it.
+   * Directory id of the voter, as returned by GetQuorum.
    *
    * @generated from field: string directory_id = 2;
    */
@@ -258,7 +258,7 @@ export const RemoveVoterRequestSchema: GenMessage<RemoveVoterRequest> = /*@__PUR
   messageDesc(file_milena_admin_v1_quorum, 6);
 
 /**
- * The voter is out of the quorum.
+ * Confirms that the voter was removed from the quorum.
  *
  * @generated from message milena.admin.v1.RemoveVoterResponse
  */
@@ -273,14 +273,14 @@ export const RemoveVoterResponseSchema: GenMessage<RemoveVoterResponse> = /*@__P
   messageDesc(file_milena_admin_v1_quorum, 7);
 
 /**
- * The KRaft quorum behind the metadata log.
+ * Describes and changes the KRaft controller quorum, which replicates the metadata log.
  *
  * @generated from service milena.admin.v1.QuorumService
  */
 export const QuorumService: GenService<{
   /**
-   * Describes the quorum as its leader sees it (KIP-642). The leader is asked at every call; it answers also when it has lost
-   * its majority, which is what its replicas' times then show.
+   * Describes the quorum as its leader sees it (KIP-642). Every call queries the leader. A leader that has lost its
+   * majority still responds; the replicas' last fetch times then show the problem.
    *
    * @generated from rpc milena.admin.v1.QuorumService.GetQuorum
    */
@@ -290,9 +290,9 @@ export const QuorumService: GenService<{
     output: typeof GetQuorumResponseSchema;
   },
   /**
-   * Makes a controller that follows the metadata log one of its voters (KIP-853). Answered when the new voter set is
-   * committed. DUPLICATE_VOTER when its node id votes already, REQUEST_TIMED_OUT when it could not be reached or did not
-   * catch up in time.
+   * Promotes a controller that replicates the metadata log as an observer to a voter (KIP-853). Returns once the new
+   * voter set is committed. Fails with DUPLICATE_VOTER if the node id is already a voter, and with REQUEST_TIMED_OUT if
+   * the controller is unreachable or does not catch up in time.
    *
    * @generated from rpc milena.admin.v1.QuorumService.AddVoter
    */
@@ -302,8 +302,8 @@ export const QuorumService: GenService<{
     output: typeof AddVoterResponseSchema;
   },
   /**
-   * Takes a voter out of the quorum, be it running or gone, the leader too (KIP-853). Answered when that is committed.
-   * VOTER_NOT_FOUND when no voter has that node id and directory id.
+   * Removes a voter from the quorum (KIP-853). The voter may be running or down, and may be the leader. Returns once
+   * the new voter set is committed. Fails with VOTER_NOT_FOUND if no voter has the given node id and directory id.
    *
    * @generated from rpc milena.admin.v1.QuorumService.RemoveVoter
    */

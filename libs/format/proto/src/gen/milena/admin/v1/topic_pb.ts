@@ -2,7 +2,7 @@
 // @generated from file milena/admin/v1/topic.proto (package milena.admin.v1, syntax proto3)
 /* eslint-disable */
 
-// The public admin API. Conventions: see cluster.proto.
+// The public admin API. For its conventions, see cluster.proto.
 
 import type { GenEnum, GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { enumDesc, fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -25,42 +25,43 @@ export const file_milena_admin_v1_topic: GenFile = /*@__PURE__*/
  */
 export type Topic = Message<"milena.admin.v1.Topic"> & {
   /**
-   * Resource name, `topics/orders`. 1 to 249 ASCII letters, digits, `.`, `_` and `-`.
+   * Resource name of the topic, e.g. `topics/orders`. The topic name has 1 to 249 ASCII letters, digits, `.`, `_` or
+   * `-`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Topic id, a uuid: another one when a topic is deleted and created again. Set by the cluster.
+   * Topic id (UUID). A topic that is deleted and re-created gets a new id. Output only.
    *
    * @generated from field: string uid = 2;
    */
   uid: string;
 
   /**
-   * Count of partitions; at creation 0 for the cluster's default.
+   * Number of partitions. In CreateTopic, 0 selects the cluster's default.
    *
    * @generated from field: int32 partition_count = 3;
    */
   partitionCount: number;
 
   /**
-   * Replicas per partition; at creation 0 for the cluster's default. Of partition 0 where partitions differ.
+   * Replication factor; that of partition 0 if the partitions differ. In CreateTopic, 0 selects the cluster's default.
    *
    * @generated from field: int32 replication_factor = 4;
    */
   replicationFactor: number;
 
   /**
-   * Config keys set for this topic itself, e.g. `retention.ms`. What it inherits is in ListTopicConfigs.
+   * Topic-level config overrides, e.g. `retention.ms`. ListTopicConfigs also returns the inherited values.
    *
    * @generated from field: map<string, string> configs = 5;
    */
   configs: { [key: string]: string };
 
   /**
-   * Whether it belongs to the cluster itself, as `__consumer_offsets` does. Set by the cluster.
+   * Whether this is an internal topic, such as `__consumer_offsets`. Output only.
    *
    * @generated from field: bool internal = 6;
    */
@@ -75,13 +76,13 @@ export const TopicSchema: GenMessage<Topic> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_topic, 0);
 
 /**
- * The brokers chosen for one partition.
+ * The replica assignment of one partition.
  *
  * @generated from message milena.admin.v1.ReplicaAssignment
  */
 export type ReplicaAssignment = Message<"milena.admin.v1.ReplicaAssignment"> & {
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 broker_ids = 1;
    */
@@ -96,27 +97,28 @@ export const ReplicaAssignmentSchema: GenMessage<ReplicaAssignment> = /*@__PURE_
   messageDesc(file_milena_admin_v1_topic, 1);
 
 /**
- * Asks for a new topic.
+ * Request to create a topic.
  *
  * @generated from message milena.admin.v1.CreateTopicRequest
  */
 export type CreateTopicRequest = Message<"milena.admin.v1.CreateTopicRequest"> & {
   /**
-   * The topic: its name, and optionally partition_count, replication_factor and configs.
+   * The topic to create. `name` is required; `partition_count`, `replication_factor` and `configs` are optional.
    *
    * @generated from field: milena.admin.v1.Topic topic = 1;
    */
   topic?: Topic | undefined;
 
   /**
-   * Replicas of partition 0, 1, ... chosen by the caller, instead of partition_count and replication_factor.
+   * Manual replica assignment, one entry per partition in index order. Use it instead of `partition_count` and
+   * `replication_factor`.
    *
    * @generated from field: repeated milena.admin.v1.ReplicaAssignment assignments = 2;
    */
   assignments: ReplicaAssignment[];
 
   /**
-   * Checks only, and creates nothing.
+   * If true, only validates the request and creates nothing.
    *
    * @generated from field: bool validate_only = 3;
    */
@@ -131,20 +133,20 @@ export const CreateTopicRequestSchema: GenMessage<CreateTopicRequest> = /*@__PUR
   messageDesc(file_milena_admin_v1_topic, 2);
 
 /**
- * The topic that was created, or would be.
+ * The topic that was created or, with `validate_only`, would be created.
  *
  * @generated from message milena.admin.v1.CreateTopicResponse
  */
 export type CreateTopicResponse = Message<"milena.admin.v1.CreateTopicResponse"> & {
   /**
-   * The topic; without a uid when it was only validated.
+   * The new topic. With `validate_only` it has no `uid`.
    *
    * @generated from field: milena.admin.v1.Topic topic = 1;
    */
   topic?: Topic | undefined;
 
   /**
-   * Offset of the metadata log at which the topic exists; unset when it was only validated.
+   * Metadata log offset at which the topic was created; unset with `validate_only`.
    *
    * @generated from field: optional int64 metadata_offset = 2;
    */
@@ -159,20 +161,20 @@ export const CreateTopicResponseSchema: GenMessage<CreateTopicResponse> = /*@__P
   messageDesc(file_milena_admin_v1_topic, 3);
 
 /**
- * Asks for one topic.
+ * Request to describe a topic.
  *
  * @generated from message milena.admin.v1.GetTopicRequest
  */
 export type GetTopicRequest = Message<"milena.admin.v1.GetTopicRequest"> & {
   /**
-   * Resource name, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */
@@ -187,7 +189,7 @@ export const GetTopicRequestSchema: GenMessage<GetTopicRequest> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_topic, 4);
 
 /**
- * One topic.
+ * The description of the requested topic.
  *
  * @generated from message milena.admin.v1.GetTopicResponse
  */
@@ -208,34 +210,34 @@ export const GetTopicResponseSchema: GenMessage<GetTopicResponse> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_topic, 5);
 
 /**
- * Asks for topics.
+ * Request for one page of topics.
  *
  * @generated from message milena.admin.v1.ListTopicsRequest
  */
 export type ListTopicsRequest = Message<"milena.admin.v1.ListTopicsRequest"> & {
   /**
-   * Most topics to return.
+   * Maximum number of topics to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 1;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 2;
    */
   pageToken: string;
 
   /**
-   * Internal topics too.
+   * If true, also returns internal topics.
    *
    * @generated from field: bool include_internal = 3;
    */
   includeInternal: boolean;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 4;
    */
@@ -256,14 +258,14 @@ export const ListTopicsRequestSchema: GenMessage<ListTopicsRequest> = /*@__PURE_
  */
 export type ListTopicsResponse = Message<"milena.admin.v1.ListTopicsResponse"> & {
   /**
-   * The topics, by name.
+   * The topics, sorted by name.
    *
    * @generated from field: repeated milena.admin.v1.Topic topics = 1;
    */
   topics: Topic[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -278,20 +280,20 @@ export const ListTopicsResponseSchema: GenMessage<ListTopicsResponse> = /*@__PUR
   messageDesc(file_milena_admin_v1_topic, 7);
 
 /**
- * Asks to delete a topic.
+ * Request to delete a topic.
  *
  * @generated from message milena.admin.v1.DeleteTopicRequest
  */
 export type DeleteTopicRequest = Message<"milena.admin.v1.DeleteTopicRequest"> & {
   /**
-   * Resource name, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Checks only, and deletes nothing.
+   * If true, only validates the request and deletes nothing.
    *
    * @generated from field: bool validate_only = 2;
    */
@@ -306,13 +308,13 @@ export const DeleteTopicRequestSchema: GenMessage<DeleteTopicRequest> = /*@__PUR
   messageDesc(file_milena_admin_v1_topic, 8);
 
 /**
- * The topic is gone, or could be deleted.
+ * Confirms that the topic was deleted or, with `validate_only`, that it could be.
  *
  * @generated from message milena.admin.v1.DeleteTopicResponse
  */
 export type DeleteTopicResponse = Message<"milena.admin.v1.DeleteTopicResponse"> & {
   /**
-   * Offset of the metadata log from which on the topic is gone; unset when it was only validated.
+   * Metadata log offset at which the topic was deleted; unset with `validate_only`.
    *
    * @generated from field: optional int64 metadata_offset = 1;
    */
@@ -327,34 +329,35 @@ export const DeleteTopicResponseSchema: GenMessage<DeleteTopicResponse> = /*@__P
   messageDesc(file_milena_admin_v1_topic, 9);
 
 /**
- * Asks for more partitions.
+ * Request to add partitions to a topic.
  *
  * @generated from message milena.admin.v1.AddPartitionsRequest
  */
 export type AddPartitionsRequest = Message<"milena.admin.v1.AddPartitionsRequest"> & {
   /**
-   * Resource name, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Count of partitions the topic has afterwards; must be larger than now.
+   * New total number of partitions. Must be greater than the current number.
    *
    * @generated from field: int32 partition_count = 2;
    */
   partitionCount: number;
 
   /**
-   * Replicas of each new partition in order; empty lets the controller place them.
+   * Manual replica assignment, one entry per new partition in index order. If empty, the controller assigns the
+   * replicas.
    *
    * @generated from field: repeated milena.admin.v1.ReplicaAssignment assignments = 3;
    */
   assignments: ReplicaAssignment[];
 
   /**
-   * Checks only, and adds nothing.
+   * If true, only validates the request and adds no partitions.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -375,14 +378,14 @@ export const AddPartitionsRequestSchema: GenMessage<AddPartitionsRequest> = /*@_
  */
 export type AddPartitionsResponse = Message<"milena.admin.v1.AddPartitionsResponse"> & {
   /**
-   * The topic as it is now; with validate_only as it was, with the count asked for.
+   * The updated topic; with `validate_only`, the unchanged topic with the requested partition count.
    *
    * @generated from field: milena.admin.v1.Topic topic = 1;
    */
   topic?: Topic | undefined;
 
   /**
-   * Offset of the metadata log at which the partitions exist; unset when it was only validated.
+   * Metadata log offset at which the partitions were created; unset with `validate_only`.
    *
    * @generated from field: optional int64 metadata_offset = 2;
    */
@@ -397,41 +400,41 @@ export const AddPartitionsResponseSchema: GenMessage<AddPartitionsResponse> = /*
   messageDesc(file_milena_admin_v1_topic, 11);
 
 /**
- * Asks for the partitions of a topic.
+ * Request for one page of the partitions of a topic.
  *
  * @generated from message milena.admin.v1.ListPartitionsRequest
  */
 export type ListPartitionsRequest = Message<"milena.admin.v1.ListPartitionsRequest"> & {
   /**
-   * The topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
   parent: string;
 
   /**
-   * Most partitions to return.
+   * Maximum number of partitions to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 2;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 3;
    */
   pageToken: string;
 
   /**
-   * Asks the leaders for offsets and sizes too.
+   * If true, also queries the partition leaders for log offsets and sizes.
    *
    * @generated from field: bool include_logs = 4;
    */
   includeLogs: boolean;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 5;
    */
@@ -452,21 +455,21 @@ export const ListPartitionsRequestSchema: GenMessage<ListPartitionsRequest> = /*
  */
 export type ListPartitionsResponse = Message<"milena.admin.v1.ListPartitionsResponse"> & {
   /**
-   * The partitions, by index.
+   * The partitions, sorted by index.
    *
    * @generated from field: repeated milena.admin.v1.Partition partitions = 1;
    */
   partitions: Partition[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
   nextPageToken: string;
 
   /**
-   * Resource names of the brokers that were asked for logs and did not answer: their partitions come without one.
+   * Resource names of the partition leaders that did not respond. Their partitions have no `log`.
    *
    * @generated from field: repeated string unreachable = 3;
    */
@@ -487,77 +490,78 @@ export const ListPartitionsResponseSchema: GenMessage<ListPartitionsResponse> = 
  */
 export type Partition = Message<"milena.admin.v1.Partition"> & {
   /**
-   * Resource name, `topics/orders/partitions/0`.
+   * Resource name of the partition, e.g. `topics/orders/partitions/0`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 2;
    */
   index: number;
 
   /**
-   * Broker id of the leader; unset while there is none.
+   * Broker id of the leader; unset if the partition has no leader.
    *
    * @generated from field: optional int32 leader_id = 3;
    */
   leaderId?: number | undefined;
 
   /**
-   * Grows with every change of leader.
+   * Leader epoch. Increases with every leader change.
    *
    * @generated from field: int32 leader_epoch = 4;
    */
   leaderEpoch: number;
 
   /**
-   * Grows with every change of any kind.
+   * Partition epoch. Increases with every change of the partition's state.
    *
    * @generated from field: int32 partition_epoch = 5;
    */
   partitionEpoch: number;
 
   /**
-   * Broker ids of its replicas, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 replica_ids = 6;
    */
   replicaIds: number[];
 
   /**
-   * Broker ids of the replicas in sync.
+   * Broker ids of the in-sync replicas (ISR).
    *
    * @generated from field: repeated int32 isr_ids = 7;
    */
   isrIds: number[];
 
   /**
-   * Replicas a reassignment is adding.
+   * Broker ids of the replicas that a reassignment is adding.
    *
    * @generated from field: repeated int32 adding_replica_ids = 8;
    */
   addingReplicaIds: number[];
 
   /**
-   * Replicas a reassignment will remove.
+   * Broker ids of the replicas that a reassignment will remove.
    *
    * @generated from field: repeated int32 removing_replica_ids = 9;
    */
   removingReplicaIds: number[];
 
   /**
-   * Replicas that may lead although they are not in sync, because nothing was committed without them (KIP-966).
+   * Broker ids of the eligible leader replicas (ELR, KIP-966): replicas outside the ISR that have all committed records
+   * and can therefore be elected safely.
    *
    * @generated from field: repeated int32 elr_ids = 11;
    */
   elrIds: number[];
 
   /**
-   * The leader's log; only with include_logs, and when the leader answered.
+   * Offsets and size of the leader's log. Set only with `include_logs`, and only if the leader responded.
    *
    * @generated from field: milena.admin.v1.PartitionLog log = 10;
    */
@@ -572,34 +576,34 @@ export const PartitionSchema: GenMessage<Partition> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_topic, 14);
 
 /**
- * The log of a partition as its leader has it.
+ * Offsets and size of a partition's log on its leader.
  *
  * @generated from message milena.admin.v1.PartitionLog
  */
 export type PartitionLog = Message<"milena.admin.v1.PartitionLog"> & {
   /**
-   * First offset still there.
+   * Log start offset: the first offset that is still retained.
    *
    * @generated from field: int64 log_start_offset = 1;
    */
   logStartOffset: bigint;
 
   /**
-   * Offset before which everything is committed: the next one consumers wait for.
+   * High watermark: all records below this offset are committed and visible to consumers.
    *
    * @generated from field: int64 high_watermark = 2;
    */
   highWatermark: bigint;
 
   /**
-   * Offset after the last record, committed or not.
+   * Log end offset: the offset after the last record, whether or not that record is committed.
    *
    * @generated from field: int64 log_end_offset = 3;
    */
   logEndOffset: bigint;
 
   /**
-   * Bytes of its segments at the leader.
+   * Total size of the leader's log segments, in bytes.
    *
    * @generated from field: int64 size_bytes = 4;
    */
@@ -620,21 +624,21 @@ export const PartitionLogSchema: GenMessage<PartitionLog> = /*@__PURE__*/
  */
 export type ConfigAlteration = Message<"milena.admin.v1.ConfigAlteration"> & {
   /**
-   * Kafka's key, e.g. `retention.ms`.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string key = 1;
    */
   key: string;
 
   /**
-   * What to do.
+   * Operation to apply to the config.
    *
    * @generated from field: milena.admin.v1.ConfigAlteration.Operation operation = 2;
    */
   operation: ConfigAlteration_Operation;
 
   /**
-   * The value, or the items separated by commas; empty for DELETE.
+   * The value for SET, or comma-separated items for APPEND and SUBTRACT. Empty for DELETE.
    *
    * @generated from field: string value = 3;
    */
@@ -649,13 +653,13 @@ export const ConfigAlterationSchema: GenMessage<ConfigAlteration> = /*@__PURE__*
   messageDesc(file_milena_admin_v1_topic, 16);
 
 /**
- * What to do with the key.
+ * Operation to apply to the config.
  *
  * @generated from enum milena.admin.v1.ConfigAlteration.Operation
  */
 export enum ConfigAlteration_Operation {
   /**
-   * Refused.
+   * Not a valid value: the request is rejected.
    *
    * @generated from enum value: OPERATION_UNSPECIFIED = 0;
    */
@@ -669,21 +673,21 @@ export enum ConfigAlteration_Operation {
   SET = 1,
 
   /**
-   * Removes the topic's own value: what it inherits holds again.
+   * Removes the topic-level override, so that the inherited value applies again.
    *
    * @generated from enum value: OPERATION_DELETE = 2;
    */
   DELETE = 2,
 
   /**
-   * Adds items to a list.
+   * Adds items to a list-valued config.
    *
    * @generated from enum value: OPERATION_APPEND = 3;
    */
   APPEND = 3,
 
   /**
-   * Removes items from a list.
+   * Removes items from a list-valued config.
    *
    * @generated from enum value: OPERATION_SUBTRACT = 4;
    */
@@ -697,27 +701,27 @@ export const ConfigAlteration_OperationSchema: GenEnum<ConfigAlteration_Operatio
   enumDesc(file_milena_admin_v1_topic, 16, 0);
 
 /**
- * Asks to change config keys of a topic, all of them or none.
+ * Request to change configs of a topic. The changes are applied atomically.
  *
  * @generated from message milena.admin.v1.UpdateTopicConfigsRequest
  */
 export type UpdateTopicConfigsRequest = Message<"milena.admin.v1.UpdateTopicConfigsRequest"> & {
   /**
-   * Resource name of the topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * The changes, each of another key.
+   * The changes. Each key may appear only once.
    *
    * @generated from field: repeated milena.admin.v1.ConfigAlteration alterations = 2;
    */
   alterations: ConfigAlteration[];
 
   /**
-   * Checks only, and changes nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 3;
    */
@@ -732,20 +736,20 @@ export const UpdateTopicConfigsRequestSchema: GenMessage<UpdateTopicConfigsReque
   messageDesc(file_milena_admin_v1_topic, 17);
 
 /**
- * The configuration after the change.
+ * The topic's configuration after the change.
  *
  * @generated from message milena.admin.v1.UpdateTopicConfigsResponse
  */
 export type UpdateTopicConfigsResponse = Message<"milena.admin.v1.UpdateTopicConfigsResponse"> & {
   /**
-   * Keys set for this topic itself, as they are now; with validate_only as they were before.
+   * The topic-level config overrides after the change; with `validate_only`, the unchanged overrides.
    *
    * @generated from field: map<string, string> configs = 1;
    */
   configs: { [key: string]: string };
 
   /**
-   * Offset of the metadata log at which the change holds; unset when it was only validated.
+   * Metadata log offset at which the change took effect; unset with `validate_only`.
    *
    * @generated from field: optional int64 metadata_offset = 2;
    */
@@ -760,20 +764,20 @@ export const UpdateTopicConfigsResponseSchema: GenMessage<UpdateTopicConfigsResp
   messageDesc(file_milena_admin_v1_topic, 18);
 
 /**
- * Asks for one config key.
+ * Request to describe one config of a topic.
  *
  * @generated from message milena.admin.v1.GetTopicConfigRequest
  */
 export type GetTopicConfigRequest = Message<"milena.admin.v1.GetTopicConfigRequest"> & {
   /**
-   * Resource name, `topics/orders/configs/retention.ms`.
+   * Resource name of the config, e.g. `topics/orders/configs/retention.ms`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 2;
    */
@@ -788,7 +792,7 @@ export const GetTopicConfigRequestSchema: GenMessage<GetTopicConfigRequest> = /*
   messageDesc(file_milena_admin_v1_topic, 19);
 
 /**
- * One config key.
+ * The description of the requested config.
  *
  * @generated from message milena.admin.v1.GetTopicConfigResponse
  */
@@ -809,34 +813,34 @@ export const GetTopicConfigResponseSchema: GenMessage<GetTopicConfigResponse> = 
   messageDesc(file_milena_admin_v1_topic, 20);
 
 /**
- * Asks for the configuration of a topic.
+ * Request for one page of the configs of a topic.
  *
  * @generated from message milena.admin.v1.ListTopicConfigsRequest
  */
 export type ListTopicConfigsRequest = Message<"milena.admin.v1.ListTopicConfigsRequest"> & {
   /**
-   * The topic, `topics/orders`.
+   * Resource name of the topic, e.g. `topics/orders`.
    *
    * @generated from field: string parent = 1;
    */
   parent: string;
 
   /**
-   * Most keys to return.
+   * Maximum number of configs to return. Default 100, at most 1000.
    *
    * @generated from field: int32 page_size = 2;
    */
   pageSize: number;
 
   /**
-   * Where to go on, from an earlier answer.
+   * The `next_page_token` of the previous response; empty for the first page.
    *
    * @generated from field: string page_token = 3;
    */
   pageToken: string;
 
   /**
-   * How fresh the answer must be; linearizable unless said.
+   * Consistency level of the read. Default: linearizable.
    *
    * @generated from field: milena.admin.v1.ReadConsistency read_consistency = 4;
    */
@@ -851,20 +855,20 @@ export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> 
   messageDesc(file_milena_admin_v1_topic, 21);
 
 /**
- * One page of config keys.
+ * One page of topic configs.
  *
  * @generated from message milena.admin.v1.ListTopicConfigsResponse
  */
 export type ListTopicConfigsResponse = Message<"milena.admin.v1.ListTopicConfigsResponse"> & {
   /**
-   * The keys with their values, by key.
+   * The configs with their effective values, sorted by key.
    *
    * @generated from field: repeated milena.admin.v1.TopicConfig configs = 1;
    */
   configs: TopicConfig[];
 
   /**
-   * Token of the next page; empty on the last.
+   * The `page_token` for the next page; empty on the last page.
    *
    * @generated from field: string next_page_token = 2;
    */
@@ -879,48 +883,48 @@ export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse
   messageDesc(file_milena_admin_v1_topic, 22);
 
 /**
- * A config key of a topic with the value in force.
+ * A topic config with its effective value.
  *
  * @generated from message milena.admin.v1.TopicConfig
  */
 export type TopicConfig = Message<"milena.admin.v1.TopicConfig"> & {
   /**
-   * Resource name, `topics/orders/configs/retention.ms`.
+   * Resource name of the config, e.g. `topics/orders/configs/retention.ms`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Kafka's key.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string key = 2;
    */
   key: string;
 
   /**
-   * The value in force; unset for none.
+   * Effective value; unset if the value is null.
    *
    * @generated from field: optional string value = 3;
    */
   value?: string | undefined;
 
   /**
-   * Where it comes from.
+   * Source of the config's effective value.
    *
    * @generated from field: milena.admin.v1.TopicConfig.Source source = 4;
    */
   source: TopicConfig_Source;
 
   /**
-   * Values it may have, in words.
+   * Human-readable description of the valid values.
    *
    * @generated from field: string accepts = 5;
    */
   accepts: string;
 
   /**
-   * What it does.
+   * Documentation of the config.
    *
    * @generated from field: string documentation = 6;
    */
@@ -935,20 +939,20 @@ export const TopicConfigSchema: GenMessage<TopicConfig> = /*@__PURE__*/
   messageDesc(file_milena_admin_v1_topic, 23);
 
 /**
- * Where a value comes from.
+ * Source of the config's effective value.
  *
  * @generated from enum milena.admin.v1.TopicConfig.Source
  */
 export enum TopicConfig_Source {
   /**
-   * Never sent.
+   * Default value; the server never returns it.
    *
    * @generated from enum value: SOURCE_UNSPECIFIED = 0;
    */
   UNSPECIFIED = 0,
 
   /**
-   * Set for the topic itself.
+   * A topic-level override.
    *
    * @generated from enum value: SOURCE_TOPIC = 1;
    */
@@ -962,7 +966,7 @@ export enum TopicConfig_Source {
   BROKER = 2,
 
   /**
-   * Nobody set it.
+   * The built-in default.
    *
    * @generated from enum value: SOURCE_DEFAULT = 3;
    */
@@ -976,8 +980,8 @@ export const TopicConfig_SourceSchema: GenEnum<TopicConfig_Source> = /*@__PURE__
   enumDesc(file_milena_admin_v1_topic, 23, 0);
 
 /**
- * Topics, their partitions and their configuration. Reads are answered from the metadata, changes are decided by the active
- * controller.
+ * Manages topics, their partitions and their configs. Reads are served from the gateway's copy of the metadata; writes
+ * are forwarded to the active controller.
  *
  * @generated from service milena.admin.v1.TopicService
  */
@@ -1003,7 +1007,7 @@ export const TopicService: GenService<{
     output: typeof GetTopicResponseSchema;
   },
   /**
-   * Lists the topics by name.
+   * Lists the topics, sorted by name.
    *
    * @generated from rpc milena.admin.v1.TopicService.ListTopics
    */
@@ -1023,7 +1027,7 @@ export const TopicService: GenService<{
     output: typeof DeleteTopicResponseSchema;
   },
   /**
-   * Raises the count of a topic's partitions. Records stay where they are.
+   * Increases the partition count of a topic. Existing records are not moved.
    *
    * @generated from rpc milena.admin.v1.TopicService.AddPartitions
    */
@@ -1033,7 +1037,7 @@ export const TopicService: GenService<{
     output: typeof AddPartitionsResponseSchema;
   },
   /**
-   * Lists the partitions of a topic by index.
+   * Lists the partitions of a topic, sorted by index.
    *
    * @generated from rpc milena.admin.v1.TopicService.ListPartitions
    */
@@ -1043,7 +1047,8 @@ export const TopicService: GenService<{
     output: typeof ListPartitionsResponseSchema;
   },
   /**
-   * Moves replicas of a topic to other brokers, adds or removes some (KIP-455). Answered when the moves have begun.
+   * Reassigns partitions of a topic: moves, adds or removes replicas (KIP-455). Returns once the reassignments have
+   * started.
    *
    * @generated from rpc milena.admin.v1.TopicService.ReassignPartitions
    */
@@ -1053,7 +1058,7 @@ export const TopicService: GenService<{
     output: typeof ReassignPartitionsResponseSchema;
   },
   /**
-   * Takes reassignments of a topic back.
+   * Cancels reassignments of a topic that are in progress.
    *
    * @generated from rpc milena.admin.v1.TopicService.CancelReassignments
    */
@@ -1063,7 +1068,7 @@ export const TopicService: GenService<{
     output: typeof CancelReassignmentsResponseSchema;
   },
   /**
-   * Lists the partitions that are on the move, by topic and index.
+   * Lists the reassignments in progress, sorted by topic and partition.
    *
    * @generated from rpc milena.admin.v1.TopicService.ListReassignments
    */
@@ -1073,7 +1078,7 @@ export const TopicService: GenService<{
     output: typeof ListReassignmentsResponseSchema;
   },
   /**
-   * Elects leaders now (KIP-460).
+   * Triggers a preferred or unclean leader election (KIP-460).
    *
    * @generated from rpc milena.admin.v1.TopicService.ElectLeaders
    */
@@ -1083,7 +1088,7 @@ export const TopicService: GenService<{
     output: typeof ElectLeadersResponseSchema;
   },
   /**
-   * Changes single config keys of a topic and leaves the others alone (KIP-339).
+   * Changes the given configs of a topic and leaves its other configs unchanged (KIP-339).
    *
    * @generated from rpc milena.admin.v1.TopicService.UpdateTopicConfigs
    */
@@ -1093,7 +1098,7 @@ export const TopicService: GenService<{
     output: typeof UpdateTopicConfigsResponseSchema;
   },
   /**
-   * Describes one config key of a topic. Values that come from the brokers' own configuration are asked of a broker.
+   * Describes one config of a topic. The gateway queries a broker for values inherited from the broker configuration.
    *
    * @generated from rpc milena.admin.v1.TopicService.GetTopicConfig
    */
@@ -1103,7 +1108,7 @@ export const TopicService: GenService<{
     output: typeof GetTopicConfigResponseSchema;
   },
   /**
-   * Lists every config key of a topic with the value in force, by key. A broker is asked at every call.
+   * Lists all configs of a topic with their effective values, sorted by key. Every call queries a broker.
    *
    * @generated from rpc milena.admin.v1.TopicService.ListTopicConfigs
    */

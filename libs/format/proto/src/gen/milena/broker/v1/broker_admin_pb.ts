@@ -2,7 +2,7 @@
 // @generated from file milena/broker/v1/broker_admin.proto (package milena.broker.v1, syntax proto3)
 /* eslint-disable */
 
-// What only a broker knows, for the admin gateway. Conventions: see milena.raft.v1.
+// Broker-local state that the admin gateway queries. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,27 +15,27 @@ export const file_milena_broker_v1_broker_admin: GenFile = /*@__PURE__*/
   fileDesc("CiNtaWxlbmEvYnJva2VyL3YxL2Jyb2tlcl9hZG1pbi5wcm90bxIQbWlsZW5hLmJyb2tlci52MSJBChFMaXN0R3JvdXBzUmVxdWVzdBINCgVhZnRlchgBIAEoCRINCgVsaW1pdBgCIAEoBRIOCgZzdGF0ZXMYAyADKAkiVwoSTGlzdEdyb3Vwc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESLQoGZ3JvdXBzGAIgAygLMh0ubWlsZW5hLmJyb2tlci52MS5MaXN0ZWRHcm91cCJFCgtMaXN0ZWRHcm91cBIQCghncm91cF9pZBgBIAEoCRIVCg1wcm90b2NvbF90eXBlGAIgASgJEg0KBXN0YXRlGAMgASgJIigKFERlc2NyaWJlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIoQBChVEZXNjcmliZUdyb3VwUmVzcG9uc2USDQoFc3RhdGUYASABKAkSFQoNcHJvdG9jb2xfdHlwZRgCIAEoCRIVCg1wcm90b2NvbF9uYW1lGAMgASgJEi4KB21lbWJlcnMYBCADKAsyHS5taWxlbmEuYnJva2VyLnYxLkdyb3VwTWVtYmVyIqQBCgtHcm91cE1lbWJlchIRCgltZW1iZXJfaWQYASABKAkSHgoRZ3JvdXBfaW5zdGFuY2VfaWQYAiABKAlIAIgBARIRCgljbGllbnRfaWQYAyABKAkSEwoLY2xpZW50X2hvc3QYBCABKAkSEAoIbWV0YWRhdGEYBSABKAwSEgoKYXNzaWdubWVudBgGIAEoDEIUChJfZ3JvdXBfaW5zdGFuY2VfaWQiJgoSRGVsZXRlR3JvdXBSZXF1ZXN0EhAKCGdyb3VwX2lkGAEgASgJIhUKE0RlbGV0ZUdyb3VwUmVzcG9uc2UiaQoXTGlzdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSLQoFYWZ0ZXIYAiABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRINCgVsaW1pdBgDIAEoBSIwCgxQYXJ0aXRpb25LZXkSDQoFdG9waWMYASABKAkSEQoJcGFydGl0aW9uGAIgASgFIkoKGExpc3RHcm91cE9mZnNldHNSZXNwb25zZRIuCgdvZmZzZXRzGAEgAygLMh0ubWlsZW5hLmJyb2tlci52MS5Hcm91cE9mZnNldCJ4CgtHcm91cE9mZnNldBIxCglwYXJ0aXRpb24YASABKAsyHi5taWxlbmEuYnJva2VyLnYxLlBhcnRpdGlvbktleRIOCgZvZmZzZXQYAiABKAMSFAoMbGVhZGVyX2Vwb2NoGAMgASgREhAKCG1ldGFkYXRhGAQgASgJInAKGUNvbW1pdEdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSMgoHb2Zmc2V0cxgDIAMoCzIhLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uT2Zmc2V0IjQKD1BhcnRpdGlvbk9mZnNldBIRCglwYXJ0aXRpb24YASABKAUSDgoGb2Zmc2V0GAIgASgDIhwKGkNvbW1pdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlIlAKGURlbGV0ZUdyb3VwT2Zmc2V0c1JlcXVlc3QSEAoIZ3JvdXBfaWQYASABKAkSDQoFdG9waWMYAiABKAkSEgoKcGFydGl0aW9ucxgDIAMoBSIcChpEZWxldGVHcm91cE9mZnNldHNSZXNwb25zZSJKChJGaW5kT2Zmc2V0c1JlcXVlc3QSDQoFdG9waWMYASABKAkSEgoKcGFydGl0aW9ucxgCIAMoBRIRCgl0aW1lc3RhbXAYAyABKAMiSQoTRmluZE9mZnNldHNSZXNwb25zZRIyCgdvZmZzZXRzGAEgAygLMiEubWlsZW5hLmJyb2tlci52MS5QYXJ0aXRpb25PZmZzZXQiVgoWTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBItCgVhZnRlchgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5Eg0KBWxpbWl0GAIgASgFIkUKF0xpc3RSZXBsaWNhTG9nc1Jlc3BvbnNlEioKBGxvZ3MYASADKAsyHC5taWxlbmEuYnJva2VyLnYxLlJlcGxpY2FMb2ciUAoaRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QSMgoKcGFydGl0aW9ucxgBIAMoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5IkkKG0Rlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRIqCgRsb2dzGAEgAygLMhwubWlsZW5hLmJyb2tlci52MS5SZXBsaWNhTG9nIp4CCgpSZXBsaWNhTG9nEjEKCXBhcnRpdGlvbhgBIAEoCzIeLm1pbGVuYS5icm9rZXIudjEuUGFydGl0aW9uS2V5EhgKEGxvZ19zdGFydF9vZmZzZXQYAiABKAMSFgoObG9nX2VuZF9vZmZzZXQYAyABKAMSFgoOaGlnaF93YXRlcm1hcmsYBCABKAMSEgoKc2l6ZV9ieXRlcxgFIAEoAxIRCglpc19sZWFkZXIYBiABKAgSFwoKbGFzdF9lcG9jaBgHIAEoEUgAiAEBEhAKCGlzX3dob2xlGAggASgIEjIKDGVwb2NoX3N0YXJ0cxgJIAMoCzIcLm1pbGVuYS5icm9rZXIudjEuRXBvY2hTdGFydEINCgtfbGFzdF9lcG9jaCIxCgpFcG9jaFN0YXJ0Eg0KBWVwb2NoGAEgASgFEhQKDHN0YXJ0X29mZnNldBgCIAEoAyI+ChdMaXN0VG9waWNDb25maWdzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRIUCgxtZXRhZGF0YV9lbmQYAiABKAMiTwoYTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEjMKB2NvbmZpZ3MYASADKAsyIi5taWxlbmEuYnJva2VyLnYxLlRvcGljQ29uZmlnVmFsdWUiTQoQVG9waWNDb25maWdWYWx1ZRILCgNrZXkYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIOCgZzb3VyY2UYAyABKAVCCAoGX3ZhbHVlIh0KG0dldFJlcGxpY2F0aW9uQ29uZmlnUmVxdWVzdCK1AQocR2V0UmVwbGljYXRpb25Db25maWdSZXNwb25zZRIbChNtaW5faW5zeW5jX3JlcGxpY2FzGAEgASgFEiIKGm9mZnNldHNfcmVwbGljYXRpb25fZmFjdG9yGAIgASgFEiwKJHRyYW5zYWN0aW9uX3N0YXRlX3JlcGxpY2F0aW9uX2ZhY3RvchgDIAEoBRImCh5zaGFyZV9zdGF0ZV9yZXBsaWNhdGlvbl9mYWN0b3IYBCABKAUykgkKEkJyb2tlckFkbWluU2VydmljZRJXCgpMaXN0R3JvdXBzEiMubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBzUmVxdWVzdBokLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3Vwc1Jlc3BvbnNlEmAKDURlc2NyaWJlR3JvdXASJi5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlR3JvdXBSZXF1ZXN0GicubWlsZW5hLmJyb2tlci52MS5EZXNjcmliZUdyb3VwUmVzcG9uc2USWgoLRGVsZXRlR3JvdXASJC5taWxlbmEuYnJva2VyLnYxLkRlbGV0ZUdyb3VwUmVxdWVzdBolLm1pbGVuYS5icm9rZXIudjEuRGVsZXRlR3JvdXBSZXNwb25zZRJpChBMaXN0R3JvdXBPZmZzZXRzEikubWlsZW5hLmJyb2tlci52MS5MaXN0R3JvdXBPZmZzZXRzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdEdyb3VwT2Zmc2V0c1Jlc3BvbnNlEm8KEkNvbW1pdEdyb3VwT2Zmc2V0cxIrLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVxdWVzdBosLm1pbGVuYS5icm9rZXIudjEuQ29tbWl0R3JvdXBPZmZzZXRzUmVzcG9uc2USbwoSRGVsZXRlR3JvdXBPZmZzZXRzEisubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXF1ZXN0GiwubWlsZW5hLmJyb2tlci52MS5EZWxldGVHcm91cE9mZnNldHNSZXNwb25zZRJaCgtGaW5kT2Zmc2V0cxIkLm1pbGVuYS5icm9rZXIudjEuRmluZE9mZnNldHNSZXF1ZXN0GiUubWlsZW5hLmJyb2tlci52MS5GaW5kT2Zmc2V0c1Jlc3BvbnNlEmYKD0xpc3RSZXBsaWNhTG9ncxIoLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVxdWVzdBopLm1pbGVuYS5icm9rZXIudjEuTGlzdFJlcGxpY2FMb2dzUmVzcG9uc2UScgoTRGVzY3JpYmVSZXBsaWNhTG9ncxIsLm1pbGVuYS5icm9rZXIudjEuRGVzY3JpYmVSZXBsaWNhTG9nc1JlcXVlc3QaLS5taWxlbmEuYnJva2VyLnYxLkRlc2NyaWJlUmVwbGljYUxvZ3NSZXNwb25zZRJpChBMaXN0VG9waWNDb25maWdzEikubWlsZW5hLmJyb2tlci52MS5MaXN0VG9waWNDb25maWdzUmVxdWVzdBoqLm1pbGVuYS5icm9rZXIudjEuTGlzdFRvcGljQ29uZmlnc1Jlc3BvbnNlEnUKFEdldFJlcGxpY2F0aW9uQ29uZmlnEi0ubWlsZW5hLmJyb2tlci52MS5HZXRSZXBsaWNhdGlvbkNvbmZpZ1JlcXVlc3QaLi5taWxlbmEuYnJva2VyLnYxLkdldFJlcGxpY2F0aW9uQ29uZmlnUmVzcG9uc2ViBnByb3RvMw");
 
 /**
- * Asks for groups.
+ * Request for one page of the groups that the broker coordinates.
  *
  * @generated from message milena.broker.v1.ListGroupsRequest
  */
 export type ListGroupsRequest = Message<"milena.broker.v1.ListGroupsRequest"> & {
   /**
-   * Lists groups behind this id in byte order; empty for the first.
+   * Returns only groups whose id sorts after this one in byte order; empty for the first page.
    *
    * @generated from field: string after = 1;
    */
   after: string;
 
   /**
-   * Most groups to return.
+   * Maximum number of groups to return.
    *
    * @generated from field: int32 limit = 2;
    */
   limit: number;
 
   /**
-   * Only groups in one of these states, Kafka's names, e.g. `Stable`; empty for all.
+   * Returns only groups in one of these states, given by Kafka's names, e.g. `Stable`; empty for all groups.
    *
    * @generated from field: repeated string states = 3;
    */
@@ -50,13 +50,14 @@ export const ListGroupsRequestSchema: GenMessage<ListGroupsRequest> = /*@__PURE_
   messageDesc(file_milena_broker_v1_broker_admin, 0);
 
 /**
- * Groups of one broker.
+ * One page of the groups that the broker coordinates.
  *
  * @generated from message milena.broker.v1.ListGroupsResponse
  */
 export type ListGroupsResponse = Message<"milena.broker.v1.ListGroupsResponse"> & {
   /**
-   * Kafka error number: COORDINATOR_LOAD_IN_PROGRESS while groups are still being read, which are missing then.
+   * Kafka error code. COORDINATOR_LOAD_IN_PROGRESS means that some groups are still loading and are missing from the
+   * list.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -78,7 +79,7 @@ export const ListGroupsResponseSchema: GenMessage<ListGroupsResponse> = /*@__PUR
   messageDesc(file_milena_broker_v1_broker_admin, 1);
 
 /**
- * A group in a list.
+ * Summary of a group in a ListGroups response.
  *
  * @generated from message milena.broker.v1.ListedGroup
  */
@@ -98,7 +99,7 @@ export type ListedGroup = Message<"milena.broker.v1.ListedGroup"> & {
   protocolType: string;
 
   /**
-   * Kafka's name of the state, e.g. `Stable`.
+   * Group state as Kafka names it, e.g. `Stable`.
    *
    * @generated from field: string state = 3;
    */
@@ -113,7 +114,7 @@ export const ListedGroupSchema: GenMessage<ListedGroup> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 2);
 
 /**
- * Asks for one group.
+ * Request to describe a group.
  *
  * @generated from message milena.broker.v1.DescribeGroupRequest
  */
@@ -134,13 +135,13 @@ export const DescribeGroupRequestSchema: GenMessage<DescribeGroupRequest> = /*@_
   messageDesc(file_milena_broker_v1_broker_admin, 3);
 
 /**
- * A group.
+ * The description of the requested group.
  *
  * @generated from message milena.broker.v1.DescribeGroupResponse
  */
 export type DescribeGroupResponse = Message<"milena.broker.v1.DescribeGroupResponse"> & {
   /**
-   * Kafka's name of the state.
+   * Group state as Kafka names it, e.g. `Stable`.
    *
    * @generated from field: string state = 1;
    */
@@ -154,14 +155,14 @@ export type DescribeGroupResponse = Message<"milena.broker.v1.DescribeGroupRespo
   protocolType: string;
 
   /**
-   * The protocol chosen; empty unless the group is Stable.
+   * Protocol (assignor) selected for the group; empty unless the group is Stable.
    *
    * @generated from field: string protocol_name = 3;
    */
   protocolName: string;
 
   /**
-   * Its members.
+   * The group's members.
    *
    * @generated from field: repeated milena.broker.v1.GroupMember members = 4;
    */
@@ -189,35 +190,35 @@ export type GroupMember = Message<"milena.broker.v1.GroupMember"> & {
   memberId: string;
 
   /**
-   * Group instance id of a static member; unset for others.
+   * The `group.instance.id` of a static member (KIP-345); unset for a dynamic member.
    *
    * @generated from field: optional string group_instance_id = 2;
    */
   groupInstanceId?: string | undefined;
 
   /**
-   * Client id.
+   * The member's `client.id`.
    *
    * @generated from field: string client_id = 3;
    */
   clientId: string;
 
   /**
-   * Address it comes from.
+   * Address from which the member connected.
    *
    * @generated from field: string client_host = 4;
    */
   clientHost: string;
 
   /**
-   * What the member said for the chosen protocol: for consumers Kafka's ConsumerProtocolSubscription.
+   * The member's metadata for the selected protocol. For a consumer, an encoded ConsumerProtocolSubscription.
    *
    * @generated from field: bytes metadata = 5;
    */
   metadata: Uint8Array;
 
   /**
-   * What the group's leader assigned: for consumers Kafka's ConsumerProtocolAssignment.
+   * The assignment from the group leader. For a consumer, an encoded ConsumerProtocolAssignment.
    *
    * @generated from field: bytes assignment = 6;
    */
@@ -232,7 +233,7 @@ export const GroupMemberSchema: GenMessage<GroupMember> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 5);
 
 /**
- * Asks to delete a group.
+ * Request to delete a group.
  *
  * @generated from message milena.broker.v1.DeleteGroupRequest
  */
@@ -253,7 +254,7 @@ export const DeleteGroupRequestSchema: GenMessage<DeleteGroupRequest> = /*@__PUR
   messageDesc(file_milena_broker_v1_broker_admin, 6);
 
 /**
- * The group is gone.
+ * Confirms that the group was deleted.
  *
  * @generated from message milena.broker.v1.DeleteGroupResponse
  */
@@ -268,7 +269,7 @@ export const DeleteGroupResponseSchema: GenMessage<DeleteGroupResponse> = /*@__P
   messageDesc(file_milena_broker_v1_broker_admin, 7);
 
 /**
- * Asks for the offsets of a group.
+ * Request for one page of a group's committed offsets.
  *
  * @generated from message milena.broker.v1.ListGroupOffsetsRequest
  */
@@ -281,14 +282,14 @@ export type ListGroupOffsetsRequest = Message<"milena.broker.v1.ListGroupOffsets
   groupId: string;
 
   /**
-   * Goes on behind this partition; unset for the first.
+   * Returns only partitions that sort after this one; unset for the first page.
    *
    * @generated from field: milena.broker.v1.PartitionKey after = 2;
    */
   after?: PartitionKey | undefined;
 
   /**
-   * Most offsets to return.
+   * Maximum number of offsets to return.
    *
    * @generated from field: int32 limit = 3;
    */
@@ -303,20 +304,20 @@ export const ListGroupOffsetsRequestSchema: GenMessage<ListGroupOffsetsRequest> 
   messageDesc(file_milena_broker_v1_broker_admin, 8);
 
 /**
- * A partition by the name of its topic.
+ * A partition, identified by topic name and index.
  *
  * @generated from message milena.broker.v1.PartitionKey
  */
 export type PartitionKey = Message<"milena.broker.v1.PartitionKey"> & {
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 2;
    */
@@ -331,13 +332,13 @@ export const PartitionKeySchema: GenMessage<PartitionKey> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 9);
 
 /**
- * Offsets of a group.
+ * One page of a group's committed offsets.
  *
  * @generated from message milena.broker.v1.ListGroupOffsetsResponse
  */
 export type ListGroupOffsetsResponse = Message<"milena.broker.v1.ListGroupOffsetsResponse"> & {
   /**
-   * The offsets.
+   * The committed offsets, sorted by topic and partition.
    *
    * @generated from field: repeated milena.broker.v1.GroupOffset offsets = 1;
    */
@@ -372,14 +373,14 @@ export type GroupOffset = Message<"milena.broker.v1.GroupOffset"> & {
   offset: bigint;
 
   /**
-   * Leader epoch of the last record read; -1 when the client did not tell it.
+   * Leader epoch of the last consumed record; -1 if the client did not commit one.
    *
    * @generated from field: sint32 leader_epoch = 3;
    */
   leaderEpoch: number;
 
   /**
-   * Free text of the client.
+   * Metadata string that the client committed with the offset.
    *
    * @generated from field: string metadata = 4;
    */
@@ -394,7 +395,7 @@ export const GroupOffsetSchema: GenMessage<GroupOffset> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 11);
 
 /**
- * Says where a group is to go on in a topic.
+ * Request to commit offsets of one topic on behalf of a group.
  *
  * @generated from message milena.broker.v1.CommitGroupOffsetsRequest
  */
@@ -407,14 +408,14 @@ export type CommitGroupOffsetsRequest = Message<"milena.broker.v1.CommitGroupOff
   groupId: string;
 
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 2;
    */
   topic: string;
 
   /**
-   * The offsets.
+   * The offsets to commit.
    *
    * @generated from field: repeated milena.broker.v1.PartitionOffset offsets = 3;
    */
@@ -429,13 +430,13 @@ export const CommitGroupOffsetsRequestSchema: GenMessage<CommitGroupOffsetsReque
   messageDesc(file_milena_broker_v1_broker_admin, 12);
 
 /**
- * An offset in a partition of a topic that is named beside it.
+ * An offset in one partition. The enclosing request names the topic.
  *
  * @generated from message milena.broker.v1.PartitionOffset
  */
 export type PartitionOffset = Message<"milena.broker.v1.PartitionOffset"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 1;
    */
@@ -457,7 +458,7 @@ export const PartitionOffsetSchema: GenMessage<PartitionOffset> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 13);
 
 /**
- * The offsets are committed.
+ * Confirms that the offsets were committed.
  *
  * @generated from message milena.broker.v1.CommitGroupOffsetsResponse
  */
@@ -472,7 +473,7 @@ export const CommitGroupOffsetsResponseSchema: GenMessage<CommitGroupOffsetsResp
   messageDesc(file_milena_broker_v1_broker_admin, 14);
 
 /**
- * Asks that offsets of a group in a topic be forgotten.
+ * Request to delete a group's committed offsets for a topic.
  *
  * @generated from message milena.broker.v1.DeleteGroupOffsetsRequest
  */
@@ -485,14 +486,14 @@ export type DeleteGroupOffsetsRequest = Message<"milena.broker.v1.DeleteGroupOff
   groupId: string;
 
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 2;
    */
   topic: string;
 
   /**
-   * Indexes of the partitions.
+   * Partition indexes.
    *
    * @generated from field: repeated int32 partitions = 3;
    */
@@ -507,7 +508,7 @@ export const DeleteGroupOffsetsRequestSchema: GenMessage<DeleteGroupOffsetsReque
   messageDesc(file_milena_broker_v1_broker_admin, 15);
 
 /**
- * The offsets are gone.
+ * Confirms that the offsets were deleted.
  *
  * @generated from message milena.broker.v1.DeleteGroupOffsetsResponse
  */
@@ -522,27 +523,27 @@ export const DeleteGroupOffsetsResponseSchema: GenMessage<DeleteGroupOffsetsResp
   messageDesc(file_milena_broker_v1_broker_admin, 16);
 
 /**
- * Asks where partitions of a topic stood at a time.
+ * Request to look up offsets by timestamp in partitions of a topic.
  *
  * @generated from message milena.broker.v1.FindOffsetsRequest
  */
 export type FindOffsetsRequest = Message<"milena.broker.v1.FindOffsetsRequest"> & {
   /**
-   * Topic.
+   * Topic name.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Indexes of the partitions.
+   * Partition indexes.
    *
    * @generated from field: repeated int32 partitions = 2;
    */
   partitions: number[];
 
   /**
-   * Milliseconds since 1970.
+   * Timestamp to look up, in milliseconds since the Unix epoch.
    *
    * @generated from field: int64 timestamp = 3;
    */
@@ -557,13 +558,14 @@ export const FindOffsetsRequestSchema: GenMessage<FindOffsetsRequest> = /*@__PUR
   messageDesc(file_milena_broker_v1_broker_admin, 17);
 
 /**
- * What was found.
+ * The offsets found for a timestamp.
  *
  * @generated from message milena.broker.v1.FindOffsetsResponse
  */
 export type FindOffsetsResponse = Message<"milena.broker.v1.FindOffsetsResponse"> & {
   /**
-   * Of each partition, the first record of that time or later; the high watermark where there is none.
+   * For each partition, the offset of the first record with the requested timestamp or a later one, or the high
+   * watermark if there is no such record.
    *
    * @generated from field: repeated milena.broker.v1.PartitionOffset offsets = 1;
    */
@@ -578,20 +580,20 @@ export const FindOffsetsResponseSchema: GenMessage<FindOffsetsResponse> = /*@__P
   messageDesc(file_milena_broker_v1_broker_admin, 18);
 
 /**
- * Asks for replicas.
+ * Request for one page of the broker's replica logs.
  *
  * @generated from message milena.broker.v1.ListReplicaLogsRequest
  */
 export type ListReplicaLogsRequest = Message<"milena.broker.v1.ListReplicaLogsRequest"> & {
   /**
-   * Goes on behind this partition; unset for the first.
+   * Returns only partitions that sort after this one; unset for the first page.
    *
    * @generated from field: milena.broker.v1.PartitionKey after = 1;
    */
   after?: PartitionKey | undefined;
 
   /**
-   * Most replicas to return.
+   * Maximum number of replica logs to return.
    *
    * @generated from field: int32 limit = 2;
    */
@@ -606,13 +608,13 @@ export const ListReplicaLogsRequestSchema: GenMessage<ListReplicaLogsRequest> = 
   messageDesc(file_milena_broker_v1_broker_admin, 19);
 
 /**
- * Replicas on a broker's disk.
+ * One page of the broker's replica logs.
  *
  * @generated from message milena.broker.v1.ListReplicaLogsResponse
  */
 export type ListReplicaLogsResponse = Message<"milena.broker.v1.ListReplicaLogsResponse"> & {
   /**
-   * The replicas.
+   * The replica logs, sorted by topic and partition.
    *
    * @generated from field: repeated milena.broker.v1.ReplicaLog logs = 1;
    */
@@ -627,7 +629,7 @@ export const ListReplicaLogsResponseSchema: GenMessage<ListReplicaLogsResponse> 
   messageDesc(file_milena_broker_v1_broker_admin, 20);
 
 /**
- * Asks for certain replicas.
+ * Request to describe the logs of specific partitions.
  *
  * @generated from message milena.broker.v1.DescribeReplicaLogsRequest
  */
@@ -648,13 +650,13 @@ export const DescribeReplicaLogsRequestSchema: GenMessage<DescribeReplicaLogsReq
   messageDesc(file_milena_broker_v1_broker_admin, 21);
 
 /**
- * The replicas that are here.
+ * The logs of the requested partitions that have a replica on this broker.
  *
  * @generated from message milena.broker.v1.DescribeReplicaLogsResponse
  */
 export type DescribeReplicaLogsResponse = Message<"milena.broker.v1.DescribeReplicaLogsResponse"> & {
   /**
-   * The replicas, in the order asked for.
+   * The replica logs, in request order.
    *
    * @generated from field: repeated milena.broker.v1.ReplicaLog logs = 1;
    */
@@ -669,7 +671,7 @@ export const DescribeReplicaLogsResponseSchema: GenMessage<DescribeReplicaLogsRe
   messageDesc(file_milena_broker_v1_broker_admin, 22);
 
 /**
- * The log of one replica.
+ * Offsets and size of the log of one partition replica.
  *
  * @generated from message milena.broker.v1.ReplicaLog
  */
@@ -682,14 +684,14 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
   partition?: PartitionKey | undefined;
 
   /**
-   * First offset still there.
+   * Log start offset: the first offset that is still retained.
    *
    * @generated from field: int64 log_start_offset = 2;
    */
   logStartOffset: bigint;
 
   /**
-   * Offset after the last record.
+   * Log end offset: the offset after the last record.
    *
    * @generated from field: int64 log_end_offset = 3;
    */
@@ -703,7 +705,7 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
   highWatermark: bigint;
 
   /**
-   * Bytes of its segments.
+   * Total size of the log's segments, in bytes.
    *
    * @generated from field: int64 size_bytes = 5;
    */
@@ -717,14 +719,15 @@ export type ReplicaLog = Message<"milena.broker.v1.ReplicaLog"> & {
   isLeader: boolean;
 
   /**
-   * Epoch of the last record, -1 without one; unset by brokers that do not tell.
+   * Leader epoch of the last record; -1 if the log is empty. Unset if the broker does not report it.
    *
    * @generated from field: optional sint32 last_epoch = 7;
    */
   lastEpoch?: number | undefined;
 
   /**
-   * False when the machine went down without an orderly stop and nothing was written to the log since.
+   * False if the log may have lost records: the machine went down without a clean shutdown, and nothing has been
+   * appended to the log since.
    *
    * @generated from field: bool is_whole = 8;
    */
@@ -774,21 +777,21 @@ export const EpochStartSchema: GenMessage<EpochStart> = /*@__PURE__*/
   messageDesc(file_milena_broker_v1_broker_admin, 24);
 
 /**
- * Asks for the configuration of a topic.
+ * Request for the configs of a topic.
  *
  * @generated from message milena.broker.v1.ListTopicConfigsRequest
  */
 export type ListTopicConfigsRequest = Message<"milena.broker.v1.ListTopicConfigsRequest"> & {
   /**
-   * Topic; UNKNOWN_TOPIC_OR_PARTITION when this broker does not know it.
+   * Topic name. The call fails with UNKNOWN_TOPIC_OR_PARTITION if this broker does not know the topic.
    *
    * @generated from field: string topic = 1;
    */
   topic: string;
 
   /**
-   * Answered when this broker has applied everything before this offset of the metadata log; BROKER_NOT_AVAILABLE when it
-   * has not in time. 0 for what it has now.
+   * The broker responds only after it has applied all metadata records below this offset, and fails with
+   * BROKER_NOT_AVAILABLE if it does not catch up in time. With 0 it responds immediately.
    *
    * @generated from field: int64 metadata_end = 2;
    */
@@ -809,7 +812,7 @@ export const ListTopicConfigsRequestSchema: GenMessage<ListTopicConfigsRequest> 
  */
 export type ListTopicConfigsResponse = Message<"milena.broker.v1.ListTopicConfigsResponse"> & {
   /**
-   * Every key.
+   * The configs with their effective values, sorted by key.
    *
    * @generated from field: repeated milena.broker.v1.TopicConfigValue configs = 1;
    */
@@ -824,27 +827,27 @@ export const ListTopicConfigsResponseSchema: GenMessage<ListTopicConfigsResponse
   messageDesc(file_milena_broker_v1_broker_admin, 26);
 
 /**
- * A config key with the value in force.
+ * A topic config with its effective value.
  *
  * @generated from message milena.broker.v1.TopicConfigValue
  */
 export type TopicConfigValue = Message<"milena.broker.v1.TopicConfigValue"> & {
   /**
-   * Kafka's key.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string key = 1;
    */
   key: string;
 
   /**
-   * Its text; unset for none.
+   * Effective value; unset if the value is null.
    *
    * @generated from field: optional string value = 2;
    */
   value?: string | undefined;
 
   /**
-   * Kafka's number of the config source: 1 topic, 2 broker, 3 cluster default, 4 static, 5 default.
+   * Kafka's config source id: 1 topic, 2 dynamic broker, 3 dynamic cluster-wide default, 4 static broker, 5 default.
    *
    * @generated from field: int32 source = 3;
    */
@@ -916,14 +919,15 @@ export const GetReplicationConfigResponseSchema: GenMessage<GetReplicationConfig
   messageDesc(file_milena_broker_v1_broker_admin, 29);
 
 /**
- * Served by every broker on its listener for peers. What concerns a request as a whole is refused with a gRPC status and
- * google.rpc.ErrorInfo, e.g. NOT_COORDINATOR. Lists go on behind what the caller names and end early when a limit is reached.
+ * Served by every broker on its inter-broker listener. An error that affects the entire request, such as
+ * NOT_COORDINATOR, is returned as a gRPC status with google.rpc.ErrorInfo. List methods start after the key that the
+ * caller passes and stop when a limit is reached.
  *
  * @generated from service milena.broker.v1.BrokerAdminService
  */
 export const BrokerAdminService: GenService<{
   /**
-   * Lists groups that this broker coordinates, by id.
+   * Lists the groups that this broker coordinates, sorted by group id.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.ListGroups
    */
@@ -933,7 +937,7 @@ export const BrokerAdminService: GenService<{
     output: typeof ListGroupsResponseSchema;
   },
   /**
-   * Describes one group; GROUP_ID_NOT_FOUND when nobody knows it.
+   * Describes a group. Fails with GROUP_ID_NOT_FOUND if the group does not exist.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.DescribeGroup
    */
@@ -943,7 +947,7 @@ export const BrokerAdminService: GenService<{
     output: typeof DescribeGroupResponseSchema;
   },
   /**
-   * Deletes a group without members.
+   * Deletes a group. The group must have no members.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.DeleteGroup
    */
@@ -953,7 +957,8 @@ export const BrokerAdminService: GenService<{
     output: typeof DeleteGroupResponseSchema;
   },
   /**
-   * Lists what a group committed, by topic and partition; GROUP_ID_NOT_FOUND when nobody knows the group.
+   * Lists a group's committed offsets, sorted by topic and partition. Fails with GROUP_ID_NOT_FOUND if the group does
+   * not exist.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.ListGroupOffsets
    */
@@ -963,7 +968,7 @@ export const BrokerAdminService: GenService<{
     output: typeof ListGroupOffsetsResponseSchema;
   },
   /**
-   * Commits offsets for a group without members; NON_EMPTY_GROUP when it has some.
+   * Commits offsets on behalf of a group. Fails with NON_EMPTY_GROUP if the group has members.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.CommitGroupOffsets
    */
@@ -973,7 +978,7 @@ export const BrokerAdminService: GenService<{
     output: typeof CommitGroupOffsetsResponseSchema;
   },
   /**
-   * Forgets offsets of a group; GROUP_SUBSCRIBED_TO_TOPIC while its members read the topic.
+   * Deletes committed offsets of a group. Fails with GROUP_SUBSCRIBED_TO_TOPIC if a member subscribes to the topic.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.DeleteGroupOffsets
    */
@@ -983,7 +988,8 @@ export const BrokerAdminService: GenService<{
     output: typeof DeleteGroupOffsetsResponseSchema;
   },
   /**
-   * Finds offsets in partitions that this broker leads; fails as a whole with the first that it cannot.
+   * Looks up offsets by timestamp in partitions that this broker leads. The first partition that fails makes the call
+   * fail.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.FindOffsets
    */
@@ -993,7 +999,7 @@ export const BrokerAdminService: GenService<{
     output: typeof FindOffsetsResponseSchema;
   },
   /**
-   * Lists replicas on this broker's disk, by topic and partition.
+   * Lists the replica logs on this broker, sorted by topic and partition.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.ListReplicaLogs
    */
@@ -1003,7 +1009,7 @@ export const BrokerAdminService: GenService<{
     output: typeof ListReplicaLogsResponseSchema;
   },
   /**
-   * Describes the replicas asked for; those that are not here are left out.
+   * Describes the logs of the given partitions. Partitions without a replica on this broker are omitted.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.DescribeReplicaLogs
    */
@@ -1013,7 +1019,7 @@ export const BrokerAdminService: GenService<{
     output: typeof DescribeReplicaLogsResponseSchema;
   },
   /**
-   * Lists every config key of a topic with the value in force at this broker, by key.
+   * Lists all configs of a topic with their effective values on this broker, sorted by key.
    *
    * @generated from rpc milena.broker.v1.BrokerAdminService.ListTopicConfigs
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/controller/v1/broker_lifecycle.proto (package milena.controller.v1, syntax proto3)
 /* eslint-disable */
 
-// What a broker tells the active controller about itself (KIP-631). Conventions: see milena.raft.v1.
+// Broker registration and heartbeats (KIP-631). For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -42,7 +42,7 @@ export type BrokerListener = Message<"milena.controller.v1.BrokerListener"> & {
   port: number;
 
   /**
-   * Kafka's number of the security protocol: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL.
+   * Kafka's security protocol id: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL.
    *
    * @generated from field: int32 security_protocol = 4;
    */
@@ -92,20 +92,20 @@ export const SupportedFeatureSchema: GenMessage<SupportedFeature> = /*@__PURE__*
   messageDesc(file_milena_controller_v1_broker_lifecycle, 1);
 
 /**
- * Registers one life of a broker.
+ * Request to register one incarnation of a broker.
  *
  * @generated from message milena.controller.v1.RegisterBrokerRequest
  */
 export type RegisterBrokerRequest = Message<"milena.controller.v1.RegisterBrokerRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:broker-1`.
+   * Principal of the caller, e.g. `User:broker-1`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * Cluster id the broker was formatted with, a uuid.
+   * Cluster id (UUID) with which the broker's storage was formatted.
    *
    * @generated from field: string cluster_id = 2;
    */
@@ -119,14 +119,14 @@ export type RegisterBrokerRequest = Message<"milena.controller.v1.RegisterBroker
   brokerId: number;
 
   /**
-   * New random uuid for each start of the process.
+   * Incarnation id: a random UUID that is generated at each start of the process.
    *
    * @generated from field: string incarnation_id = 4;
    */
   incarnationId: string;
 
   /**
-   * All listeners, for clients and for peers.
+   * All listeners of the broker, both for clients and for inter-broker traffic.
    *
    * @generated from field: repeated milena.controller.v1.BrokerListener listeners = 5;
    */
@@ -140,36 +140,37 @@ export type RegisterBrokerRequest = Message<"milena.controller.v1.RegisterBroker
   features: SupportedFeature[];
 
   /**
-   * Rack of the broker; unset when it has none.
+   * Rack of the broker; unset if it has none.
    *
    * @generated from field: optional string rack = 7;
    */
   rack?: string | undefined;
 
   /**
-   * Directory ids (uuids) of its online log folders.
+   * Directory ids (UUIDs) of the broker's online log directories.
    *
    * @generated from field: repeated string log_dirs = 8;
    */
   logDirs: string[];
 
   /**
-   * Broker epoch of its last clean shutdown; -1 when it did not shut down cleanly or never ran.
+   * Broker epoch at the broker's last clean shutdown; -1 after an unclean shutdown or at the first start.
    *
    * @generated from field: sint64 previous_broker_epoch = 9;
    */
   previousBrokerEpoch: bigint;
 
   /**
-   * Broker epoch that this very process was registered with before; unset at its first registration. When a newer process
-   * with the same log folder registered since, this one is told to stop.
+   * Broker epoch of this process's previous registration; unset at its first registration. If a newer process has since
+   * registered with the same log directory, the controller instructs this process to stop.
    *
    * @generated from field: optional sint64 broker_epoch = 10;
    */
   brokerEpoch?: bigint | undefined;
 
   /**
-   * Incarnation ids of former lives of which the log folders have everything: they were killed, the machine stayed up.
+   * Ids of earlier incarnations whose writes are all still in the log directories: the process was killed, but the
+   * machine did not reboot.
    *
    * @generated from field: repeated string former_incarnation_ids = 11;
    */
@@ -184,27 +185,27 @@ export const RegisterBrokerRequestSchema: GenMessage<RegisterBrokerRequest> = /*
   messageDesc(file_milena_controller_v1_broker_lifecycle, 2);
 
 /**
- * Outcome of a registration.
+ * Result of a registration.
  *
  * @generated from message milena.controller.v1.RegisterBrokerResponse
  */
 export type RegisterBrokerResponse = Message<"milena.controller.v1.RegisterBrokerResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * Epoch of this registration: the offset of its record in the metadata log; -1 on error.
+   * New broker epoch: the metadata log offset of the registration record; -1 on error.
    *
    * @generated from field: sint64 broker_epoch = 3;
    */
@@ -219,7 +220,7 @@ export const RegisterBrokerResponseSchema: GenMessage<RegisterBrokerResponse> = 
   messageDesc(file_milena_controller_v1_broker_lifecycle, 3);
 
 /**
- * Sign of life of a registered broker.
+ * Periodic heartbeat of a registered broker.
  *
  * @generated from message milena.controller.v1.BrokerHeartbeatRequest
  */
@@ -232,7 +233,7 @@ export type BrokerHeartbeatRequest = Message<"milena.controller.v1.BrokerHeartbe
   brokerId: number;
 
   /**
-   * Epoch of its registration.
+   * Broker epoch of the broker's registration.
    *
    * @generated from field: int64 broker_epoch = 2;
    */
@@ -246,28 +247,28 @@ export type BrokerHeartbeatRequest = Message<"milena.controller.v1.BrokerHeartbe
   currentMetadataOffset: bigint;
 
   /**
-   * True while the broker wants to be, or stay, fenced.
+   * True if the broker wants to be fenced or to stay fenced.
    *
    * @generated from field: bool want_fence = 4;
    */
   wantFence: boolean;
 
   /**
-   * True once the broker wants to shut down: its leaderships are moved away first (controlled shutdown).
+   * True if the broker requests a controlled shutdown, in which the controller first moves its leaderships away.
    *
    * @generated from field: bool want_shut_down = 5;
    */
   wantShutDown: boolean;
 
   /**
-   * Directory ids (uuids) of log folders that failed.
+   * Directory ids (UUIDs) of the broker's failed log directories.
    *
    * @generated from field: repeated string offline_log_dirs = 6;
    */
   offlineLogDirs: string[];
 
   /**
-   * Caller in Kafka's text form.
+   * Principal of the caller, e.g. `User:broker-1`.
    *
    * @generated from field: string principal = 7;
    */
@@ -288,21 +289,21 @@ export const BrokerHeartbeatRequestSchema: GenMessage<BrokerHeartbeatRequest> = 
  */
 export type BrokerHeartbeatResponse = Message<"milena.controller.v1.BrokerHeartbeatResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * Whether the broker has applied its own registration, which it must before it is unfenced.
+   * Whether the broker has applied its own registration record, which is required for unfencing.
    *
    * @generated from field: bool is_caught_up = 3;
    */
@@ -316,7 +317,7 @@ export type BrokerHeartbeatResponse = Message<"milena.controller.v1.BrokerHeartb
   isFenced: boolean;
 
   /**
-   * True when a broker that wants to shut down may do so now.
+   * True if the controlled shutdown is complete and the broker may stop.
    *
    * @generated from field: bool should_shut_down = 5;
    */
@@ -331,13 +332,13 @@ export const BrokerHeartbeatResponseSchema: GenMessage<BrokerHeartbeatResponse> 
   messageDesc(file_milena_controller_v1_broker_lifecycle, 5);
 
 /**
- * Registration and heartbeats of brokers. Served by the active controller; any other node answers NOT_CONTROLLER.
+ * Broker registration and heartbeats. Served by the active controller; any other node returns NOT_CONTROLLER.
  *
  * @generated from service milena.controller.v1.BrokerLifecycleService
  */
 export const BrokerLifecycleService: GenService<{
   /**
-   * Registers a broker that has started. It stays fenced until a heartbeat asks otherwise.
+   * Registers a broker at startup. The broker stays fenced until it requests unfencing in a heartbeat.
    *
    * @generated from rpc milena.controller.v1.BrokerLifecycleService.RegisterBroker
    */
@@ -347,7 +348,7 @@ export const BrokerLifecycleService: GenService<{
     output: typeof RegisterBrokerResponseSchema;
   },
   /**
-   * Keeps the broker's session alive and carries its wishes: to be unfenced, or to leave in good order.
+   * Renews the broker's session. The broker also uses it to request unfencing or a controlled shutdown.
    *
    * @generated from rpc milena.controller.v1.BrokerLifecycleService.BrokerHeartbeat
    */

@@ -2,8 +2,7 @@
 // @generated from file milena/controller/v1/client_admin.proto (package milena.controller.v1, syntax proto3)
 /* eslint-disable */
 
-// What is set for clients: their quotas, and what users authenticate by. Messages of ControllerService. Conventions: see
-// milena.raft.v1.
+// ControllerService messages for client quotas, SCRAM credentials and ACLs. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -24,7 +23,7 @@ export const file_milena_controller_v1_client_admin: GenFile = /*@__PURE__*/
  */
 export type QuotaAlteration = Message<"milena.controller.v1.QuotaAlteration"> & {
   /**
-   * Kafka's key, e.g. `producer_byte_rate`.
+   * Quota key, e.g. `producer_byte_rate`.
    *
    * @generated from field: string key = 1;
    */
@@ -46,20 +45,20 @@ export const QuotaAlterationSchema: GenMessage<QuotaAlteration> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_client_admin, 0);
 
 /**
- * The quotas of one entity.
+ * The quota changes for one entity.
  *
  * @generated from message milena.controller.v1.ClientQuotaAlteration
  */
 export type ClientQuotaAlteration = Message<"milena.controller.v1.ClientQuotaAlteration"> & {
   /**
-   * Whom they are for.
+   * The entity that the quota applies to: a user, a client id, both, or an IP address.
    *
    * @generated from field: repeated milena.metadata.v1.QuotaEntity entity = 1;
    */
   entity: QuotaEntity[];
 
   /**
-   * What is to change.
+   * The quotas to set or remove.
    *
    * @generated from field: repeated milena.controller.v1.QuotaAlteration alterations = 2;
    */
@@ -74,34 +73,34 @@ export const ClientQuotaAlterationSchema: GenMessage<ClientQuotaAlteration> = /*
   messageDesc(file_milena_controller_v1_client_admin, 1);
 
 /**
- * Asks to change quotas. Each entity is decided on its own.
+ * Request to change client quotas. Each entity succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.AlterClientQuotasRequest
  */
 export type AlterClientQuotasRequest = Message<"milena.controller.v1.AlterClientQuotasRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The entities.
+   * The quota changes, by entity.
    *
    * @generated from field: repeated milena.controller.v1.ClientQuotaAlteration entries = 2;
    */
   entries: ClientQuotaAlteration[];
 
   /**
-   * True to check only, and change nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 3;
    */
   validateOnly: boolean;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 4;
    */
@@ -116,20 +115,20 @@ export const AlterClientQuotasRequestSchema: GenMessage<AlterClientQuotasRequest
   messageDesc(file_milena_controller_v1_client_admin, 2);
 
 /**
- * Outcome for one entity or user.
+ * Result of one quota, SCRAM credential or ACL change.
  *
  * @generated from message milena.controller.v1.AlterationOutcome
  */
 export type AlterationOutcome = Message<"milena.controller.v1.AlterationOutcome"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -144,20 +143,20 @@ export const AlterationOutcomeSchema: GenMessage<AlterationOutcome> = /*@__PURE_
   messageDesc(file_milena_controller_v1_client_admin, 3);
 
 /**
- * Outcomes in the order of the request.
+ * Result of AlterClientQuotas.
  *
  * @generated from message milena.controller.v1.AlterClientQuotasResponse
  */
 export type AlterClientQuotasResponse = Message<"milena.controller.v1.AlterClientQuotasResponse"> & {
   /**
-   * One per entity.
+   * One result per entity, in request order.
    *
    * @generated from field: repeated milena.controller.v1.AlterationOutcome outcomes = 1;
    */
   outcomes: AlterationOutcome[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -172,7 +171,7 @@ export const AlterClientQuotasResponseSchema: GenMessage<AlterClientQuotasRespon
   messageDesc(file_milena_controller_v1_client_admin, 4);
 
 /**
- * A credential to remove.
+ * A SCRAM credential to delete.
  *
  * @generated from message milena.controller.v1.ScramCredentialDeletion
  */
@@ -185,7 +184,7 @@ export type ScramCredentialDeletion = Message<"milena.controller.v1.ScramCredent
   user: string;
 
   /**
-   * Kafka's number of the mechanism.
+   * Kafka's SCRAM mechanism id: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
    *
    * @generated from field: int32 mechanism = 2;
    */
@@ -200,34 +199,34 @@ export const ScramCredentialDeletionSchema: GenMessage<ScramCredentialDeletion> 
   messageDesc(file_milena_controller_v1_client_admin, 5);
 
 /**
- * Asks to change credentials. Each user is decided on their own.
+ * Request to change SCRAM credentials. Each user succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.AlterUserScramCredentialsRequest
  */
 export type AlterUserScramCredentialsRequest = Message<"milena.controller.v1.AlterUserScramCredentialsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * What is to go.
+   * The credentials to delete.
    *
    * @generated from field: repeated milena.controller.v1.ScramCredentialDeletion deletions = 2;
    */
   deletions: ScramCredentialDeletion[];
 
   /**
-   * What is to be set.
+   * The credentials to create or replace.
    *
    * @generated from field: repeated milena.metadata.v1.UserScramCredentialRecord upsertions = 3;
    */
   upsertions: UserScramCredentialRecord[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 4;
    */
@@ -242,7 +241,7 @@ export const AlterUserScramCredentialsRequestSchema: GenMessage<AlterUserScramCr
   messageDesc(file_milena_controller_v1_client_admin, 6);
 
 /**
- * Outcome for one user.
+ * Result of the credential changes for one user.
  *
  * @generated from message milena.controller.v1.AlteredScramUser
  */
@@ -255,7 +254,7 @@ export type AlteredScramUser = Message<"milena.controller.v1.AlteredScramUser"> 
   user: string;
 
   /**
-   * What came of it.
+   * Result of the credential changes for one user.
    *
    * @generated from field: milena.controller.v1.AlterationOutcome outcome = 2;
    */
@@ -270,20 +269,20 @@ export const AlteredScramUserSchema: GenMessage<AlteredScramUser> = /*@__PURE__*
   messageDesc(file_milena_controller_v1_client_admin, 7);
 
 /**
- * Outcomes by user.
+ * Result of AlterUserScramCredentials.
  *
  * @generated from message milena.controller.v1.AlterUserScramCredentialsResponse
  */
 export type AlterUserScramCredentialsResponse = Message<"milena.controller.v1.AlterUserScramCredentialsResponse"> & {
   /**
-   * Each user once.
+   * One result per user.
    *
    * @generated from field: repeated milena.controller.v1.AlteredScramUser users = 1;
    */
   users: AlteredScramUser[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -298,55 +297,55 @@ export const AlterUserScramCredentialsResponseSchema: GenMessage<AlterUserScramC
   messageDesc(file_milena_controller_v1_client_admin, 8);
 
 /**
- * Which ACLs are meant. Numbers as in AccessControlEntry, and 1 for any; what is not set matches all.
+ * Selects ACLs. Codes are those of AccessControlEntry, plus 1 for "any". An unset field matches every ACL.
  *
  * @generated from message milena.controller.v1.AclFilter
  */
 export type AclFilter = Message<"milena.controller.v1.AclFilter"> & {
   /**
-   * Kind of resource.
+   * Resource type code; 1 matches any type.
    *
    * @generated from field: int32 resource_type = 1;
    */
   resourceType: number;
 
   /**
-   * Its name.
+   * Resource name; unset matches any name.
    *
    * @generated from field: optional string resource_name = 2;
    */
   resourceName?: string | undefined;
 
   /**
-   * Also 2: every pattern that covers the name.
+   * Pattern type code: 1 any, 2 match (every pattern that applies to the name), 3 literal, 4 prefixed.
    *
    * @generated from field: int32 pattern_type = 3;
    */
   patternType: number;
 
   /**
-   * Whom they are for, to the letter.
+   * Principal, compared literally; unset matches any principal.
    *
    * @generated from field: optional string principal = 4;
    */
   principal?: string | undefined;
 
   /**
-   * From where, to the letter.
+   * Host, compared literally; unset matches any host.
    *
    * @generated from field: optional string host = 5;
    */
   host?: string | undefined;
 
   /**
-   * What they are about.
+   * Operation code; 1 matches any operation.
    *
    * @generated from field: int32 operation = 6;
    */
   operation: number;
 
   /**
-   * Whether they allow or deny.
+   * Permission type code: 1 any, 2 deny, 3 allow.
    *
    * @generated from field: int32 permission_type = 7;
    */
@@ -361,34 +360,34 @@ export const AclFilterSchema: GenMessage<AclFilter> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_client_admin, 9);
 
 /**
- * Removes ACLs, then adds others; all of it or nothing.
+ * Request to delete ACLs and then create others, as one atomic change.
  *
  * @generated from message milena.controller.v1.AlterAclsRequest
  */
 export type AlterAclsRequest = Message<"milena.controller.v1.AlterAclsRequest"> & {
   /**
-   * On whose behalf.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * Which to remove.
+   * Filters that select the ACLs to delete.
    *
    * @generated from field: repeated milena.controller.v1.AclFilter deletions = 2;
    */
   deletions: AclFilter[];
 
   /**
-   * Which to add; one that is there stays.
+   * The ACLs to create. An ACL that already exists is left unchanged.
    *
    * @generated from field: repeated milena.metadata.v1.AccessControlEntry creations = 3;
    */
   creations: AccessControlEntry[];
 
   /**
-   * How long the caller waits.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 4;
    */
@@ -403,27 +402,27 @@ export const AlterAclsRequestSchema: GenMessage<AlterAclsRequest> = /*@__PURE__*
   messageDesc(file_milena_controller_v1_client_admin, 10);
 
 /**
- * What became of them.
+ * Result of AlterAcls.
  *
  * @generated from message milena.controller.v1.AlterAclsResponse
  */
 export type AlterAclsResponse = Message<"milena.controller.v1.AlterAclsResponse"> & {
   /**
-   * Of the whole request.
+   * Result of the entire request.
    *
    * @generated from field: milena.controller.v1.AlterationOutcome outcome = 1;
    */
   outcome?: AlterationOutcome | undefined;
 
   /**
-   * Those that were removed.
+   * The ACLs that were deleted.
    *
    * @generated from field: repeated milena.metadata.v1.AccessControlEntry deleted = 2;
    */
   deleted: AccessControlEntry[];
 
   /**
-   * Offset of the last record written; -1 when there was none.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: int64 metadata_offset = 3;
    */

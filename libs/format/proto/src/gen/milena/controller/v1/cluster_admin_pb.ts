@@ -2,7 +2,7 @@
 // @generated from file milena/controller/v1/cluster_admin.proto (package milena.controller.v1, syntax proto3)
 /* eslint-disable */
 
-// Features of the cluster and brokers that are gone for good: messages of ControllerService. Conventions: see milena.raft.v1.
+// ControllerService messages for feature levels and for unregistering nodes. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,27 +15,27 @@ export const file_milena_controller_v1_cluster_admin: GenFile = /*@__PURE__*/
   fileDesc("CihtaWxlbmEvY29udHJvbGxlci92MS9jbHVzdGVyX2FkbWluLnByb3RvEhRtaWxlbmEuY29udHJvbGxlci52MSJCCg1GZWF0dXJlVXBkYXRlEgwKBG5hbWUYASABKAkSDQoFbGV2ZWwYAiABKAUSFAoMdXBncmFkZV90eXBlGAMgASgFIosBChVVcGRhdGVGZWF0dXJlc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEjQKB3VwZGF0ZXMYAiADKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5GZWF0dXJlVXBkYXRlEhUKDXZhbGlkYXRlX29ubHkYAyABKAgSEgoKdGltZW91dF9tcxgEIAEoBSJcChZVcGRhdGVGZWF0dXJlc1Jlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRIXCg9tZXRhZGF0YV9vZmZzZXQYAyABKBIiUwoXVW5yZWdpc3RlckJyb2tlclJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRISCgp0aW1lb3V0X21zGAMgASgFIl4KGFVucmVnaXN0ZXJCcm9rZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSFwoPbWV0YWRhdGFfb2Zmc2V0GAMgASgSIlsKG1VucmVnaXN0ZXJDb250cm9sbGVyUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSFQoNY29udHJvbGxlcl9pZBgCIAEoBRISCgp0aW1lb3V0X21zGAMgASgFImIKHFVucmVnaXN0ZXJDb250cm9sbGVyUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJEhcKD21ldGFkYXRhX29mZnNldBgDIAEoEmIGcHJvdG8z");
 
 /**
- * The level one feature is to have.
+ * The new finalized level of one feature.
  *
  * @generated from message milena.controller.v1.FeatureUpdate
  */
 export type FeatureUpdate = Message<"milena.controller.v1.FeatureUpdate"> & {
   /**
-   * Name, e.g. `metadata.version`.
+   * Feature name, e.g. `metadata.version`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Level; 0 removes the feature.
+   * New finalized level; 0 disables the feature.
    *
    * @generated from field: int32 level = 2;
    */
   level: number;
 
   /**
-   * Kafka's number: 1 upgrade, 2 downgrade that loses nothing, 3 downgrade that may lose metadata.
+   * Kafka's upgrade type: 1 upgrade, 2 safe downgrade (loses no metadata), 3 unsafe downgrade (may lose metadata).
    *
    * @generated from field: int32 upgrade_type = 3;
    */
@@ -50,34 +50,34 @@ export const FeatureUpdateSchema: GenMessage<FeatureUpdate> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_cluster_admin, 0);
 
 /**
- * Asks to change finalized feature levels (KIP-584), all of them or none.
+ * Request to change finalized feature levels (KIP-584). The updates are applied atomically.
  *
  * @generated from message milena.controller.v1.UpdateFeaturesRequest
  */
 export type UpdateFeaturesRequest = Message<"milena.controller.v1.UpdateFeaturesRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The features, each at most once.
+   * The updates. Each feature may appear only once.
    *
    * @generated from field: repeated milena.controller.v1.FeatureUpdate updates = 2;
    */
   updates: FeatureUpdate[];
 
   /**
-   * True to check only, and change nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 3;
    */
   validateOnly: boolean;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 4;
    */
@@ -92,27 +92,27 @@ export const UpdateFeaturesRequestSchema: GenMessage<UpdateFeaturesRequest> = /*
   messageDesc(file_milena_controller_v1_cluster_admin, 1);
 
 /**
- * Outcome of the whole.
+ * Result of UpdateFeatures.
  *
  * @generated from message milena.controller.v1.UpdateFeaturesResponse
  */
 export type UpdateFeaturesResponse = Message<"milena.controller.v1.UpdateFeaturesResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 3;
    */
@@ -127,27 +127,27 @@ export const UpdateFeaturesResponseSchema: GenMessage<UpdateFeaturesResponse> = 
   messageDesc(file_milena_controller_v1_cluster_admin, 2);
 
 /**
- * Asks to forget the registration of a broker that is gone for good.
+ * Request to unregister a broker that has been removed permanently.
  *
  * @generated from message milena.controller.v1.UnregisterBrokerRequest
  */
 export type UnregisterBrokerRequest = Message<"milena.controller.v1.UnregisterBrokerRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The broker.
+   * Id of the broker to unregister.
    *
    * @generated from field: int32 broker_id = 2;
    */
   brokerId: number;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
@@ -162,27 +162,27 @@ export const UnregisterBrokerRequestSchema: GenMessage<UnregisterBrokerRequest> 
   messageDesc(file_milena_controller_v1_cluster_admin, 3);
 
 /**
- * Outcome.
+ * Result of UnregisterBroker.
  *
  * @generated from message milena.controller.v1.UnregisterBrokerResponse
  */
 export type UnregisterBrokerResponse = Message<"milena.controller.v1.UnregisterBrokerResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 3;
    */
@@ -197,27 +197,27 @@ export const UnregisterBrokerResponseSchema: GenMessage<UnregisterBrokerResponse
   messageDesc(file_milena_controller_v1_cluster_admin, 4);
 
 /**
- * Asks to forget the registration of a controller that is gone for good.
+ * Request to unregister a controller that has been removed permanently.
  *
  * @generated from message milena.controller.v1.UnregisterControllerRequest
  */
 export type UnregisterControllerRequest = Message<"milena.controller.v1.UnregisterControllerRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The controller.
+   * Node id of the controller to unregister.
    *
    * @generated from field: int32 controller_id = 2;
    */
   controllerId: number;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
@@ -232,27 +232,27 @@ export const UnregisterControllerRequestSchema: GenMessage<UnregisterControllerR
   messageDesc(file_milena_controller_v1_cluster_admin, 5);
 
 /**
- * Outcome.
+ * Result of UnregisterController.
  *
  * @generated from message milena.controller.v1.UnregisterControllerResponse
  */
 export type UnregisterControllerResponse = Message<"milena.controller.v1.UnregisterControllerResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 3;
    */

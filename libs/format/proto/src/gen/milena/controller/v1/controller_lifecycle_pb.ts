@@ -15,13 +15,13 @@ export const file_milena_controller_v1_controller_lifecycle: GenFile = /*@__PURE
   fileDesc("Ci9taWxlbmEvY29udHJvbGxlci92MS9jb250cm9sbGVyX2xpZmVjeWNsZS5wcm90bxIUbWlsZW5hLmNvbnRyb2xsZXIudjEi0QEKGVJlZ2lzdGVyQ29udHJvbGxlclJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRIVCg1jb250cm9sbGVyX2lkGAIgASgFEhYKDmluY2FybmF0aW9uX2lkGAMgASgJEjcKCWxpc3RlbmVycxgEIAMoCzIkLm1pbGVuYS5jb250cm9sbGVyLnYxLkJyb2tlckxpc3RlbmVyEjgKCGZlYXR1cmVzGAUgAygLMiYubWlsZW5hLmNvbnRyb2xsZXIudjEuU3VwcG9ydGVkRmVhdHVyZSJHChpSZWdpc3RlckNvbnRyb2xsZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkylQEKGkNvbnRyb2xsZXJMaWZlY3ljbGVTZXJ2aWNlEncKElJlZ2lzdGVyQ29udHJvbGxlchIvLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlZ2lzdGVyQ29udHJvbGxlclJlcXVlc3QaMC5taWxlbmEuY29udHJvbGxlci52MS5SZWdpc3RlckNvbnRyb2xsZXJSZXNwb25zZWIGcHJvdG8z", [file_milena_controller_v1_broker_lifecycle]);
 
 /**
- * Registration of a controller, voter or not.
+ * Request to register a controller, which may be a voter or an observer.
  *
  * @generated from message milena.controller.v1.RegisterControllerRequest
  */
 export type RegisterControllerRequest = Message<"milena.controller.v1.RegisterControllerRequest"> & {
   /**
-   * Cluster id the controller was formatted with, a uuid.
+   * Cluster id (UUID) with which the controller's storage was formatted.
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -35,14 +35,14 @@ export type RegisterControllerRequest = Message<"milena.controller.v1.RegisterCo
   controllerId: number;
 
   /**
-   * New random uuid for each start of the process.
+   * Incarnation id: a random UUID that is generated at each start of the process.
    *
    * @generated from field: string incarnation_id = 3;
    */
   incarnationId: string;
 
   /**
-   * Where the controller listens.
+   * The controller's listeners.
    *
    * @generated from field: repeated milena.controller.v1.BrokerListener listeners = 4;
    */
@@ -64,20 +64,20 @@ export const RegisterControllerRequestSchema: GenMessage<RegisterControllerReque
   messageDesc(file_milena_controller_v1_controller_lifecycle, 0);
 
 /**
- * Outcome of a registration.
+ * Result of a registration.
  *
  * @generated from message milena.controller.v1.RegisterControllerResponse
  */
 export type RegisterControllerResponse = Message<"milena.controller.v1.RegisterControllerResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -92,13 +92,13 @@ export const RegisterControllerResponseSchema: GenMessage<RegisterControllerResp
   messageDesc(file_milena_controller_v1_controller_lifecycle, 1);
 
 /**
- * What controllers tell the active controller about themselves.
+ * Registration of controllers with the active controller.
  *
  * @generated from service milena.controller.v1.ControllerLifecycleService
  */
 export const ControllerLifecycleService: GenService<{
   /**
-   * Makes a controller known: who it is, where it listens, which features it supports (KIP-919).
+   * Registers a controller with its id, listeners and supported features (KIP-919).
    *
    * @generated from rpc milena.controller.v1.ControllerLifecycleService.RegisterController
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/controller/v1/controller.proto (package milena.controller.v1, syntax proto3)
 /* eslint-disable */
 
-// Changes of the cluster's metadata, decided by the active controller. Conventions: see milena.raft.v1.
+// Requests to the active controller that change the cluster metadata. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -23,20 +23,20 @@ export const file_milena_controller_v1_controller: GenFile = /*@__PURE__*/
   fileDesc("CiVtaWxlbmEvY29udHJvbGxlci92MS9jb250cm9sbGVyLnByb3RvEhRtaWxlbmEuY29udHJvbGxlci52MSJAChFSZXBsaWNhQXNzaWdubWVudBIXCg9wYXJ0aXRpb25faW5kZXgYASABKAUSEgoKYnJva2VyX2lkcxgCIAMoBSI5CgtUb3BpY0NvbmZpZxIMCgRuYW1lGAEgASgJEhIKBXZhbHVlGAIgASgJSACIAQFCCAoGX3ZhbHVlIsQBCg5DcmVhdGFibGVUb3BpYxIMCgRuYW1lGAEgASgJEhYKDm51bV9wYXJ0aXRpb25zGAIgASgREhoKEnJlcGxpY2F0aW9uX2ZhY3RvchgDIAEoERI8Cgthc3NpZ25tZW50cxgEIAMoCzInLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlcGxpY2FBc3NpZ25tZW50EjIKB2NvbmZpZ3MYBSADKAsyIS5taWxlbmEuY29udHJvbGxlci52MS5Ub3BpY0NvbmZpZyKJAQoTQ3JlYXRlVG9waWNzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSNAoGdG9waWNzGAIgAygLMiQubWlsZW5hLmNvbnRyb2xsZXIudjEuQ3JlYXRhYmxlVG9waWMSEgoKdGltZW91dF9tcxgDIAEoBRIVCg12YWxpZGF0ZV9vbmx5GAQgASgIIn8KEVRvcGljQ29uZmlnUmVzdWx0EgwKBG5hbWUYASABKAkSEgoFdmFsdWUYAiABKAlIAIgBARIRCglyZWFkX29ubHkYAyABKAgSFQoNY29uZmlnX3NvdXJjZRgEIAEoBRIUCgxpc19zZW5zaXRpdmUYBSABKAhCCAoGX3ZhbHVlIs0BChJDcmVhdGVUb3BpY3NSZXN1bHQSDAoEbmFtZRgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRISCgplcnJvcl9jb2RlGAMgASgREhUKDWVycm9yX21lc3NhZ2UYBCABKAkSFgoObnVtX3BhcnRpdGlvbnMYBSABKBESGgoScmVwbGljYXRpb25fZmFjdG9yGAYgASgREjgKB2NvbmZpZ3MYByADKAsyJy5taWxlbmEuY29udHJvbGxlci52MS5Ub3BpY0NvbmZpZ1Jlc3VsdCJpChRDcmVhdGVUb3BpY3NSZXNwb25zZRI4CgZ0b3BpY3MYASADKAsyKC5taWxlbmEuY29udHJvbGxlci52MS5DcmVhdGVUb3BpY3NSZXN1bHQSFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSIjAKDlRvcGljUmVmZXJlbmNlEgwKBG5hbWUYASABKAkSEAoIdG9waWNfaWQYAiABKAkicgoTRGVsZXRlVG9waWNzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSNAoGdG9waWNzGAIgAygLMiQubWlsZW5hLmNvbnRyb2xsZXIudjEuVG9waWNSZWZlcmVuY2USEgoKdGltZW91dF9tcxgDIAEoBSJfChJEZWxldGVUb3BpY3NSZXN1bHQSDAoEbmFtZRgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRISCgplcnJvcl9jb2RlGAMgASgREhUKDWVycm9yX21lc3NhZ2UYBCABKAkiaQoURGVsZXRlVG9waWNzUmVzcG9uc2USOAoGdG9waWNzGAEgAygLMigubWlsZW5hLmNvbnRyb2xsZXIudjEuRGVsZXRlVG9waWNzUmVzdWx0EhcKD21ldGFkYXRhX29mZnNldBgCIAEoEiIkCg5BZGRlZFBhcnRpdGlvbhISCgpicm9rZXJfaWRzGAEgAygFImwKElBhcnRpdGlvbnNUb0NyZWF0ZRIMCgRuYW1lGAEgASgJEg0KBWNvdW50GAIgASgREjkKC2Fzc2lnbm1lbnRzGAMgAygLMiQubWlsZW5hLmNvbnRyb2xsZXIudjEuQWRkZWRQYXJ0aXRpb24ikQEKF0NyZWF0ZVBhcnRpdGlvbnNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRI4CgZ0b3BpY3MYAiADKAsyKC5taWxlbmEuY29udHJvbGxlci52MS5QYXJ0aXRpb25zVG9DcmVhdGUSEgoKdGltZW91dF9tcxgDIAEoBRIVCg12YWxpZGF0ZV9vbmx5GAQgASgIIlEKFkNyZWF0ZVBhcnRpdGlvbnNSZXN1bHQSDAoEbmFtZRgBIAEoCRISCgplcnJvcl9jb2RlGAIgASgREhUKDWVycm9yX21lc3NhZ2UYAyABKAkicQoYQ3JlYXRlUGFydGl0aW9uc1Jlc3BvbnNlEjwKBnRvcGljcxgBIAMoCzIsLm1pbGVuYS5jb250cm9sbGVyLnYxLkNyZWF0ZVBhcnRpdGlvbnNSZXN1bHQSFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSIj4KDkNvbmZpZ1Jlc291cmNlEhUKDXJlc291cmNlX3R5cGUYASABKAUSFQoNcmVzb3VyY2VfbmFtZRgCIAEoCSJNCgxDb25maWdDaGFuZ2USDAoEbmFtZRgBIAEoCRIRCglvcGVyYXRpb24YAiABKAUSEgoFdmFsdWUYAyABKAlIAIgBAUIICgZfdmFsdWUihAEKFUNvbmZpZ1Jlc291cmNlQ2hhbmdlcxI2CghyZXNvdXJjZRgBIAEoCzIkLm1pbGVuYS5jb250cm9sbGVyLnYxLkNvbmZpZ1Jlc291cmNlEjMKB2NoYW5nZXMYAiADKAsyIi5taWxlbmEuY29udHJvbGxlci52MS5Db25maWdDaGFuZ2UingEKHkluY3JlbWVudGFsQWx0ZXJDb25maWdzUmVxdWVzdBIRCglwcmluY2lwYWwYASABKAkSPgoJcmVzb3VyY2VzGAIgAygLMisubWlsZW5hLmNvbnRyb2xsZXIudjEuQ29uZmlnUmVzb3VyY2VDaGFuZ2VzEhIKCnRpbWVvdXRfbXMYAyABKAUSFQoNdmFsaWRhdGVfb25seRgEIAEoCCJ6ChVBbHRlcmVkQ29uZmlnUmVzb3VyY2USNgoIcmVzb3VyY2UYASABKAsyJC5taWxlbmEuY29udHJvbGxlci52MS5Db25maWdSZXNvdXJjZRISCgplcnJvcl9jb2RlGAIgASgREhUKDWVycm9yX21lc3NhZ2UYAyABKAkiegofSW5jcmVtZW50YWxBbHRlckNvbmZpZ3NSZXNwb25zZRI+CglyZXNvdXJjZXMYASADKAsyKy5taWxlbmEuY29udHJvbGxlci52MS5BbHRlcmVkQ29uZmlnUmVzb3VyY2USFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSIoMBChVDb25maWdSZXNvdXJjZUVudHJpZXMSNgoIcmVzb3VyY2UYASABKAsyJC5taWxlbmEuY29udHJvbGxlci52MS5Db25maWdSZXNvdXJjZRIyCgdlbnRyaWVzGAIgAygLMiEubWlsZW5hLmNvbnRyb2xsZXIudjEuVG9waWNDb25maWcikwEKE0FsdGVyQ29uZmlnc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEj4KCXJlc291cmNlcxgCIAMoCzIrLm1pbGVuYS5jb250cm9sbGVyLnYxLkNvbmZpZ1Jlc291cmNlRW50cmllcxISCgp0aW1lb3V0X21zGAMgASgFEhUKDXZhbGlkYXRlX29ubHkYBCABKAgibwoUQWx0ZXJDb25maWdzUmVzcG9uc2USPgoJcmVzb3VyY2VzGAEgAygLMisubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJlZENvbmZpZ1Jlc291cmNlEhcKD21ldGFkYXRhX29mZnNldBgCIAEoEiI2CgtCcm9rZXJTdGF0ZRIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgSItABChZBbHRlclBhcnRpdGlvblByb3Bvc2FsEhcKD3BhcnRpdGlvbl9pbmRleBgBIAEoBRIUCgxsZWFkZXJfZXBvY2gYAiABKAUSMgoHbmV3X2lzchgDIAMoCzIhLm1pbGVuYS5jb250cm9sbGVyLnYxLkJyb2tlclN0YXRlEh0KFWxlYWRlcl9yZWNvdmVyeV9zdGF0ZRgEIAEoBRIXCg9wYXJ0aXRpb25fZXBvY2gYBSABKAUSGwoTbWluX2luc3luY19yZXBsaWNhcxgGIAEoBSJpChNBbHRlclBhcnRpdGlvblRvcGljEhAKCHRvcGljX2lkGAEgASgJEkAKCnBhcnRpdGlvbnMYAiADKAsyLC5taWxlbmEuY29udHJvbGxlci52MS5BbHRlclBhcnRpdGlvblByb3Bvc2FsIo4BChVBbHRlclBhcnRpdGlvblJlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSOQoGdG9waWNzGAQgAygLMikubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJQYXJ0aXRpb25Ub3BpYyKxAQoUQWx0ZXJQYXJ0aXRpb25SZXN1bHQSFwoPcGFydGl0aW9uX2luZGV4GAEgASgFEhIKCmVycm9yX2NvZGUYAiABKBESEQoJbGVhZGVyX2lkGAMgASgREhQKDGxlYWRlcl9lcG9jaBgEIAEoBRILCgNpc3IYBSADKAUSHQoVbGVhZGVyX3JlY292ZXJ5X3N0YXRlGAYgASgFEhcKD3BhcnRpdGlvbl9lcG9jaBgHIAEoBSJtChlBbHRlclBhcnRpdGlvblRvcGljUmVzdWx0EhAKCHRvcGljX2lkGAEgASgJEj4KCnBhcnRpdGlvbnMYAiADKAsyKi5taWxlbmEuY29udHJvbGxlci52MS5BbHRlclBhcnRpdGlvblJlc3VsdCKdAQoWQWx0ZXJQYXJ0aXRpb25SZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSPwoGdG9waWNzGAMgAygLMi8ubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJQYXJ0aXRpb25Ub3BpY1Jlc3VsdBIXCg9tZXRhZGF0YV9vZmZzZXQYBCABKBIiVgoTRGlyZWN0b3J5QXNzaWdubWVudBIQCgh0b3BpY19pZBgBIAEoCRIXCg9wYXJ0aXRpb25faW5kZXgYAiABKAUSFAoMZGlyZWN0b3J5X2lkGAMgASgJIpYBChhBc3NpZ25EaXJlY3Rvcmllc1JlcXVlc3QSEQoJcHJpbmNpcGFsGAEgASgJEhEKCWJyb2tlcl9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSPgoLYXNzaWdubWVudHMYBCADKAsyKS5taWxlbmEuY29udHJvbGxlci52MS5EaXJlY3RvcnlBc3NpZ25tZW50IkYKGUFzc2lnbkRpcmVjdG9yaWVzUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIlgKGkFsbG9jYXRlUHJvZHVjZXJJZHNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIRCglicm9rZXJfaWQYAiABKAUSFAoMYnJva2VyX2Vwb2NoGAMgASgDInwKG0FsbG9jYXRlUHJvZHVjZXJJZHNSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkSGQoRcHJvZHVjZXJfaWRfc3RhcnQYAyABKBISFwoPcHJvZHVjZXJfaWRfbGVuGAQgASgFMtERChFDb250cm9sbGVyU2VydmljZRJlCgxDcmVhdGVUb3BpY3MSKS5taWxlbmEuY29udHJvbGxlci52MS5DcmVhdGVUb3BpY3NSZXF1ZXN0GioubWlsZW5hLmNvbnRyb2xsZXIudjEuQ3JlYXRlVG9waWNzUmVzcG9uc2USZQoMRGVsZXRlVG9waWNzEikubWlsZW5hLmNvbnRyb2xsZXIudjEuRGVsZXRlVG9waWNzUmVxdWVzdBoqLm1pbGVuYS5jb250cm9sbGVyLnYxLkRlbGV0ZVRvcGljc1Jlc3BvbnNlEnEKEENyZWF0ZVBhcnRpdGlvbnMSLS5taWxlbmEuY29udHJvbGxlci52MS5DcmVhdGVQYXJ0aXRpb25zUmVxdWVzdBouLm1pbGVuYS5jb250cm9sbGVyLnYxLkNyZWF0ZVBhcnRpdGlvbnNSZXNwb25zZRKSAQobQWx0ZXJQYXJ0aXRpb25SZWFzc2lnbm1lbnRzEjgubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJQYXJ0aXRpb25SZWFzc2lnbm1lbnRzUmVxdWVzdBo5Lm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyUGFydGl0aW9uUmVhc3NpZ25tZW50c1Jlc3BvbnNlEmUKDEVsZWN0TGVhZGVycxIpLm1pbGVuYS5jb250cm9sbGVyLnYxLkVsZWN0TGVhZGVyc1JlcXVlc3QaKi5taWxlbmEuY29udHJvbGxlci52MS5FbGVjdExlYWRlcnNSZXNwb25zZRJrCg5VcGRhdGVGZWF0dXJlcxIrLm1pbGVuYS5jb250cm9sbGVyLnYxLlVwZGF0ZUZlYXR1cmVzUmVxdWVzdBosLm1pbGVuYS5jb250cm9sbGVyLnYxLlVwZGF0ZUZlYXR1cmVzUmVzcG9uc2UScQoQVW5yZWdpc3RlckJyb2tlchItLm1pbGVuYS5jb250cm9sbGVyLnYxLlVucmVnaXN0ZXJCcm9rZXJSZXF1ZXN0Gi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuVW5yZWdpc3RlckJyb2tlclJlc3BvbnNlEn0KFFVucmVnaXN0ZXJDb250cm9sbGVyEjEubWlsZW5hLmNvbnRyb2xsZXIudjEuVW5yZWdpc3RlckNvbnRyb2xsZXJSZXF1ZXN0GjIubWlsZW5hLmNvbnRyb2xsZXIudjEuVW5yZWdpc3RlckNvbnRyb2xsZXJSZXNwb25zZRJ0ChFBbHRlckNsaWVudFF1b3RhcxIuLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyQ2xpZW50UXVvdGFzUmVxdWVzdBovLm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyQ2xpZW50UXVvdGFzUmVzcG9uc2USjAEKGUFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHMSNi5taWxlbmEuY29udHJvbGxlci52MS5BbHRlclVzZXJTY3JhbUNyZWRlbnRpYWxzUmVxdWVzdBo3Lm1pbGVuYS5jb250cm9sbGVyLnYxLkFsdGVyVXNlclNjcmFtQ3JlZGVudGlhbHNSZXNwb25zZRJcCglBbHRlckFjbHMSJi5taWxlbmEuY29udHJvbGxlci52MS5BbHRlckFjbHNSZXF1ZXN0GicubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJBY2xzUmVzcG9uc2UShgEKF0luY3JlbWVudGFsQWx0ZXJDb25maWdzEjQubWlsZW5hLmNvbnRyb2xsZXIudjEuSW5jcmVtZW50YWxBbHRlckNvbmZpZ3NSZXF1ZXN0GjUubWlsZW5hLmNvbnRyb2xsZXIudjEuSW5jcmVtZW50YWxBbHRlckNvbmZpZ3NSZXNwb25zZRJlCgxBbHRlckNvbmZpZ3MSKS5taWxlbmEuY29udHJvbGxlci52MS5BbHRlckNvbmZpZ3NSZXF1ZXN0GioubWlsZW5hLmNvbnRyb2xsZXIudjEuQWx0ZXJDb25maWdzUmVzcG9uc2USawoOQWx0ZXJQYXJ0aXRpb24SKy5taWxlbmEuY29udHJvbGxlci52MS5BbHRlclBhcnRpdGlvblJlcXVlc3QaLC5taWxlbmEuY29udHJvbGxlci52MS5BbHRlclBhcnRpdGlvblJlc3BvbnNlEnQKEUFzc2lnbkRpcmVjdG9yaWVzEi4ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXNzaWduRGlyZWN0b3JpZXNSZXF1ZXN0Gi8ubWlsZW5hLmNvbnRyb2xsZXIudjEuQXNzaWduRGlyZWN0b3JpZXNSZXNwb25zZRJ6ChNBbGxvY2F0ZVByb2R1Y2VySWRzEjAubWlsZW5hLmNvbnRyb2xsZXIudjEuQWxsb2NhdGVQcm9kdWNlcklkc1JlcXVlc3QaMS5taWxlbmEuY29udHJvbGxlci52MS5BbGxvY2F0ZVByb2R1Y2VySWRzUmVzcG9uc2USgwEKFkF0dGFjaFpvb2tlZXBlclNlc3Npb24SMy5taWxlbmEuY29udHJvbGxlci52MS5BdHRhY2hab29rZWVwZXJTZXNzaW9uUmVxdWVzdBo0Lm1pbGVuYS5jb250cm9sbGVyLnYxLkF0dGFjaFpvb2tlZXBlclNlc3Npb25SZXNwb25zZRKDAQoWUmVuZXdab29rZWVwZXJTZXNzaW9ucxIzLm1pbGVuYS5jb250cm9sbGVyLnYxLlJlbmV3Wm9va2VlcGVyU2Vzc2lvbnNSZXF1ZXN0GjQubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVuZXdab29rZWVwZXJTZXNzaW9uc1Jlc3BvbnNlEmIKC1dyaXRlWm5vZGVzEigubWlsZW5hLmNvbnRyb2xsZXIudjEuV3JpdGVabm9kZXNSZXF1ZXN0GikubWlsZW5hLmNvbnRyb2xsZXIudjEuV3JpdGVabm9kZXNSZXNwb25zZWIGcHJvdG8z", [file_milena_controller_v1_client_admin, file_milena_controller_v1_cluster_admin, file_milena_controller_v1_partition_placement, file_milena_controller_v1_znodes]);
 
 /**
- * Replicas of one partition, chosen by the caller.
+ * The manual replica assignment of one partition.
  *
  * @generated from message milena.controller.v1.ReplicaAssignment
  */
 export type ReplicaAssignment = Message<"milena.controller.v1.ReplicaAssignment"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 1;
    */
   partitionIndex: number;
 
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 broker_ids = 2;
    */
@@ -51,20 +51,20 @@ export const ReplicaAssignmentSchema: GenMessage<ReplicaAssignment> = /*@__PURE_
   messageDesc(file_milena_controller_v1_controller, 0);
 
 /**
- * A config key with the value asked for.
+ * A config name with its requested value.
  *
  * @generated from message milena.controller.v1.TopicConfig
  */
 export type TopicConfig = Message<"milena.controller.v1.TopicConfig"> & {
   /**
-   * Kafka's key, e.g. retention.ms.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Its text; unset for null.
+   * Config value; unset means null.
    *
    * @generated from field: optional string value = 2;
    */
@@ -85,35 +85,35 @@ export const TopicConfigSchema: GenMessage<TopicConfig> = /*@__PURE__*/
  */
 export type CreatableTopic = Message<"milena.controller.v1.CreatableTopic"> & {
   /**
-   * Name.
+   * Topic name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Count of partitions; -1 for the cluster's default, or with assignments.
+   * Number of partitions; -1 for the cluster's default, or if `assignments` is set.
    *
    * @generated from field: sint32 num_partitions = 2;
    */
   numPartitions: number;
 
   /**
-   * Replicas per partition; -1 for the cluster's default, or with assignments.
+   * Replication factor; -1 for the cluster's default, or if `assignments` is set.
    *
    * @generated from field: sint32 replication_factor = 3;
    */
   replicationFactor: number;
 
   /**
-   * Placement chosen by the caller; empty lets the controller place.
+   * Manual replica assignment. If empty, the controller assigns the replicas.
    *
    * @generated from field: repeated milena.controller.v1.ReplicaAssignment assignments = 4;
    */
   assignments: ReplicaAssignment[];
 
   /**
-   * Configs that differ from the defaults.
+   * Topic-level config overrides.
    *
    * @generated from field: repeated milena.controller.v1.TopicConfig configs = 5;
    */
@@ -128,34 +128,34 @@ export const CreatableTopicSchema: GenMessage<CreatableTopic> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 2);
 
 /**
- * Asks for new topics. Each is decided on its own.
+ * Request to create topics. Each topic succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.CreateTopicsRequest
  */
 export type CreateTopicsRequest = Message<"milena.controller.v1.CreateTopicsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The topics.
+   * The topics to create.
    *
    * @generated from field: repeated milena.controller.v1.CreatableTopic topics = 2;
    */
   topics: CreatableTopic[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
   timeoutMs: number;
 
   /**
-   * True to check only, and create nothing.
+   * If true, only validates the request and creates nothing.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -176,35 +176,35 @@ export const CreateTopicsRequestSchema: GenMessage<CreateTopicsRequest> = /*@__P
  */
 export type TopicConfigResult = Message<"milena.controller.v1.TopicConfigResult"> & {
   /**
-   * Kafka's key.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Its text; unset for null.
+   * Config value; unset means null.
    *
    * @generated from field: optional string value = 2;
    */
   value?: string | undefined;
 
   /**
-   * True when it cannot be changed.
+   * True if the config cannot be changed.
    *
    * @generated from field: bool read_only = 3;
    */
   readOnly: boolean;
 
   /**
-   * Kafka's number of the config source: 1 topic, 2 broker, 3 cluster default, 4 static, 5 default.
+   * Kafka's config source id: 1 topic, 2 dynamic broker, 3 dynamic cluster-wide default, 4 static broker, 5 default.
    *
    * @generated from field: int32 config_source = 4;
    */
   configSource: number;
 
   /**
-   * True when the value is secret and left out.
+   * True if the value is sensitive and therefore omitted.
    *
    * @generated from field: bool is_sensitive = 5;
    */
@@ -219,48 +219,48 @@ export const TopicConfigResultSchema: GenMessage<TopicConfigResult> = /*@__PURE_
   messageDesc(file_milena_controller_v1_controller, 4);
 
 /**
- * Outcome for one topic.
+ * Result for one topic.
  *
  * @generated from message milena.controller.v1.CreateTopicsResult
  */
 export type CreateTopicsResult = Message<"milena.controller.v1.CreateTopicsResult"> & {
   /**
-   * Name as asked.
+   * Topic name, as in the request.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Id of the new topic, a uuid; empty on error or when only validated.
+   * Id (UUID) of the new topic; empty on error or with `validate_only`.
    *
    * @generated from field: string topic_id = 2;
    */
   topicId: string;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 3;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 4;
    */
   errorMessage: string;
 
   /**
-   * Count of partitions; -1 on error.
+   * Number of partitions; -1 on error.
    *
    * @generated from field: sint32 num_partitions = 5;
    */
   numPartitions: number;
 
   /**
-   * Replicas per partition; -1 on error.
+   * Replication factor; -1 on error.
    *
    * @generated from field: sint32 replication_factor = 6;
    */
@@ -282,20 +282,20 @@ export const CreateTopicsResultSchema: GenMessage<CreateTopicsResult> = /*@__PUR
   messageDesc(file_milena_controller_v1_controller, 5);
 
 /**
- * Outcomes in the order of the request.
+ * Result of CreateTopics.
  *
  * @generated from message milena.controller.v1.CreateTopicsResponse
  */
 export type CreateTopicsResponse = Message<"milena.controller.v1.CreateTopicsResponse"> & {
   /**
-   * One per topic asked for.
+   * One result per topic, in request order.
    *
    * @generated from field: repeated milena.controller.v1.CreateTopicsResult topics = 1;
    */
   topics: CreateTopicsResult[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -310,20 +310,20 @@ export const CreateTopicsResponseSchema: GenMessage<CreateTopicsResponse> = /*@_
   messageDesc(file_milena_controller_v1_controller, 6);
 
 /**
- * A topic by name or by id; exactly one is set.
+ * Identifies a topic by name or by id. Exactly one of the two is set.
  *
  * @generated from message milena.controller.v1.TopicReference
  */
 export type TopicReference = Message<"milena.controller.v1.TopicReference"> & {
   /**
-   * Name; empty when the id is given.
+   * Topic name; empty if `topic_id` is set.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Topic id, a uuid; empty when the name is given.
+   * Topic id (UUID); empty if `name` is set.
    *
    * @generated from field: string topic_id = 2;
    */
@@ -338,27 +338,27 @@ export const TopicReferenceSchema: GenMessage<TopicReference> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 7);
 
 /**
- * Asks to delete topics. Each is decided on its own.
+ * Request to delete topics. Each topic succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.DeleteTopicsRequest
  */
 export type DeleteTopicsRequest = Message<"milena.controller.v1.DeleteTopicsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The topics.
+   * The topics to delete.
    *
    * @generated from field: repeated milena.controller.v1.TopicReference topics = 2;
    */
   topics: TopicReference[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
@@ -373,34 +373,34 @@ export const DeleteTopicsRequestSchema: GenMessage<DeleteTopicsRequest> = /*@__P
   messageDesc(file_milena_controller_v1_controller, 8);
 
 /**
- * Outcome for one topic.
+ * Result for one topic.
  *
  * @generated from message milena.controller.v1.DeleteTopicsResult
  */
 export type DeleteTopicsResult = Message<"milena.controller.v1.DeleteTopicsResult"> & {
   /**
-   * Name; empty when it was asked for by an id that is not known.
+   * Topic name; empty if the request gave an unknown topic id.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Topic id, a uuid; empty when it was asked for by a name that is not known.
+   * Topic id (UUID); empty if the request gave an unknown topic name.
    *
    * @generated from field: string topic_id = 2;
    */
   topicId: string;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 3;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 4;
    */
@@ -415,20 +415,20 @@ export const DeleteTopicsResultSchema: GenMessage<DeleteTopicsResult> = /*@__PUR
   messageDesc(file_milena_controller_v1_controller, 9);
 
 /**
- * Outcomes in the order of the request.
+ * Result of DeleteTopics.
  *
  * @generated from message milena.controller.v1.DeleteTopicsResponse
  */
 export type DeleteTopicsResponse = Message<"milena.controller.v1.DeleteTopicsResponse"> & {
   /**
-   * One per topic asked for.
+   * One result per topic, in request order.
    *
    * @generated from field: repeated milena.controller.v1.DeleteTopicsResult topics = 1;
    */
   topics: DeleteTopicsResult[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -443,13 +443,13 @@ export const DeleteTopicsResponseSchema: GenMessage<DeleteTopicsResponse> = /*@_
   messageDesc(file_milena_controller_v1_controller, 10);
 
 /**
- * Replicas of one partition that is added.
+ * The manual replica assignment of one new partition.
  *
  * @generated from message milena.controller.v1.AddedPartition
  */
 export type AddedPartition = Message<"milena.controller.v1.AddedPartition"> & {
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 broker_ids = 1;
    */
@@ -464,27 +464,28 @@ export const AddedPartitionSchema: GenMessage<AddedPartition> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 11);
 
 /**
- * A topic that gets partitions.
+ * The partitions to add to one topic.
  *
  * @generated from message milena.controller.v1.PartitionsToCreate
  */
 export type PartitionsToCreate = Message<"milena.controller.v1.PartitionsToCreate"> & {
   /**
-   * Name.
+   * Topic name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Count of partitions it has afterwards.
+   * New total number of partitions.
    *
    * @generated from field: sint32 count = 2;
    */
   count: number;
 
   /**
-   * Placement of each partition that is added, in order; empty lets the controller place.
+   * Manual replica assignment, one entry per new partition in index order. If empty, the controller assigns the
+   * replicas.
    *
    * @generated from field: repeated milena.controller.v1.AddedPartition assignments = 3;
    */
@@ -499,34 +500,34 @@ export const PartitionsToCreateSchema: GenMessage<PartitionsToCreate> = /*@__PUR
   messageDesc(file_milena_controller_v1_controller, 12);
 
 /**
- * Asks for partitions of existing topics. Each topic is decided on its own.
+ * Request to add partitions to existing topics. Each topic succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.CreatePartitionsRequest
  */
 export type CreatePartitionsRequest = Message<"milena.controller.v1.CreatePartitionsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The topics.
+   * The partitions to add, by topic.
    *
    * @generated from field: repeated milena.controller.v1.PartitionsToCreate topics = 2;
    */
   topics: PartitionsToCreate[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
   timeoutMs: number;
 
   /**
-   * True to check only, and change nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -541,27 +542,27 @@ export const CreatePartitionsRequestSchema: GenMessage<CreatePartitionsRequest> 
   messageDesc(file_milena_controller_v1_controller, 13);
 
 /**
- * Outcome for one topic.
+ * Result for one topic.
  *
  * @generated from message milena.controller.v1.CreatePartitionsResult
  */
 export type CreatePartitionsResult = Message<"milena.controller.v1.CreatePartitionsResult"> & {
   /**
-   * Name as asked.
+   * Topic name, as in the request.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 3;
    */
@@ -576,20 +577,20 @@ export const CreatePartitionsResultSchema: GenMessage<CreatePartitionsResult> = 
   messageDesc(file_milena_controller_v1_controller, 14);
 
 /**
- * Outcomes in the order of the request.
+ * Result of CreatePartitions.
  *
  * @generated from message milena.controller.v1.CreatePartitionsResponse
  */
 export type CreatePartitionsResponse = Message<"milena.controller.v1.CreatePartitionsResponse"> & {
   /**
-   * One per topic asked for.
+   * One result per topic, in request order.
    *
    * @generated from field: repeated milena.controller.v1.CreatePartitionsResult topics = 1;
    */
   topics: CreatePartitionsResult[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -604,20 +605,20 @@ export const CreatePartitionsResponseSchema: GenMessage<CreatePartitionsResponse
   messageDesc(file_milena_controller_v1_controller, 15);
 
 /**
- * What carries configuration.
+ * A resource that has configs, such as a topic or a broker.
  *
  * @generated from message milena.controller.v1.ConfigResource
  */
 export type ConfigResource = Message<"milena.controller.v1.ConfigResource"> & {
   /**
-   * Kafka's number of the kind: 2 topic, 4 broker.
+   * Kafka's config resource type: 2 topic, 4 broker.
    *
    * @generated from field: int32 resource_type = 1;
    */
   resourceType: number;
 
   /**
-   * Topic name or broker id; empty for the default of all brokers.
+   * Topic name or broker id; empty for the cluster-wide default of all brokers.
    *
    * @generated from field: string resource_name = 2;
    */
@@ -632,27 +633,27 @@ export const ConfigResourceSchema: GenMessage<ConfigResource> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 16);
 
 /**
- * What to do with one key.
+ * A change of one config.
  *
  * @generated from message milena.controller.v1.ConfigChange
  */
 export type ConfigChange = Message<"milena.controller.v1.ConfigChange"> & {
   /**
-   * Kafka's key, e.g. retention.ms.
+   * Config name, e.g. `retention.ms`.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Kafka's number: 0 set, 1 delete, 2 append to a list, 3 subtract from a list.
+   * Kafka's config operation id: 0 set, 1 delete, 2 append to a list, 3 subtract from a list.
    *
    * @generated from field: int32 operation = 2;
    */
   operation: number;
 
   /**
-   * Text to set, or items to append or subtract, separated by commas; unset for null.
+   * The value to set, or the comma-separated items to append or subtract; unset means null.
    *
    * @generated from field: optional string value = 3;
    */
@@ -667,7 +668,7 @@ export const ConfigChangeSchema: GenMessage<ConfigChange> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 17);
 
 /**
- * The changes of one resource.
+ * The config changes for one resource.
  *
  * @generated from message milena.controller.v1.ConfigResourceChanges
  */
@@ -680,7 +681,7 @@ export type ConfigResourceChanges = Message<"milena.controller.v1.ConfigResource
   resource?: ConfigResource | undefined;
 
   /**
-   * Its changes, each key at most once.
+   * The changes. Each config may appear only once.
    *
    * @generated from field: repeated milena.controller.v1.ConfigChange changes = 2;
    */
@@ -695,34 +696,34 @@ export const ConfigResourceChangesSchema: GenMessage<ConfigResourceChanges> = /*
   messageDesc(file_milena_controller_v1_controller, 18);
 
 /**
- * Asks to change configuration key by key. Each resource is decided on its own, all its changes together.
+ * Request to change individual configs. Each resource succeeds or fails independently, and its changes are atomic.
  *
  * @generated from message milena.controller.v1.IncrementalAlterConfigsRequest
  */
 export type IncrementalAlterConfigsRequest = Message<"milena.controller.v1.IncrementalAlterConfigsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The resources, each at most once.
+   * The resources to change. Each may appear only once.
    *
    * @generated from field: repeated milena.controller.v1.ConfigResourceChanges resources = 2;
    */
   resources: ConfigResourceChanges[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
   timeoutMs: number;
 
   /**
-   * True to check only, and change nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -737,27 +738,27 @@ export const IncrementalAlterConfigsRequestSchema: GenMessage<IncrementalAlterCo
   messageDesc(file_milena_controller_v1_controller, 19);
 
 /**
- * Outcome for one resource.
+ * Result for one config resource.
  *
  * @generated from message milena.controller.v1.AlteredConfigResource
  */
 export type AlteredConfigResource = Message<"milena.controller.v1.AlteredConfigResource"> & {
   /**
-   * The resource as asked.
+   * The resource, as in the request.
    *
    * @generated from field: milena.controller.v1.ConfigResource resource = 1;
    */
   resource?: ConfigResource | undefined;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 3;
    */
@@ -772,20 +773,20 @@ export const AlteredConfigResourceSchema: GenMessage<AlteredConfigResource> = /*
   messageDesc(file_milena_controller_v1_controller, 20);
 
 /**
- * Outcomes in the order of the request.
+ * Result of IncrementalAlterConfigs.
  *
  * @generated from message milena.controller.v1.IncrementalAlterConfigsResponse
  */
 export type IncrementalAlterConfigsResponse = Message<"milena.controller.v1.IncrementalAlterConfigsResponse"> & {
   /**
-   * One per resource asked for.
+   * One result per resource, in request order.
    *
    * @generated from field: repeated milena.controller.v1.AlteredConfigResource resources = 1;
    */
   resources: AlteredConfigResource[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -800,7 +801,7 @@ export const IncrementalAlterConfigsResponseSchema: GenMessage<IncrementalAlterC
   messageDesc(file_milena_controller_v1_controller, 21);
 
 /**
- * The whole configuration of one resource.
+ * The complete new configuration of one resource.
  *
  * @generated from message milena.controller.v1.ConfigResourceEntries
  */
@@ -813,7 +814,7 @@ export type ConfigResourceEntries = Message<"milena.controller.v1.ConfigResource
   resource?: ConfigResource | undefined;
 
   /**
-   * All it is to carry, each key at most once; what it carries besides is removed.
+   * The new configs. Each may appear only once. Existing configs that are not listed are deleted.
    *
    * @generated from field: repeated milena.controller.v1.TopicConfig entries = 2;
    */
@@ -828,34 +829,34 @@ export const ConfigResourceEntriesSchema: GenMessage<ConfigResourceEntries> = /*
   messageDesc(file_milena_controller_v1_controller, 22);
 
 /**
- * Asks to replace configuration. Each resource is decided on its own.
+ * Request to replace the configuration of resources. Each resource succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.AlterConfigsRequest
  */
 export type AlterConfigsRequest = Message<"milena.controller.v1.AlterConfigsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The resources, each at most once.
+   * The resources to change. Each may appear only once.
    *
    * @generated from field: repeated milena.controller.v1.ConfigResourceEntries resources = 2;
    */
   resources: ConfigResourceEntries[];
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
   timeoutMs: number;
 
   /**
-   * True to check only, and change nothing.
+   * If true, only validates the request and changes nothing.
    *
    * @generated from field: bool validate_only = 4;
    */
@@ -870,20 +871,20 @@ export const AlterConfigsRequestSchema: GenMessage<AlterConfigsRequest> = /*@__P
   messageDesc(file_milena_controller_v1_controller, 23);
 
 /**
- * Outcomes in the order of the request.
+ * Result of AlterConfigs.
  *
  * @generated from message milena.controller.v1.AlterConfigsResponse
  */
 export type AlterConfigsResponse = Message<"milena.controller.v1.AlterConfigsResponse"> & {
   /**
-   * One per resource asked for.
+   * One result per resource, in request order.
    *
    * @generated from field: repeated milena.controller.v1.AlteredConfigResource resources = 1;
    */
   resources: AlteredConfigResource[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -898,7 +899,7 @@ export const AlterConfigsResponseSchema: GenMessage<AlterConfigsResponse> = /*@_
   messageDesc(file_milena_controller_v1_controller, 24);
 
 /**
- * A broker in one of its registrations.
+ * A broker id with the broker epoch of its registration (KIP-903).
  *
  * @generated from message milena.controller.v1.BrokerState
  */
@@ -926,48 +927,48 @@ export const BrokerStateSchema: GenMessage<BrokerState> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_controller, 25);
 
 /**
- * The change proposed for one partition.
+ * The proposed ISR change for one partition.
  *
  * @generated from message milena.controller.v1.AlterPartitionProposal
  */
 export type AlterPartitionProposal = Message<"milena.controller.v1.AlterPartitionProposal"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 1;
    */
   partitionIndex: number;
 
   /**
-   * Epoch in which the caller leads it.
+   * Leader epoch in which the caller leads the partition.
    *
    * @generated from field: int32 leader_epoch = 2;
    */
   leaderEpoch: number;
 
   /**
-   * The ISR proposed, each member with the broker epoch the leader has seen.
+   * The proposed ISR. Each member has the broker epoch that the leader last saw for it.
    *
    * @generated from field: repeated milena.controller.v1.BrokerState new_isr = 3;
    */
   newIsr: BrokerState[];
 
   /**
-   * Kafka's number: 0 recovered, 1 recovering after an unclean election.
+   * Leader recovery state: 0 recovered, 1 recovering after an unclean leader election.
    *
    * @generated from field: int32 leader_recovery_state = 4;
    */
   leaderRecoveryState: number;
 
   /**
-   * Partition epoch this proposal builds on.
+   * Partition epoch on which this proposal is based.
    *
    * @generated from field: int32 partition_epoch = 5;
    */
   partitionEpoch: number;
 
   /**
-   * The min.insync.replicas that the caller commits by; 0 when it does not say.
+   * The `min.insync.replicas` that the leader applies when it commits records; 0 if not reported.
    *
    * @generated from field: int32 min_insync_replicas = 6;
    */
@@ -982,20 +983,20 @@ export const AlterPartitionProposalSchema: GenMessage<AlterPartitionProposal> = 
   messageDesc(file_milena_controller_v1_controller, 26);
 
 /**
- * The partitions of one topic in a proposal.
+ * The proposed ISR changes for one topic.
  *
  * @generated from message milena.controller.v1.AlterPartitionTopic
  */
 export type AlterPartitionTopic = Message<"milena.controller.v1.AlterPartitionTopic"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * The proposed ISR changes.
    *
    * @generated from field: repeated milena.controller.v1.AlterPartitionProposal partitions = 2;
    */
@@ -1010,34 +1011,34 @@ export const AlterPartitionTopicSchema: GenMessage<AlterPartitionTopic> = /*@__P
   messageDesc(file_milena_controller_v1_controller, 27);
 
 /**
- * Proposes ISR changes of partitions the sending broker leads.
+ * Request from a partition leader to change the ISR of partitions that it leads.
  *
  * @generated from message milena.controller.v1.AlterPartitionRequest
  */
 export type AlterPartitionRequest = Message<"milena.controller.v1.AlterPartitionRequest"> & {
   /**
-   * Caller in Kafka's text form.
+   * Principal of the caller, e.g. `User:broker-1`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The leader that proposes.
+   * Broker id of the leader that sends the request.
    *
    * @generated from field: int32 broker_id = 2;
    */
   brokerId: number;
 
   /**
-   * Its broker epoch.
+   * Broker epoch of the sender.
    *
    * @generated from field: int64 broker_epoch = 3;
    */
   brokerEpoch: bigint;
 
   /**
-   * The proposals.
+   * The proposed ISR changes.
    *
    * @generated from field: repeated milena.controller.v1.AlterPartitionTopic topics = 4;
    */
@@ -1052,27 +1053,27 @@ export const AlterPartitionRequestSchema: GenMessage<AlterPartitionRequest> = /*
   messageDesc(file_milena_controller_v1_controller, 28);
 
 /**
- * State of one partition after the proposal was decided.
+ * State of one partition after the controller has processed the proposal.
  *
  * @generated from message milena.controller.v1.AlterPartitionResult
  */
 export type AlterPartitionResult = Message<"milena.controller.v1.AlterPartitionResult"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 1;
    */
   partitionIndex: number;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
   errorCode: number;
 
   /**
-   * Leader; -1 for none.
+   * Broker id of the leader; -1 if there is none.
    *
    * @generated from field: sint32 leader_id = 3;
    */
@@ -1086,14 +1087,14 @@ export type AlterPartitionResult = Message<"milena.controller.v1.AlterPartitionR
   leaderEpoch: number;
 
   /**
-   * ISR, broker ids.
+   * Broker ids of the ISR.
    *
    * @generated from field: repeated int32 isr = 5;
    */
   isr: number[];
 
   /**
-   * Kafka's number: 0 recovered, 1 recovering.
+   * Leader recovery state: 0 recovered, 1 recovering after an unclean leader election.
    *
    * @generated from field: int32 leader_recovery_state = 6;
    */
@@ -1115,20 +1116,20 @@ export const AlterPartitionResultSchema: GenMessage<AlterPartitionResult> = /*@_
   messageDesc(file_milena_controller_v1_controller, 29);
 
 /**
- * The partitions of one topic in an answer.
+ * The AlterPartition results for one topic.
  *
  * @generated from message milena.controller.v1.AlterPartitionTopicResult
  */
 export type AlterPartitionTopicResult = Message<"milena.controller.v1.AlterPartitionTopicResult"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * One result per partition.
    *
    * @generated from field: repeated milena.controller.v1.AlterPartitionResult partitions = 2;
    */
@@ -1143,34 +1144,34 @@ export const AlterPartitionTopicResultSchema: GenMessage<AlterPartitionTopicResu
   messageDesc(file_milena_controller_v1_controller, 30);
 
 /**
- * Outcomes per partition.
+ * Result of AlterPartition.
  *
  * @generated from message milena.controller.v1.AlterPartitionResponse
  */
 export type AlterPartitionResponse = Message<"milena.controller.v1.AlterPartitionResponse"> & {
   /**
-   * Kafka error number that concerns the whole request, e.g. STALE_BROKER_EPOCH.
+   * Top-level Kafka error code, e.g. STALE_BROKER_EPOCH; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * The partitions, empty when error_code is set.
+   * The results by topic; empty if `error_code` is not 0.
    *
    * @generated from field: repeated milena.controller.v1.AlterPartitionTopicResult topics = 3;
    */
   topics: AlterPartitionTopicResult[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 4;
    */
@@ -1185,27 +1186,27 @@ export const AlterPartitionResponseSchema: GenMessage<AlterPartitionResponse> = 
   messageDesc(file_milena_controller_v1_controller, 31);
 
 /**
- * The log directory that one replica is in.
+ * Assigns one replica to a log directory.
  *
  * @generated from message milena.controller.v1.DirectoryAssignment
  */
 export type DirectoryAssignment = Message<"milena.controller.v1.DirectoryAssignment"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 2;
    */
   partitionIndex: number;
 
   /**
-   * Id of the directory, a uuid.
+   * Directory id (UUID) of the log directory.
    *
    * @generated from field: string directory_id = 3;
    */
@@ -1220,34 +1221,34 @@ export const DirectoryAssignmentSchema: GenMessage<DirectoryAssignment> = /*@__P
   messageDesc(file_milena_controller_v1_controller, 32);
 
 /**
- * Says where replicas of the sending broker are.
+ * Reports which log directories hold the sending broker's replicas.
  *
  * @generated from message milena.controller.v1.AssignDirectoriesRequest
  */
 export type AssignDirectoriesRequest = Message<"milena.controller.v1.AssignDirectoriesRequest"> & {
   /**
-   * Caller in Kafka's text form.
+   * Principal of the caller, e.g. `User:broker-1`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The broker.
+   * Broker id of the sender.
    *
    * @generated from field: int32 broker_id = 2;
    */
   brokerId: number;
 
   /**
-   * Its broker epoch.
+   * Broker epoch of the sender.
    *
    * @generated from field: int64 broker_epoch = 3;
    */
   brokerEpoch: bigint;
 
   /**
-   * At most one for a partition.
+   * The assignments, at most one per partition.
    *
    * @generated from field: repeated milena.controller.v1.DirectoryAssignment assignments = 4;
    */
@@ -1262,20 +1263,20 @@ export const AssignDirectoriesRequestSchema: GenMessage<AssignDirectoriesRequest
   messageDesc(file_milena_controller_v1_controller, 33);
 
 /**
- * Whether it was noted.
+ * Result of AssignDirectories.
  *
  * @generated from message milena.controller.v1.AssignDirectoriesResponse
  */
 export type AssignDirectoriesResponse = Message<"milena.controller.v1.AssignDirectoriesResponse"> & {
   /**
-   * Kafka error number that concerns the whole request, e.g. STALE_BROKER_EPOCH.
+   * Top-level Kafka error code, e.g. STALE_BROKER_EPOCH; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -1290,27 +1291,27 @@ export const AssignDirectoriesResponseSchema: GenMessage<AssignDirectoriesRespon
   messageDesc(file_milena_controller_v1_controller, 34);
 
 /**
- * Asks for a block of producer ids that nobody else will ever get.
+ * Request for a block of producer ids. A block is never allocated twice.
  *
  * @generated from message milena.controller.v1.AllocateProducerIdsRequest
  */
 export type AllocateProducerIdsRequest = Message<"milena.controller.v1.AllocateProducerIdsRequest"> & {
   /**
-   * Caller in Kafka's text form.
+   * Principal of the caller, e.g. `User:broker-1`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * The broker that asks.
+   * Broker id of the sender.
    *
    * @generated from field: int32 broker_id = 2;
    */
   brokerId: number;
 
   /**
-   * Its broker epoch.
+   * Broker epoch of the sender.
    *
    * @generated from field: int64 broker_epoch = 3;
    */
@@ -1325,20 +1326,20 @@ export const AllocateProducerIdsRequestSchema: GenMessage<AllocateProducerIdsReq
   messageDesc(file_milena_controller_v1_controller, 35);
 
 /**
- * The block.
+ * The allocated block of producer ids.
  *
  * @generated from message milena.controller.v1.AllocateProducerIdsResponse
  */
 export type AllocateProducerIdsResponse = Message<"milena.controller.v1.AllocateProducerIdsResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -1352,7 +1353,7 @@ export type AllocateProducerIdsResponse = Message<"milena.controller.v1.Allocate
   producerIdStart: bigint;
 
   /**
-   * Count of ids; 0 on error.
+   * Number of ids in the block; 0 on error.
    *
    * @generated from field: int32 producer_id_len = 4;
    */
@@ -1367,8 +1368,9 @@ export const AllocateProducerIdsResponseSchema: GenMessage<AllocateProducerIdsRe
   messageDesc(file_milena_controller_v1_controller, 36);
 
 /**
- * Served by the active controller; any other node answers NOT_CONTROLLER. A change that is answered is committed.
- * Outcomes are per item; every request names the principal on whose behalf it is made, in Kafka's text form.
+ * Changes the cluster metadata. Served by the active controller; any other node returns NOT_CONTROLLER. The response is
+ * sent after the change is committed and has one result per item. Every request carries the principal on whose behalf
+ * it is made, e.g. `User:alice`.
  *
  * @generated from service milena.controller.v1.ControllerService
  */
@@ -1404,7 +1406,7 @@ export const ControllerService: GenService<{
     output: typeof CreatePartitionsResponseSchema;
   },
   /**
-   * Moves replicas of partitions to other brokers, or takes such moves back (Kafka's AlterPartitionReassignments, KIP-455).
+   * Starts or cancels partition reassignments (Kafka's AlterPartitionReassignments, KIP-455).
    *
    * @generated from rpc milena.controller.v1.ControllerService.AlterPartitionReassignments
    */
@@ -1414,7 +1416,7 @@ export const ControllerService: GenService<{
     output: typeof AlterPartitionReassignmentsResponseSchema;
   },
   /**
-   * Elects leaders of partitions now (Kafka's ElectLeaders, KIP-460).
+   * Triggers preferred or unclean leader elections (Kafka's ElectLeaders, KIP-460).
    *
    * @generated from rpc milena.controller.v1.ControllerService.ElectLeaders
    */
@@ -1434,7 +1436,7 @@ export const ControllerService: GenService<{
     output: typeof UpdateFeaturesResponseSchema;
   },
   /**
-   * Forgets the registration of a broker (Kafka's UnregisterBroker).
+   * Removes the registration of a broker (Kafka's UnregisterBroker).
    *
    * @generated from rpc milena.controller.v1.ControllerService.UnregisterBroker
    */
@@ -1444,7 +1446,7 @@ export const ControllerService: GenService<{
     output: typeof UnregisterBrokerResponseSchema;
   },
   /**
-   * Forgets the registration of a controller (Kafka's UnregisterController, KIP-1312).
+   * Removes the registration of a controller (Kafka's UnregisterController, KIP-1312).
    *
    * @generated from rpc milena.controller.v1.ControllerService.UnregisterController
    */
@@ -1464,7 +1466,7 @@ export const ControllerService: GenService<{
     output: typeof AlterClientQuotasResponseSchema;
   },
   /**
-   * Sets and removes what users authenticate by (Kafka's AlterUserScramCredentials, KIP-554).
+   * Creates, replaces and deletes SCRAM credentials (Kafka's AlterUserScramCredentials, KIP-554).
    *
    * @generated from rpc milena.controller.v1.ControllerService.AlterUserScramCredentials
    */
@@ -1484,7 +1486,7 @@ export const ControllerService: GenService<{
     output: typeof AlterAclsResponseSchema;
   },
   /**
-   * Changes single keys of the configuration of topics and brokers (Kafka's IncrementalAlterConfigs, KIP-339).
+   * Changes individual configs of topics and brokers (Kafka's IncrementalAlterConfigs, KIP-339).
    *
    * @generated from rpc milena.controller.v1.ControllerService.IncrementalAlterConfigs
    */
@@ -1514,7 +1516,7 @@ export const ControllerService: GenService<{
     output: typeof AlterPartitionResponseSchema;
   },
   /**
-   * Notes in which log directories replicas of the caller are (Kafka's AssignReplicasToDirs, KIP-858).
+   * Records which log directory holds each replica of the calling broker (Kafka's AssignReplicasToDirs, KIP-858).
    *
    * @generated from rpc milena.controller.v1.ControllerService.AssignDirectories
    */
@@ -1524,7 +1526,7 @@ export const ControllerService: GenService<{
     output: typeof AssignDirectoriesResponseSchema;
   },
   /**
-   * Hands out a block of producer ids (KIP-730).
+   * Allocates a block of producer ids to a broker (KIP-730).
    *
    * @generated from rpc milena.controller.v1.ControllerService.AllocateProducerIds
    */
@@ -1534,7 +1536,7 @@ export const ControllerService: GenService<{
     output: typeof AllocateProducerIdsResponseSchema;
   },
   /**
-   * Begins the session of a ZooKeeper client, or has another connection carry it.
+   * Creates a ZooKeeper session, or moves an existing session to a new connection.
    *
    * @generated from rpc milena.controller.v1.ControllerService.AttachZookeeperSession
    */
@@ -1544,7 +1546,7 @@ export const ControllerService: GenService<{
     output: typeof AttachZookeeperSessionResponseSchema;
   },
   /**
-   * Tells which ZooKeeper clients are alive.
+   * Renews the sessions of the ZooKeeper clients that are still active, so that they do not expire.
    *
    * @generated from rpc milena.controller.v1.ControllerService.RenewZookeeperSessions
    */
@@ -1554,7 +1556,7 @@ export const ControllerService: GenService<{
     output: typeof RenewZookeeperSessionsResponseSchema;
   },
   /**
-   * Changes znodes for a ZooKeeper client.
+   * Executes write requests of ZooKeeper clients.
    *
    * @generated from rpc milena.controller.v1.ControllerService.WriteZnodes
    */

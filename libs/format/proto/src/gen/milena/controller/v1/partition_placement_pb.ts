@@ -2,7 +2,7 @@
 // @generated from file milena/controller/v1/partition_placement.proto (package milena.controller.v1, syntax proto3)
 /* eslint-disable */
 
-// Where replicas are and who leads them: messages of ControllerService. Conventions: see milena.raft.v1.
+// ControllerService messages for partition reassignment and leader election. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,13 +15,13 @@ export const file_milena_controller_v1_partition_placement: GenFile = /*@__PURE_
   fileDesc("Ci5taWxlbmEvY29udHJvbGxlci92MS9wYXJ0aXRpb25fcGxhY2VtZW50LnByb3RvEhRtaWxlbmEuY29udHJvbGxlci52MSIkCg5UYXJnZXRSZXBsaWNhcxISCgpicm9rZXJfaWRzGAEgAygFImYKFVJlYXNzaWduYWJsZVBhcnRpdGlvbhIXCg9wYXJ0aXRpb25faW5kZXgYASABKAUSNAoGdGFyZ2V0GAIgASgLMiQubWlsZW5hLmNvbnRyb2xsZXIudjEuVGFyZ2V0UmVwbGljYXMiYgoRUmVhc3NpZ25hYmxlVG9waWMSDAoEbmFtZRgBIAEoCRI/CgpwYXJ0aXRpb25zGAIgAygLMisubWlsZW5hLmNvbnRyb2xsZXIudjEuUmVhc3NpZ25hYmxlUGFydGl0aW9uIsQBCiJBbHRlclBhcnRpdGlvblJlYXNzaWdubWVudHNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRI3CgZ0b3BpY3MYAiADKAsyJy5taWxlbmEuY29udHJvbGxlci52MS5SZWFzc2lnbmFibGVUb3BpYxInCh9hbGxvd19yZXBsaWNhdGlvbl9mYWN0b3JfY2hhbmdlGAMgASgIEhUKDXZhbGlkYXRlX29ubHkYBCABKAgSEgoKdGltZW91dF9tcxgFIAEoBSJWChBQYXJ0aXRpb25PdXRjb21lEhcKD3BhcnRpdGlvbl9pbmRleBgBIAEoBRISCgplcnJvcl9jb2RlGAIgASgREhUKDWVycm9yX21lc3NhZ2UYAyABKAkiWQoNVG9waWNPdXRjb21lcxIMCgRuYW1lGAEgASgJEjoKCnBhcnRpdGlvbnMYAiADKAsyJi5taWxlbmEuY29udHJvbGxlci52MS5QYXJ0aXRpb25PdXRjb21lInMKI0FsdGVyUGFydGl0aW9uUmVhc3NpZ25tZW50c1Jlc3BvbnNlEjMKBnRvcGljcxgBIAMoCzIjLm1pbGVuYS5jb250cm9sbGVyLnYxLlRvcGljT3V0Y29tZXMSFwoPbWV0YWRhdGFfb2Zmc2V0GAIgASgSIjgKDUVsZWN0aW9uVG9waWMSDAoEbmFtZRgBIAEoCRIZChFwYXJ0aXRpb25faW5kZXhlcxgCIAMoBSJFCg5FbGVjdGlvblRvcGljcxIzCgZ0b3BpY3MYASADKAsyIy5taWxlbmEuY29udHJvbGxlci52MS5FbGVjdGlvblRvcGljIqQBChNFbGVjdExlYWRlcnNSZXF1ZXN0EhEKCXByaW5jaXBhbBgBIAEoCRIVCg1lbGVjdGlvbl90eXBlGAIgASgFEjgKCnBhcnRpdGlvbnMYAyABKAsyJC5taWxlbmEuY29udHJvbGxlci52MS5FbGVjdGlvblRvcGljcxIVCg12YWxpZGF0ZV9vbmx5GAQgASgIEhIKCnRpbWVvdXRfbXMYBSABKAUiZAoURWxlY3RMZWFkZXJzUmVzcG9uc2USMwoGdG9waWNzGAEgAygLMiMubWlsZW5hLmNvbnRyb2xsZXIudjEuVG9waWNPdXRjb21lcxIXCg9tZXRhZGF0YV9vZmZzZXQYAiABKBJiBnByb3RvMw");
 
 /**
- * Brokers that are to have the replicas of a partition.
+ * The target replicas of a partition reassignment.
  *
  * @generated from message milena.controller.v1.TargetReplicas
  */
 export type TargetReplicas = Message<"milena.controller.v1.TargetReplicas"> & {
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 broker_ids = 1;
    */
@@ -42,14 +42,14 @@ export const TargetReplicasSchema: GenMessage<TargetReplicas> = /*@__PURE__*/
  */
 export type ReassignablePartition = Message<"milena.controller.v1.ReassignablePartition"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 1;
    */
   partitionIndex: number;
 
   /**
-   * Where its replicas are to be; unset to cancel what is under way.
+   * The target replicas; unset to cancel the reassignment in progress.
    *
    * @generated from field: milena.controller.v1.TargetReplicas target = 2;
    */
@@ -70,14 +70,14 @@ export const ReassignablePartitionSchema: GenMessage<ReassignablePartition> = /*
  */
 export type ReassignableTopic = Message<"milena.controller.v1.ReassignableTopic"> & {
   /**
-   * Name.
+   * Topic name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Its partitions, each at most once.
+   * The partitions to reassign. Each may appear only once.
    *
    * @generated from field: repeated milena.controller.v1.ReassignablePartition partitions = 2;
    */
@@ -92,13 +92,13 @@ export const ReassignableTopicSchema: GenMessage<ReassignableTopic> = /*@__PURE_
   messageDesc(file_milena_controller_v1_partition_placement, 2);
 
 /**
- * Asks to move replicas, or to take moves back. Each partition is decided on its own.
+ * Request to start or cancel partition reassignments. Each partition succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.AlterPartitionReassignmentsRequest
  */
 export type AlterPartitionReassignmentsRequest = Message<"milena.controller.v1.AlterPartitionReassignmentsRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
@@ -112,21 +112,21 @@ export type AlterPartitionReassignmentsRequest = Message<"milena.controller.v1.A
   topics: ReassignableTopic[];
 
   /**
-   * False to refuse targets that have more or fewer replicas than there are (KIP-860).
+   * If false, a reassignment that would change the replication factor is rejected (KIP-860).
    *
    * @generated from field: bool allow_replication_factor_change = 3;
    */
   allowReplicationFactorChange: boolean;
 
   /**
-   * True to check only, and move nothing.
+   * If true, only validates the request and changes no reassignment.
    *
    * @generated from field: bool validate_only = 4;
    */
   validateOnly: boolean;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 5;
    */
@@ -141,27 +141,27 @@ export const AlterPartitionReassignmentsRequestSchema: GenMessage<AlterPartition
   messageDesc(file_milena_controller_v1_partition_placement, 3);
 
 /**
- * Outcome for one partition.
+ * Result for one partition.
  *
  * @generated from message milena.controller.v1.PartitionOutcome
  */
 export type PartitionOutcome = Message<"milena.controller.v1.PartitionOutcome"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_index = 1;
    */
   partitionIndex: number;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 3;
    */
@@ -176,20 +176,20 @@ export const PartitionOutcomeSchema: GenMessage<PartitionOutcome> = /*@__PURE__*
   messageDesc(file_milena_controller_v1_partition_placement, 4);
 
 /**
- * Outcomes for the partitions of one topic.
+ * The per-partition results for one topic.
  *
  * @generated from message milena.controller.v1.TopicOutcomes
  */
 export type TopicOutcomes = Message<"milena.controller.v1.TopicOutcomes"> & {
   /**
-   * Name as asked.
+   * Topic name, as in the request.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Its partitions in the order of the request.
+   * One result per partition, in request order.
    *
    * @generated from field: repeated milena.controller.v1.PartitionOutcome partitions = 2;
    */
@@ -204,20 +204,20 @@ export const TopicOutcomesSchema: GenMessage<TopicOutcomes> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_partition_placement, 5);
 
 /**
- * Outcomes in the order of the request. A reassignment goes on after it is answered.
+ * Result of AlterPartitionReassignments. The reassignments continue after the response is sent.
  *
  * @generated from message milena.controller.v1.AlterPartitionReassignmentsResponse
  */
 export type AlterPartitionReassignmentsResponse = Message<"milena.controller.v1.AlterPartitionReassignmentsResponse"> & {
   /**
-   * One per topic asked for.
+   * One result per topic, in request order.
    *
    * @generated from field: repeated milena.controller.v1.TopicOutcomes topics = 1;
    */
   topics: TopicOutcomes[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */
@@ -232,20 +232,20 @@ export const AlterPartitionReassignmentsResponseSchema: GenMessage<AlterPartitio
   messageDesc(file_milena_controller_v1_partition_placement, 6);
 
 /**
- * Partitions of one topic.
+ * The partitions of one topic for which a leader is to be elected.
  *
  * @generated from message milena.controller.v1.ElectionTopic
  */
 export type ElectionTopic = Message<"milena.controller.v1.ElectionTopic"> & {
   /**
-   * Name.
+   * Topic name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Indexes of its partitions.
+   * Partition indexes.
    *
    * @generated from field: repeated int32 partition_indexes = 2;
    */
@@ -260,7 +260,7 @@ export const ElectionTopicSchema: GenMessage<ElectionTopic> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_partition_placement, 7);
 
 /**
- * Partitions by topic.
+ * The partitions for which a leader is to be elected, by topic.
  *
  * @generated from message milena.controller.v1.ElectionTopics
  */
@@ -281,41 +281,41 @@ export const ElectionTopicsSchema: GenMessage<ElectionTopics> = /*@__PURE__*/
   messageDesc(file_milena_controller_v1_partition_placement, 8);
 
 /**
- * Asks for elections now. Each partition is decided on its own.
+ * Request to trigger leader elections. Each partition succeeds or fails independently.
  *
  * @generated from message milena.controller.v1.ElectLeadersRequest
  */
 export type ElectLeadersRequest = Message<"milena.controller.v1.ElectLeadersRequest"> & {
   /**
-   * Caller in Kafka's text form, e.g. `User:alice`.
+   * Principal on whose behalf the request is made, e.g. `User:alice`.
    *
    * @generated from field: string principal = 1;
    */
   principal: string;
 
   /**
-   * Kafka's number: 0 the preferred replica, 1 any replica for a partition without a leader, although records may be lost.
+   * Kafka's election type: 0 preferred, 1 unclean (any replica of a partition without a leader; records may be lost).
    *
    * @generated from field: int32 election_type = 2;
    */
   electionType: number;
 
   /**
-   * The partitions; unset for all that need such an election.
+   * The partitions to elect a leader for; unset for all partitions that need this type of election.
    *
    * @generated from field: milena.controller.v1.ElectionTopics partitions = 3;
    */
   partitions?: ElectionTopics | undefined;
 
   /**
-   * True to check only, and elect nobody.
+   * If true, only validates the request and elects no leader.
    *
    * @generated from field: bool validate_only = 4;
    */
   validateOnly: boolean;
 
   /**
-   * How long the caller waits, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 5;
    */
@@ -330,20 +330,21 @@ export const ElectLeadersRequestSchema: GenMessage<ElectLeadersRequest> = /*@__P
   messageDesc(file_milena_controller_v1_partition_placement, 9);
 
 /**
- * Outcomes in the order of the request; of all partitions, those that needed an election.
+ * Result of ElectLeaders, in request order. If the request named no partitions, it lists only those that needed an
+ * election.
  *
  * @generated from message milena.controller.v1.ElectLeadersResponse
  */
 export type ElectLeadersResponse = Message<"milena.controller.v1.ElectLeadersResponse"> & {
   /**
-   * One per topic.
+   * The results, one entry per topic.
    *
    * @generated from field: repeated milena.controller.v1.TopicOutcomes topics = 1;
    */
   topics: TopicOutcomes[];
 
   /**
-   * Committed offset of the last record written for this request; -1 when nothing was written.
+   * Metadata log offset of the last record committed for this request; -1 if no record was written.
    *
    * @generated from field: sint64 metadata_offset = 2;
    */

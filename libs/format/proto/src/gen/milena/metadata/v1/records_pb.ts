@@ -2,10 +2,12 @@
 // @generated from file milena/metadata/v1/records.proto (package milena.metadata.v1, syntax proto3)
 /* eslint-disable */
 
-// Values of the records in `__cluster_metadata`. Each is framed as Kafka frames its own (frame version, record type and
-// version as unsigned varints) and then encoded as the message named after its type; the type's number is in its comment.
-// Names and fields are Kafka's. These messages are stored: a field is never renumbered, and a new one is optional.
-// Conventions: see milena.raft.v1.
+// Record values of the `__cluster_metadata` log. Each value starts with Kafka's frame (frame version, record type and
+// record version as unsigned varints), followed by the message named after the record type. Each message's comment
+// gives its type number. Message and field names are Kafka's.
+//
+// These messages are stored on disk: never renumber a field, and add new fields only as optional. For conventions, see
+// milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -18,7 +20,7 @@ export const file_milena_metadata_v1_records: GenFile = /*@__PURE__*/
   fileDesc("CiBtaWxlbmEvbWV0YWRhdGEvdjEvcmVjb3Jkcy5wcm90bxISbWlsZW5hLm1ldGFkYXRhLnYxIrgCChRSZWdpc3RlckJyb2tlclJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFgoOaW5jYXJuYXRpb25faWQYAiABKAkSGQoMYnJva2VyX2Vwb2NoGAMgASgDSACIAQESNgoKZW5kX3BvaW50cxgEIAMoCzIiLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJFbmRwb2ludBIzCghmZWF0dXJlcxgFIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJGZWF0dXJlEhEKBHJhY2sYBiABKAlIAYgBARIOCgZmZW5jZWQYByABKAgSHgoWaW5fY29udHJvbGxlZF9zaHV0ZG93bhgIIAEoCBIQCghsb2dfZGlycxgJIAMoCUIPCg1fYnJva2VyX2Vwb2NoQgcKBV9yYWNrIlUKDkJyb2tlckVuZHBvaW50EgwKBG5hbWUYASABKAkSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFEhkKEXNlY3VyaXR5X3Byb3RvY29sGAQgASgFIlsKDUJyb2tlckZlYXR1cmUSDAoEbmFtZRgBIAEoCRIdChVtaW5fc3VwcG9ydGVkX3ZlcnNpb24YAiABKAUSHQoVbWF4X3N1cHBvcnRlZF92ZXJzaW9uGAMgASgFIkEKFlVucmVnaXN0ZXJCcm9rZXJSZWNvcmQSEQoJYnJva2VyX2lkGAEgASgFEhQKDGJyb2tlcl9lcG9jaBgCIAEoAyItCgtUb3BpY1JlY29yZBIMCgRuYW1lGAEgASgJEhAKCHRvcGljX2lkGAIgASgJIrkCCg9QYXJ0aXRpb25SZWNvcmQSFAoMcGFydGl0aW9uX2lkGAEgASgFEhAKCHRvcGljX2lkGAIgASgJEhAKCHJlcGxpY2FzGAMgAygFEgsKA2lzchgEIAMoBRIZChFyZW1vdmluZ19yZXBsaWNhcxgFIAMoBRIXCg9hZGRpbmdfcmVwbGljYXMYBiADKAUSDgoGbGVhZGVyGAcgASgREh0KFWxlYWRlcl9yZWNvdmVyeV9zdGF0ZRgIIAEoBRIUCgxsZWFkZXJfZXBvY2gYCSABKAUSFwoPcGFydGl0aW9uX2Vwb2NoGAogASgFEhMKC2RpcmVjdG9yaWVzGAsgAygJEiAKGGVsaWdpYmxlX2xlYWRlcl9yZXBsaWNhcxgMIAMoBRIWCg5sYXN0X2tub3duX2VschgNIAMoBSJoCgxDb25maWdSZWNvcmQSFQoNcmVzb3VyY2VfdHlwZRgBIAEoBRIVCg1yZXNvdXJjZV9uYW1lGAIgASgJEgwKBG5hbWUYAyABKAkSEgoFdmFsdWUYBCABKAlIAIgBAUIICgZfdmFsdWUiGAoJQnJva2VySWRzEgsKA2lkcxgBIAMoBSIbCgxEaXJlY3RvcnlJZHMSCwoDaWRzGAEgAygJIpsEChVQYXJ0aXRpb25DaGFuZ2VSZWNvcmQSFAoMcGFydGl0aW9uX2lkGAEgASgFEhAKCHRvcGljX2lkGAIgASgJEioKA2lzchgDIAEoCzIdLm1pbGVuYS5tZXRhZGF0YS52MS5Ccm9rZXJJZHMSEwoGbGVhZGVyGAQgASgRSACIAQESLwoIcmVwbGljYXMYBSABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzEjgKEXJlbW92aW5nX3JlcGxpY2FzGAYgASgLMh0ubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlcklkcxI2Cg9hZGRpbmdfcmVwbGljYXMYByABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzEiIKFWxlYWRlcl9yZWNvdmVyeV9zdGF0ZRgIIAEoBUgBiAEBEjUKC2RpcmVjdG9yaWVzGAkgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkRpcmVjdG9yeUlkcxI/ChhlbGlnaWJsZV9sZWFkZXJfcmVwbGljYXMYCiABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuQnJva2VySWRzEjUKDmxhc3Rfa25vd25fZWxyGAsgASgLMh0ubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlcklkc0IJCgdfbGVhZGVyQhgKFl9sZWFkZXJfcmVjb3Zlcnlfc3RhdGUiLgoRRmVuY2VCcm9rZXJSZWNvcmQSCgoCaWQYASABKAUSDQoFZXBvY2gYAiABKAMiMAoTVW5mZW5jZUJyb2tlclJlY29yZBIKCgJpZBgBIAEoBRINCgVlcG9jaBgCIAEoAyIlChFSZW1vdmVUb3BpY1JlY29yZBIQCgh0b3BpY19pZBgBIAEoCSKGAQoZVXNlclNjcmFtQ3JlZGVudGlhbFJlY29yZBIMCgRuYW1lGAEgASgJEhEKCW1lY2hhbmlzbRgCIAEoBRIMCgRzYWx0GAMgASgMEhIKCnN0b3JlZF9rZXkYBCABKAwSEgoKc2VydmVyX2tleRgFIAEoDBISCgppdGVyYXRpb25zGAYgASgFIjkKEkZlYXR1cmVMZXZlbFJlY29yZBIMCgRuYW1lGAEgASgJEhUKDWZlYXR1cmVfbGV2ZWwYAiABKAUiTAoLUXVvdGFFbnRpdHkSEwoLZW50aXR5X3R5cGUYASABKAkSGAoLZW50aXR5X25hbWUYAiABKAlIAIgBAUIOCgxfZW50aXR5X25hbWUibwoRQ2xpZW50UXVvdGFSZWNvcmQSLwoGZW50aXR5GAEgAygLMh8ubWlsZW5hLm1ldGFkYXRhLnYxLlF1b3RhRW50aXR5EgsKA2tleRgCIAEoCRISCgV2YWx1ZRgDIAEoAUgAiAEBQggKBl92YWx1ZSJWChFQcm9kdWNlcklkc1JlY29yZBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDEhgKEG5leHRfcHJvZHVjZXJfaWQYAyABKAMirQEKHkJyb2tlclJlZ2lzdHJhdGlvbkNoYW5nZVJlY29yZBIRCglicm9rZXJfaWQYASABKAUSFAoMYnJva2VyX2Vwb2NoGAIgASgDEg4KBmZlbmNlZBgDIAEoERIeChZpbl9jb250cm9sbGVkX3NodXRkb3duGAQgASgREjIKCGxvZ19kaXJzGAUgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkRpcmVjdG9yeUlkcyIMCgpOb09wUmVjb3JkIkIKH1JlbW92ZVVzZXJTY3JhbUNyZWRlbnRpYWxSZWNvcmQSDAoEbmFtZRgBIAEoCRIRCgltZWNoYW5pc20YAiABKAUiJgoWQmVnaW5UcmFuc2FjdGlvblJlY29yZBIMCgRuYW1lGAEgASgJIhYKFEVuZFRyYW5zYWN0aW9uUmVjb3JkIigKFkFib3J0VHJhbnNhY3Rpb25SZWNvcmQSDgoGcmVhc29uGAEgASgJIrYBChhSZWdpc3RlckNvbnRyb2xsZXJSZWNvcmQSFQoNY29udHJvbGxlcl9pZBgBIAEoBRIWCg5pbmNhcm5hdGlvbl9pZBgCIAEoCRI2CgplbmRfcG9pbnRzGAMgAygLMiIubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlckVuZHBvaW50EjMKCGZlYXR1cmVzGAQgAygLMiEubWlsZW5hLm1ldGFkYXRhLnYxLkJyb2tlckZlYXR1cmUiJAoOQ2xlYXJFbHJSZWNvcmQSEgoKdG9waWNfbmFtZRgBIAEoCSIzChpVbnJlZ2lzdGVyQ29udHJvbGxlclJlY29yZBIVCg1jb250cm9sbGVyX2lkGAEgASgFIqUBChJBY2Nlc3NDb250cm9sRW50cnkSFQoNcmVzb3VyY2VfdHlwZRgBIAEoBRIVCg1yZXNvdXJjZV9uYW1lGAIgASgJEhQKDHBhdHRlcm5fdHlwZRgDIAEoBRIRCglwcmluY2lwYWwYBCABKAkSDAoEaG9zdBgFIAEoCRIRCglvcGVyYXRpb24YBiABKAUSFwoPcGVybWlzc2lvbl90eXBlGAcgASgFYgZwcm90bzM");
 
 /**
- * Type 0. A broker registered. It starts fenced.
+ * Record type 0. Registers a broker. A newly registered broker is fenced.
  *
  * @generated from message milena.metadata.v1.RegisterBrokerRecord
  */
@@ -31,56 +33,56 @@ export type RegisterBrokerRecord = Message<"milena.metadata.v1.RegisterBrokerRec
   brokerId: number;
 
   /**
-   * Uuid of this life of the process.
+   * Incarnation id (UUID) of the process.
    *
    * @generated from field: string incarnation_id = 2;
    */
   incarnationId: string;
 
   /**
-   * Epoch of the registration. Unset in the log, where it is the offset of this record; set in snapshots.
+   * Broker epoch. Set in snapshots; unset in the log, where the epoch is the offset of this record.
    *
    * @generated from field: optional int64 broker_epoch = 3;
    */
   brokerEpoch?: bigint | undefined;
 
   /**
-   * Its listeners.
+   * The broker's listeners.
    *
    * @generated from field: repeated milena.metadata.v1.BrokerEndpoint end_points = 4;
    */
   endPoints: BrokerEndpoint[];
 
   /**
-   * Features it supports.
+   * Features that the broker supports.
    *
    * @generated from field: repeated milena.metadata.v1.BrokerFeature features = 5;
    */
   features: BrokerFeature[];
 
   /**
-   * Rack; unset when it has none.
+   * Rack of the broker; unset if it has none.
    *
    * @generated from field: optional string rack = 6;
    */
   rack?: string | undefined;
 
   /**
-   * Whether it is fenced.
+   * Whether the broker is fenced.
    *
    * @generated from field: bool fenced = 7;
    */
   fenced: boolean;
 
   /**
-   * Whether it is shutting down in good order.
+   * Whether the broker is in controlled shutdown.
    *
    * @generated from field: bool in_controlled_shutdown = 8;
    */
   inControlledShutdown: boolean;
 
   /**
-   * Directory ids (uuids) of its online log folders.
+   * Directory ids (UUIDs) of the broker's online log directories.
    *
    * @generated from field: repeated string log_dirs = 9;
    */
@@ -122,7 +124,7 @@ export type BrokerEndpoint = Message<"milena.metadata.v1.BrokerEndpoint"> & {
   port: number;
 
   /**
-   * Kafka's number of the security protocol: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL.
+   * Kafka's security protocol id: 0 PLAINTEXT, 1 SSL, 2 SASL_PLAINTEXT, 3 SASL_SSL.
    *
    * @generated from field: int32 security_protocol = 4;
    */
@@ -172,7 +174,7 @@ export const BrokerFeatureSchema: GenMessage<BrokerFeature> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 2);
 
 /**
- * Type 1. A broker is gone for good.
+ * Record type 1. Removes the registration of a broker.
  *
  * @generated from message milena.metadata.v1.UnregisterBrokerRecord
  */
@@ -185,7 +187,7 @@ export type UnregisterBrokerRecord = Message<"milena.metadata.v1.UnregisterBroke
   brokerId: number;
 
   /**
-   * Epoch of the registration that ends.
+   * Broker epoch of the registration that is removed.
    *
    * @generated from field: int64 broker_epoch = 2;
    */
@@ -200,20 +202,20 @@ export const UnregisterBrokerRecordSchema: GenMessage<UnregisterBrokerRecord> = 
   messageDesc(file_milena_metadata_v1_records, 3);
 
 /**
- * Type 2. A topic was created; its partitions follow in records of their own.
+ * Record type 2. Creates a topic. Its partitions follow as PartitionRecords.
  *
  * @generated from message milena.metadata.v1.TopicRecord
  */
 export type TopicRecord = Message<"milena.metadata.v1.TopicRecord"> & {
   /**
-   * Name.
+   * Topic name.
    *
    * @generated from field: string name = 1;
    */
   name: string;
 
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 2;
    */
@@ -228,27 +230,27 @@ export const TopicRecordSchema: GenMessage<TopicRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 4);
 
 /**
- * Type 3. Whole state of one partition.
+ * Record type 3. The complete state of one partition.
  *
  * @generated from message milena.metadata.v1.PartitionRecord
  */
 export type PartitionRecord = Message<"milena.metadata.v1.PartitionRecord"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_id = 1;
    */
   partitionId: number;
 
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 2;
    */
   topicId: string;
 
   /**
-   * Broker ids, the preferred leader first.
+   * Broker ids of the replicas. The first one is the preferred leader.
    *
    * @generated from field: repeated int32 replicas = 3;
    */
@@ -262,63 +264,63 @@ export type PartitionRecord = Message<"milena.metadata.v1.PartitionRecord"> & {
   isr: number[];
 
   /**
-   * Replicas that a reassignment takes away.
+   * Broker ids of the replicas that a reassignment will remove.
    *
    * @generated from field: repeated int32 removing_replicas = 5;
    */
   removingReplicas: number[];
 
   /**
-   * Replicas that a reassignment adds.
+   * Broker ids of the replicas that a reassignment is adding.
    *
    * @generated from field: repeated int32 adding_replicas = 6;
    */
   addingReplicas: number[];
 
   /**
-   * Leader; -1 for none.
+   * Broker id of the leader; -1 if there is none.
    *
    * @generated from field: sint32 leader = 7;
    */
   leader: number;
 
   /**
-   * Kafka's number: 0 recovered, 1 recovering after an unclean election.
+   * Leader recovery state: 0 recovered, 1 recovering after an unclean leader election.
    *
    * @generated from field: int32 leader_recovery_state = 8;
    */
   leaderRecoveryState: number;
 
   /**
-   * Leader epoch, raised at each change of the leader.
+   * Leader epoch. Increases with every leader change.
    *
    * @generated from field: int32 leader_epoch = 9;
    */
   leaderEpoch: number;
 
   /**
-   * Partition epoch, raised at each change.
+   * Partition epoch. Increases with every change of the partition's state.
    *
    * @generated from field: int32 partition_epoch = 10;
    */
   partitionEpoch: number;
 
   /**
-   * Directory ids (uuids) that hold the replicas, in the order of `replicas` (KIP-858).
+   * Directory ids (UUIDs) of the log directories that hold the replicas, in the order of `replicas` (KIP-858).
    *
    * @generated from field: repeated string directories = 11;
    */
   directories: string[];
 
   /**
-   * Eligible leader replicas (KIP-966), broker ids.
+   * Broker ids of the eligible leader replicas (ELR, KIP-966).
    *
    * @generated from field: repeated int32 eligible_leader_replicas = 12;
    */
   eligibleLeaderReplicas: number[];
 
   /**
-   * The last known member of the ELR (KIP-966), broker ids.
+   * Broker ids of the last known ELR (KIP-966).
    *
    * @generated from field: repeated int32 last_known_elr = 13;
    */
@@ -333,20 +335,20 @@ export const PartitionRecordSchema: GenMessage<PartitionRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 5);
 
 /**
- * Type 4. One config of one resource.
+ * Record type 4. Sets or deletes one config of a resource.
  *
  * @generated from message milena.metadata.v1.ConfigRecord
  */
 export type ConfigRecord = Message<"milena.metadata.v1.ConfigRecord"> & {
   /**
-   * Kafka's number of the resource type: 2 topic, 4 broker.
+   * Kafka's config resource type: 2 topic, 4 broker.
    *
    * @generated from field: int32 resource_type = 1;
    */
   resourceType: number;
 
   /**
-   * Name of the resource; empty for the default of all brokers.
+   * Topic name or broker id; empty for the cluster-wide default of all brokers.
    *
    * @generated from field: string resource_name = 2;
    */
@@ -360,7 +362,7 @@ export type ConfigRecord = Message<"milena.metadata.v1.ConfigRecord"> & {
   name: string;
 
   /**
-   * Its text; unset removes the config.
+   * Config value; unset deletes the config.
    *
    * @generated from field: optional string value = 4;
    */
@@ -375,7 +377,7 @@ export const ConfigRecordSchema: GenMessage<ConfigRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 6);
 
 /**
- * A list of broker ids that can be told from no list.
+ * A list of broker ids, wrapped in a message so that an empty list differs from an unset field.
  *
  * @generated from message milena.metadata.v1.BrokerIds
  */
@@ -396,13 +398,13 @@ export const BrokerIdsSchema: GenMessage<BrokerIds> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 7);
 
 /**
- * A list of directory ids that can be told from no list.
+ * A list of directory ids, wrapped in a message so that an empty list differs from an unset field.
  *
  * @generated from message milena.metadata.v1.DirectoryIds
  */
 export type DirectoryIds = Message<"milena.metadata.v1.DirectoryIds"> & {
   /**
-   * The ids (uuids), in order.
+   * The directory ids (UUIDs), in order.
    *
    * @generated from field: repeated string ids = 1;
    */
@@ -417,21 +419,21 @@ export const DirectoryIdsSchema: GenMessage<DirectoryIds> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 8);
 
 /**
- * Type 5. What changed in one partition; unset fields keep their value. Raises the partition epoch by one, and the leader
- * epoch too when `leader` is set or replicas are removed.
+ * Record type 5. Changes the state of a partition; unset fields keep their value. Increments the partition epoch, and
+ * also the leader epoch if `leader` is set or replicas are removed.
  *
  * @generated from message milena.metadata.v1.PartitionChangeRecord
  */
 export type PartitionChangeRecord = Message<"milena.metadata.v1.PartitionChangeRecord"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition_id = 1;
    */
   partitionId: number;
 
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 2;
    */
@@ -459,28 +461,28 @@ export type PartitionChangeRecord = Message<"milena.metadata.v1.PartitionChangeR
   replicas?: BrokerIds | undefined;
 
   /**
-   * New list of replicas that a reassignment takes away.
+   * New list of the replicas that a reassignment will remove.
    *
    * @generated from field: milena.metadata.v1.BrokerIds removing_replicas = 6;
    */
   removingReplicas?: BrokerIds | undefined;
 
   /**
-   * New list of replicas that a reassignment adds.
+   * New list of the replicas that a reassignment is adding.
    *
    * @generated from field: milena.metadata.v1.BrokerIds adding_replicas = 7;
    */
   addingReplicas?: BrokerIds | undefined;
 
   /**
-   * New recovery state, Kafka's number: 0 recovered, 1 recovering.
+   * New leader recovery state: 0 recovered, 1 recovering.
    *
    * @generated from field: optional int32 leader_recovery_state = 8;
    */
   leaderRecoveryState?: number | undefined;
 
   /**
-   * New directories, in the order of the replicas.
+   * New log directory ids, in the order of the replicas.
    *
    * @generated from field: milena.metadata.v1.DirectoryIds directories = 9;
    */
@@ -494,7 +496,7 @@ export type PartitionChangeRecord = Message<"milena.metadata.v1.PartitionChangeR
   eligibleLeaderReplicas?: BrokerIds | undefined;
 
   /**
-   * New last known member of the ELR.
+   * New last known ELR.
    *
    * @generated from field: milena.metadata.v1.BrokerIds last_known_elr = 11;
    */
@@ -509,7 +511,8 @@ export const PartitionChangeRecordSchema: GenMessage<PartitionChangeRecord> = /*
   messageDesc(file_milena_metadata_v1_records, 9);
 
 /**
- * Type 7. A broker was fenced: it leads nothing and is in no ISR it could be taken out of.
+ * Record type 7. Fences a broker. A fenced broker leads no partition and has been removed from every ISR where that is
+ * possible.
  *
  * @generated from message milena.metadata.v1.FenceBrokerRecord
  */
@@ -522,7 +525,7 @@ export type FenceBrokerRecord = Message<"milena.metadata.v1.FenceBrokerRecord"> 
   id: number;
 
   /**
-   * Epoch of its registration.
+   * Broker epoch of the broker's registration.
    *
    * @generated from field: int64 epoch = 2;
    */
@@ -537,7 +540,7 @@ export const FenceBrokerRecordSchema: GenMessage<FenceBrokerRecord> = /*@__PURE_
   messageDesc(file_milena_metadata_v1_records, 10);
 
 /**
- * Type 8. A broker was unfenced.
+ * Record type 8. Unfences a broker.
  *
  * @generated from message milena.metadata.v1.UnfenceBrokerRecord
  */
@@ -550,7 +553,7 @@ export type UnfenceBrokerRecord = Message<"milena.metadata.v1.UnfenceBrokerRecor
   id: number;
 
   /**
-   * Epoch of its registration.
+   * Broker epoch of the broker's registration.
    *
    * @generated from field: int64 epoch = 2;
    */
@@ -565,13 +568,13 @@ export const UnfenceBrokerRecordSchema: GenMessage<UnfenceBrokerRecord> = /*@__P
   messageDesc(file_milena_metadata_v1_records, 11);
 
 /**
- * Type 9. A topic was deleted, with its partitions and configs.
+ * Record type 9. Deletes a topic with its partitions and configs.
  *
  * @generated from message milena.metadata.v1.RemoveTopicRecord
  */
 export type RemoveTopicRecord = Message<"milena.metadata.v1.RemoveTopicRecord"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
@@ -586,7 +589,8 @@ export const RemoveTopicRecordSchema: GenMessage<RemoveTopicRecord> = /*@__PURE_
   messageDesc(file_milena_metadata_v1_records, 12);
 
 /**
- * Type 11. By what a user may authenticate (KIP-554). Neither the password nor the salted password can be had from it.
+ * Record type 11. Sets a user's SCRAM credential (KIP-554). Neither the password nor the salted password can be derived
+ * from it.
  *
  * @generated from message milena.metadata.v1.UserScramCredentialRecord
  */
@@ -599,35 +603,35 @@ export type UserScramCredentialRecord = Message<"milena.metadata.v1.UserScramCre
   name: string;
 
   /**
-   * Kafka's number: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
+   * Kafka's SCRAM mechanism id: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
    *
    * @generated from field: int32 mechanism = 2;
    */
   mechanism: number;
 
   /**
-   * What the password was salted with.
+   * Salt with which the password was hashed.
    *
    * @generated from field: bytes salt = 3;
    */
   salt: Uint8Array;
 
   /**
-   * RFC 5802's StoredKey: proves that a client knows the password.
+   * StoredKey of RFC 5802, with which the server verifies the client's proof.
    *
    * @generated from field: bytes stored_key = 4;
    */
   storedKey: Uint8Array;
 
   /**
-   * RFC 5802's ServerKey: proves to a client that a server knows it.
+   * ServerKey of RFC 5802, with which the server authenticates itself to the client.
    *
    * @generated from field: bytes server_key = 5;
    */
   serverKey: Uint8Array;
 
   /**
-   * Iterations of the salting.
+   * Iteration count of the password hash.
    *
    * @generated from field: int32 iterations = 6;
    */
@@ -642,7 +646,7 @@ export const UserScramCredentialRecordSchema: GenMessage<UserScramCredentialReco
   messageDesc(file_milena_metadata_v1_records, 13);
 
 /**
- * Type 12. The cluster moved a feature to a level.
+ * Record type 12. Sets the finalized level of a feature.
  *
  * @generated from message milena.metadata.v1.FeatureLevelRecord
  */
@@ -655,7 +659,7 @@ export type FeatureLevelRecord = Message<"milena.metadata.v1.FeatureLevelRecord"
   name: string;
 
   /**
-   * Level; 0 turns it off.
+   * New finalized level; 0 disables the feature.
    *
    * @generated from field: int32 feature_level = 2;
    */
@@ -670,20 +674,20 @@ export const FeatureLevelRecordSchema: GenMessage<FeatureLevelRecord> = /*@__PUR
   messageDesc(file_milena_metadata_v1_records, 14);
 
 /**
- * A component of whom a quota is for.
+ * One component of a client quota entity.
  *
  * @generated from message milena.metadata.v1.QuotaEntity
  */
 export type QuotaEntity = Message<"milena.metadata.v1.QuotaEntity"> & {
   /**
-   * `user`, `client-id` or `ip`.
+   * Entity type: `user`, `client-id` or `ip`.
    *
    * @generated from field: string entity_type = 1;
    */
   entityType: string;
 
   /**
-   * Its name; unset for the default of all that have no quota of their own.
+   * Entity name; unset for the default entity, which applies to all names without a quota of their own.
    *
    * @generated from field: optional string entity_name = 2;
    */
@@ -698,20 +702,20 @@ export const QuotaEntitySchema: GenMessage<QuotaEntity> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 15);
 
 /**
- * Type 14. A quota of clients was set or removed (KIP-546).
+ * Record type 14. Sets or removes a client quota (KIP-546).
  *
  * @generated from message milena.metadata.v1.ClientQuotaRecord
  */
 export type ClientQuotaRecord = Message<"milena.metadata.v1.ClientQuotaRecord"> & {
   /**
-   * Whom it is for.
+   * The entity that the quota applies to: a user, a client id, both, or an IP address.
    *
    * @generated from field: repeated milena.metadata.v1.QuotaEntity entity = 1;
    */
   entity: QuotaEntity[];
 
   /**
-   * Kafka's key, e.g. `producer_byte_rate`.
+   * Quota key, e.g. `producer_byte_rate`.
    *
    * @generated from field: string key = 2;
    */
@@ -733,20 +737,20 @@ export const ClientQuotaRecordSchema: GenMessage<ClientQuotaRecord> = /*@__PURE_
   messageDesc(file_milena_metadata_v1_records, 16);
 
 /**
- * Type 15. A block of producer ids was handed out.
+ * Record type 15. Allocates a block of producer ids to a broker.
  *
  * @generated from message milena.metadata.v1.ProducerIdsRecord
  */
 export type ProducerIdsRecord = Message<"milena.metadata.v1.ProducerIdsRecord"> & {
   /**
-   * Broker that got it.
+   * Id of the broker that received the block.
    *
    * @generated from field: int32 broker_id = 1;
    */
   brokerId: number;
 
   /**
-   * Its broker epoch.
+   * Broker epoch of the broker that received the block.
    *
    * @generated from field: int64 broker_epoch = 2;
    */
@@ -768,7 +772,7 @@ export const ProducerIdsRecordSchema: GenMessage<ProducerIdsRecord> = /*@__PURE_
   messageDesc(file_milena_metadata_v1_records, 17);
 
 /**
- * Type 17. What changed in a broker's registration.
+ * Record type 17. Changes the registration of a broker.
  *
  * @generated from message milena.metadata.v1.BrokerRegistrationChangeRecord
  */
@@ -781,28 +785,28 @@ export type BrokerRegistrationChangeRecord = Message<"milena.metadata.v1.BrokerR
   brokerId: number;
 
   /**
-   * Epoch of its registration.
+   * Broker epoch of the broker's registration.
    *
    * @generated from field: int64 broker_epoch = 2;
    */
   brokerEpoch: bigint;
 
   /**
-   * -1 when it was unfenced, 1 when it was fenced, 0 for no change.
+   * 1 if the broker was fenced, -1 if it was unfenced, 0 for no change.
    *
    * @generated from field: sint32 fenced = 3;
    */
   fenced: number;
 
   /**
-   * 1 when it entered controlled shutdown, 0 for no change.
+   * 1 if the broker entered controlled shutdown, 0 for no change.
    *
    * @generated from field: sint32 in_controlled_shutdown = 4;
    */
   inControlledShutdown: number;
 
   /**
-   * New directory ids of online log folders; unset for no change.
+   * New directory ids of the broker's online log directories; unset for no change.
    *
    * @generated from field: milena.metadata.v1.DirectoryIds log_dirs = 5;
    */
@@ -817,7 +821,7 @@ export const BrokerRegistrationChangeRecordSchema: GenMessage<BrokerRegistration
   messageDesc(file_milena_metadata_v1_records, 18);
 
 /**
- * Type 20. Nothing changed: written while idle, so that lag can be measured.
+ * Record type 20. Changes nothing. An idle controller writes it so that metadata lag can be measured.
  *
  * @generated from message milena.metadata.v1.NoOpRecord
  */
@@ -832,7 +836,7 @@ export const NoOpRecordSchema: GenMessage<NoOpRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 19);
 
 /**
- * Type 22. A user may no longer authenticate by a mechanism.
+ * Record type 22. Deletes a user's SCRAM credential for one mechanism.
  *
  * @generated from message milena.metadata.v1.RemoveUserScramCredentialRecord
  */
@@ -845,7 +849,7 @@ export type RemoveUserScramCredentialRecord = Message<"milena.metadata.v1.Remove
   name: string;
 
   /**
-   * Kafka's number: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
+   * Kafka's SCRAM mechanism id: 1 SCRAM-SHA-256, 2 SCRAM-SHA-512.
    *
    * @generated from field: int32 mechanism = 2;
    */
@@ -860,13 +864,14 @@ export const RemoveUserScramCredentialRecordSchema: GenMessage<RemoveUserScramCr
   messageDesc(file_milena_metadata_v1_records, 20);
 
 /**
- * Type 23. What follows takes effect together, once an EndTransactionRecord says so (KIP-868). First record of its batch.
+ * Record type 23. Begins a metadata transaction (KIP-868): the following records take effect atomically at the
+ * EndTransactionRecord. Always the first record of its batch.
  *
  * @generated from message milena.metadata.v1.BeginTransactionRecord
  */
 export type BeginTransactionRecord = Message<"milena.metadata.v1.BeginTransactionRecord"> & {
   /**
-   * What the transaction is for, for people.
+   * Human-readable description of the transaction.
    *
    * @generated from field: string name = 1;
    */
@@ -881,7 +886,7 @@ export const BeginTransactionRecordSchema: GenMessage<BeginTransactionRecord> = 
   messageDesc(file_milena_metadata_v1_records, 21);
 
 /**
- * Type 24. The open transaction takes effect. Last record of its batch.
+ * Record type 24. Commits the open metadata transaction. Always the last record of its batch.
  *
  * @generated from message milena.metadata.v1.EndTransactionRecord
  */
@@ -896,13 +901,13 @@ export const EndTransactionRecordSchema: GenMessage<EndTransactionRecord> = /*@_
   messageDesc(file_milena_metadata_v1_records, 22);
 
 /**
- * Type 25. The open transaction never was. Last record of its batch.
+ * Record type 25. Aborts the open metadata transaction. Always the last record of its batch.
  *
  * @generated from message milena.metadata.v1.AbortTransactionRecord
  */
 export type AbortTransactionRecord = Message<"milena.metadata.v1.AbortTransactionRecord"> & {
   /**
-   * Why, for people.
+   * Human-readable reason for the abort.
    *
    * @generated from field: string reason = 1;
    */
@@ -917,7 +922,7 @@ export const AbortTransactionRecordSchema: GenMessage<AbortTransactionRecord> = 
   messageDesc(file_milena_metadata_v1_records, 23);
 
 /**
- * Type 27. A controller told who and where it is.
+ * Record type 27. Registers a controller.
  *
  * @generated from message milena.metadata.v1.RegisterControllerRecord
  */
@@ -930,21 +935,21 @@ export type RegisterControllerRecord = Message<"milena.metadata.v1.RegisterContr
   controllerId: number;
 
   /**
-   * Uuid of this life of the process.
+   * Incarnation id (UUID) of the process.
    *
    * @generated from field: string incarnation_id = 2;
    */
   incarnationId: string;
 
   /**
-   * Its listeners.
+   * The controller's listeners.
    *
    * @generated from field: repeated milena.metadata.v1.BrokerEndpoint end_points = 3;
    */
   endPoints: BrokerEndpoint[];
 
   /**
-   * Features it supports.
+   * Features that the controller supports.
    *
    * @generated from field: repeated milena.metadata.v1.BrokerFeature features = 4;
    */
@@ -959,13 +964,13 @@ export const RegisterControllerRecordSchema: GenMessage<RegisterControllerRecord
   messageDesc(file_milena_metadata_v1_records, 24);
 
 /**
- * Type 28. Eligible leader replicas and the last known ones are forgotten (KIP-966).
+ * Record type 28. Clears the eligible leader replicas (ELR) and the last known ELR of partitions (KIP-966).
  *
  * @generated from message milena.metadata.v1.ClearElrRecord
  */
 export type ClearElrRecord = Message<"milena.metadata.v1.ClearElrRecord"> & {
   /**
-   * Name of the topic whose partitions are meant; empty for all topics.
+   * Name of the topic whose partitions are cleared; empty for all topics.
    *
    * @generated from field: string topic_name = 1;
    */
@@ -980,7 +985,7 @@ export const ClearElrRecordSchema: GenMessage<ClearElrRecord> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_records, 25);
 
 /**
- * Type 29. A controller is gone for good.
+ * Record type 29. Removes the registration of a controller.
  *
  * @generated from message milena.metadata.v1.UnregisterControllerRecord
  */
@@ -1001,55 +1006,55 @@ export const UnregisterControllerRecordSchema: GenMessage<UnregisterControllerRe
   messageDesc(file_milena_metadata_v1_records, 26);
 
 /**
- * Who may do what with which resources, or may not. Record type 18 adds it, 19 removes it. The numbers are Kafka's.
+ * An ACL binding. Record type 18 creates it, and record type 19 deletes it. The numeric codes are Kafka's.
  *
  * @generated from message milena.metadata.v1.AccessControlEntry
  */
 export type AccessControlEntry = Message<"milena.metadata.v1.AccessControlEntry"> & {
   /**
-   * 2 topic, 3 group, 4 cluster, 5 transactional id, 6 delegation token, 7 user.
+   * Resource type: 2 topic, 3 group, 4 cluster, 5 transactional id, 6 delegation token, 7 user.
    *
    * @generated from field: int32 resource_type = 1;
    */
   resourceType: number;
 
   /**
-   * A name, the beginning of names, or `*` for all.
+   * Resource name, name prefix, or `*` for all resources of the type.
    *
    * @generated from field: string resource_name = 2;
    */
   resourceName: string;
 
   /**
-   * 3 literal, 4 prefixed.
+   * Pattern type: 3 literal, 4 prefixed.
    *
    * @generated from field: int32 pattern_type = 3;
    */
   patternType: number;
 
   /**
-   * `User:alice`, or `User:*` for everybody.
+   * Principal that the ACL applies to, e.g. `User:alice`; `User:*` matches all users.
    *
    * @generated from field: string principal = 4;
    */
   principal: string;
 
   /**
-   * The client's address, or `*`.
+   * Client address that the ACL applies to, or `*` for any host.
    *
    * @generated from field: string host = 5;
    */
   host: string;
 
   /**
-   * 2 all, 3 read, 4 write and so on.
+   * Kafka's AclOperation code: 2 all, 3 read, 4 write, etc.
    *
    * @generated from field: int32 operation = 6;
    */
   operation: number;
 
   /**
-   * 2 deny, 3 allow.
+   * Permission type: 2 deny, 3 allow.
    *
    * @generated from field: int32 permission_type = 7;
    */

@@ -2,8 +2,8 @@
 // @generated from file milena/metadata/v1/znode_records.proto (package milena.metadata.v1, syntax proto3)
 /* eslint-disable */
 
-// Values of the records that hold the znodes of ZooKeeper clients and their sessions, framed as in records.proto. Their types
-// are ours: Kafka's metadata log has none. Conventions: see milena.raft.v1.
+// Metadata log records for the znodes and sessions of ZooKeeper clients, framed as described in records.proto. These
+// record types are specific to Milena and do not exist in Kafka. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc } from "@bufbuild/protobuf/codegenv2";
@@ -16,34 +16,37 @@ export const file_milena_metadata_v1_znode_records: GenFile = /*@__PURE__*/
   fileDesc("CiZtaWxlbmEvbWV0YWRhdGEvdjEvem5vZGVfcmVjb3Jkcy5wcm90bxISbWlsZW5hLm1ldGFkYXRhLnYxIowBChZab29rZWVwZXJTZXNzaW9uUmVjb3JkEhcKCnNlc3Npb25faWQYASABKANIAIgBARISCgp0aW1lb3V0X21zGAIgASgFEhIKCmF0dGFjaG1lbnQYAyABKAUSFQoIcGFzc3dvcmQYBCABKAxIAYgBAUINCgtfc2Vzc2lvbl9pZEILCglfcGFzc3dvcmQiLwoZRW5kWm9va2VlcGVyU2Vzc2lvblJlY29yZBISCgpzZXNzaW9uX2lkGAEgASgDIlsKFlpub2RlVHJhbnNhY3Rpb25SZWNvcmQSDwoHdGltZV9tcxgBIAEoAxIwCgdjaGFuZ2VzGAIgAygLMh8ubWlsZW5hLm1ldGFkYXRhLnYxLlpub2RlQ2hhbmdlIuQBCgtabm9kZUNoYW5nZRIMCgRwYXRoGAEgASgJEi4KBmNyZWF0ZRgCIAEoCzIcLm1pbGVuYS5tZXRhZGF0YS52MS5OZXdabm9kZUgAEjEKBmRlbGV0ZRgDIAEoCzIfLm1pbGVuYS5tZXRhZGF0YS52MS5EZWxldGVabm9kZUgAEi0KBGRhdGEYBCABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuWm5vZGVEYXRhSAASKwoDYWNsGAUgASgLMhwubWlsZW5hLm1ldGFkYXRhLnYxLlpub2RlQWNsSABCCAoGY2hhbmdlIpcBCghOZXdabm9kZRIrCgRkYXRhGAEgASgLMh0ubWlsZW5hLm1ldGFkYXRhLnYxLlpub2RlRGF0YRIpCgNhY2wYAiABKAsyHC5taWxlbmEubWV0YWRhdGEudjEuWm5vZGVBY2wSMwoIbGlmZXRpbWUYAyABKAsyIS5taWxlbmEubWV0YWRhdGEudjEuWm5vZGVMaWZldGltZSJtCg1abm9kZUxpZmV0aW1lEhcKCnNlc3Npb25faWQYASABKANIAIgBARIUCgxpc19jb250YWluZXIYAiABKAgSEwoGdHRsX21zGAMgASgDSAGIAQFCDQoLX3Nlc3Npb25faWRCCQoHX3R0bF9tcyINCgtEZWxldGVabm9kZSIpCglabm9kZURhdGESEgoFdmFsdWUYASABKAxIAIgBAUIICgZfdmFsdWUiPgoIWm5vZGVBY2wSMgoHZW50cmllcxgBIAMoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5abm9kZUFjbEVudHJ5IkAKDVpub2RlQWNsRW50cnkSEwoLcGVybWlzc2lvbnMYASABKAUSDgoGc2NoZW1lGAIgASgJEgoKAmlkGAMgASgJIrYCCgtabm9kZVJlY29yZBIMCgRwYXRoGAEgASgJEisKBGRhdGEYAiABKAsyHS5taWxlbmEubWV0YWRhdGEudjEuWm5vZGVEYXRhEikKA2FjbBgDIAEoCzIcLm1pbGVuYS5tZXRhZGF0YS52MS5abm9kZUFjbBIzCghsaWZldGltZRgEIAEoCzIhLm1pbGVuYS5tZXRhZGF0YS52MS5abm9kZUxpZmV0aW1lEg0KBWN6eGlkGAUgASgDEg0KBW16eGlkGAYgASgDEg0KBXB6eGlkGAcgASgDEhAKCGN0aW1lX21zGAggASgDEhAKCG10aW1lX21zGAkgASgDEg8KB3ZlcnNpb24YCiABKAUSEAoIYXZlcnNpb24YCyABKAUSGAoQY2hpbGRyZW5fY3JlYXRlZBgMIAEoBWIGcHJvdG8z");
 
 /**
- * Type 100. A session of a ZooKeeper client began, or a connection took it up.
+ * Record type 100. Creates a ZooKeeper session, or attaches an existing session to a new connection.
  *
  * @generated from message milena.metadata.v1.ZookeeperSessionRecord
  */
 export type ZookeeperSessionRecord = Message<"milena.metadata.v1.ZookeeperSessionRecord"> & {
   /**
-   * Its number. Unset in the log where it begins, as it is the offset of this record; set for one that is there, and in snapshots.
+   * Session id. Unset in the log record that creates the session, where the id is the offset of the record. Set for an
+   * existing session and in snapshots.
    *
    * @generated from field: optional int64 session_id = 1;
    */
   sessionId?: bigint | undefined;
 
   /**
-   * How long it lives without a sign of life, in milliseconds.
+   * Session timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 2;
    */
   timeoutMs: number;
 
   /**
-   * Number of the connection that carries it, from 1: what an earlier one still sends is refused.
+   * Attachment number of the session's current connection, starting at 1. Requests from earlier connections are
+   * rejected.
    *
    * @generated from field: int32 attachment = 3;
    */
   attachment: number;
 
   /**
-   * Proves to every shim that a client may take the session up. Unset for one that is there, whose password stays; set in snapshots.
+   * Session password, required to reconnect through any shim. Unset for an existing session, which keeps its password.
+   * Set in snapshots.
    *
    * @generated from field: optional bytes password = 4;
    */
@@ -58,13 +61,13 @@ export const ZookeeperSessionRecordSchema: GenMessage<ZookeeperSessionRecord> = 
   messageDesc(file_milena_metadata_v1_znode_records, 0);
 
 /**
- * Type 101. A session ended, and with it its ephemeral znodes.
+ * Record type 101. Ends a ZooKeeper session and deletes its ephemeral znodes.
  *
  * @generated from message milena.metadata.v1.EndZookeeperSessionRecord
  */
 export type EndZookeeperSessionRecord = Message<"milena.metadata.v1.EndZookeeperSessionRecord"> & {
   /**
-   * Its number.
+   * Session id.
    *
    * @generated from field: int64 session_id = 1;
    */
@@ -79,14 +82,14 @@ export const EndZookeeperSessionRecordSchema: GenMessage<EndZookeeperSessionReco
   messageDesc(file_milena_metadata_v1_znode_records, 1);
 
 /**
- * Type 102. What one request changed: all of it has one zxid, the offset of this record plus one. In snapshots, without changes,
- * it keeps the time.
+ * Record type 102. The znode changes of one request. They share one zxid: the offset of this record plus one. A
+ * snapshot contains this record without changes, to preserve `time_ms`.
  *
  * @generated from message milena.metadata.v1.ZnodeTransactionRecord
  */
 export type ZnodeTransactionRecord = Message<"milena.metadata.v1.ZnodeTransactionRecord"> & {
   /**
-   * The active controller's wall clock, in milliseconds since 1970. It may be less than in earlier records.
+   * The active controller's wall clock, in milliseconds since the Unix epoch. It can be lower than in earlier records.
    *
    * @generated from field: int64 time_ms = 1;
    */
@@ -108,26 +111,26 @@ export const ZnodeTransactionRecordSchema: GenMessage<ZnodeTransactionRecord> = 
   messageDesc(file_milena_metadata_v1_znode_records, 2);
 
 /**
- * One change in a transaction.
+ * One znode change in a ZnodeTransactionRecord.
  *
  * @generated from message milena.metadata.v1.ZnodeChange
  */
 export type ZnodeChange = Message<"milena.metadata.v1.ZnodeChange"> & {
   /**
-   * Path of the znode, from the root.
+   * Absolute path of the znode.
    *
    * @generated from field: string path = 1;
    */
   path: string;
 
   /**
-   * What happened to it.
+   * The change to the znode.
    *
    * @generated from oneof milena.metadata.v1.ZnodeChange.change
    */
   change: {
     /**
-     * It was made.
+     * Creates the znode.
      *
      * @generated from field: milena.metadata.v1.NewZnode create = 2;
      */
@@ -135,7 +138,7 @@ export type ZnodeChange = Message<"milena.metadata.v1.ZnodeChange"> & {
     case: "create";
   } | {
     /**
-     * It was deleted.
+     * Deletes the znode.
      *
      * @generated from field: milena.metadata.v1.DeleteZnode delete = 3;
      */
@@ -143,7 +146,7 @@ export type ZnodeChange = Message<"milena.metadata.v1.ZnodeChange"> & {
     case: "delete";
   } | {
     /**
-     * Its data was replaced.
+     * Replaces the znode's data.
      *
      * @generated from field: milena.metadata.v1.ZnodeData data = 4;
      */
@@ -151,7 +154,7 @@ export type ZnodeChange = Message<"milena.metadata.v1.ZnodeChange"> & {
     case: "data";
   } | {
     /**
-     * Its access control list was replaced.
+     * Replaces the znode's ACL.
      *
      * @generated from field: milena.metadata.v1.ZnodeAcl acl = 5;
      */
@@ -168,27 +171,27 @@ export const ZnodeChangeSchema: GenMessage<ZnodeChange> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 3);
 
 /**
- * A znode to be made.
+ * The initial state of a new znode.
  *
  * @generated from message milena.metadata.v1.NewZnode
  */
 export type NewZnode = Message<"milena.metadata.v1.NewZnode"> & {
   /**
-   * Its data.
+   * The znode's data.
    *
    * @generated from field: milena.metadata.v1.ZnodeData data = 1;
    */
   data?: ZnodeData | undefined;
 
   /**
-   * Its access control list.
+   * The znode's ACL.
    *
    * @generated from field: milena.metadata.v1.ZnodeAcl acl = 2;
    */
   acl?: ZnodeAcl | undefined;
 
   /**
-   * What ends it.
+   * When the znode is deleted automatically: whether it is ephemeral, a container or a TTL znode.
    *
    * @generated from field: milena.metadata.v1.ZnodeLifetime lifetime = 3;
    */
@@ -203,27 +206,27 @@ export const NewZnodeSchema: GenMessage<NewZnode> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 4);
 
 /**
- * What ends a znode beside its deletion; nothing when no field is set.
+ * The condition under which a znode is deleted automatically. A persistent znode has no field set.
  *
  * @generated from message milena.metadata.v1.ZnodeLifetime
  */
 export type ZnodeLifetime = Message<"milena.metadata.v1.ZnodeLifetime"> & {
   /**
-   * The end of this session.
+   * Owner of an ephemeral znode. The znode is deleted when this session ends.
    *
    * @generated from field: optional int64 session_id = 1;
    */
   sessionId?: bigint | undefined;
 
   /**
-   * That it has had children and has none any more.
+   * True for a container znode, which is deleted after its last child is deleted.
    *
    * @generated from field: bool is_container = 2;
    */
   isContainer: boolean;
 
   /**
-   * That it has no children and was not changed for so many milliseconds.
+   * TTL in milliseconds. The znode is deleted if it has no children and has not been modified for this long.
    *
    * @generated from field: optional int64 ttl_ms = 3;
    */
@@ -238,7 +241,7 @@ export const ZnodeLifetimeSchema: GenMessage<ZnodeLifetime> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 5);
 
 /**
- * A deletion says no more.
+ * Deletes the znode.
  *
  * @generated from message milena.metadata.v1.DeleteZnode
  */
@@ -274,13 +277,13 @@ export const ZnodeDataSchema: GenMessage<ZnodeData> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 7);
 
 /**
- * An access control list.
+ * The access control list (ACL) of a znode.
  *
  * @generated from message milena.metadata.v1.ZnodeAcl
  */
 export type ZnodeAcl = Message<"milena.metadata.v1.ZnodeAcl"> & {
   /**
-   * Its entries.
+   * The ACL entries.
    *
    * @generated from field: repeated milena.metadata.v1.ZnodeAclEntry entries = 1;
    */
@@ -295,27 +298,27 @@ export const ZnodeAclSchema: GenMessage<ZnodeAcl> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 8);
 
 /**
- * Who may do what.
+ * One entry of a znode's ACL: grants permissions to an identity.
  *
  * @generated from message milena.metadata.v1.ZnodeAclEntry
  */
 export type ZnodeAclEntry = Message<"milena.metadata.v1.ZnodeAclEntry"> & {
   /**
-   * Bits: read 1, write 2, create 4, delete 8, admin 16.
+   * Permission bit mask: read 1, write 2, create 4, delete 8, admin 16.
    *
    * @generated from field: int32 permissions = 1;
    */
   permissions: number;
 
   /**
-   * How `id` is to be read: world, ip, digest ...
+   * Authentication scheme of `id`, e.g. `world`, `ip` or `digest`.
    *
    * @generated from field: string scheme = 2;
    */
   scheme: string;
 
   /**
-   * Whom it names.
+   * The identity to which the permissions are granted.
    *
    * @generated from field: string id = 3;
    */
@@ -330,90 +333,90 @@ export const ZnodeAclEntrySchema: GenMessage<ZnodeAclEntry> = /*@__PURE__*/
   messageDesc(file_milena_metadata_v1_znode_records, 9);
 
 /**
- * Type 103. Whole state of a znode; in snapshots only, parents before their children.
+ * Record type 103. The complete state of a znode. Occurs only in snapshots, where parents precede their children.
  *
  * @generated from message milena.metadata.v1.ZnodeRecord
  */
 export type ZnodeRecord = Message<"milena.metadata.v1.ZnodeRecord"> & {
   /**
-   * Path from the root.
+   * Absolute path of the znode.
    *
    * @generated from field: string path = 1;
    */
   path: string;
 
   /**
-   * Its data.
+   * The znode's data.
    *
    * @generated from field: milena.metadata.v1.ZnodeData data = 2;
    */
   data?: ZnodeData | undefined;
 
   /**
-   * Its access control list.
+   * The znode's ACL.
    *
    * @generated from field: milena.metadata.v1.ZnodeAcl acl = 3;
    */
   acl?: ZnodeAcl | undefined;
 
   /**
-   * What ends it.
+   * When the znode is deleted automatically: whether it is ephemeral, a container or a TTL znode.
    *
    * @generated from field: milena.metadata.v1.ZnodeLifetime lifetime = 4;
    */
   lifetime?: ZnodeLifetime | undefined;
 
   /**
-   * zxid that made it.
+   * The zxid that created the znode.
    *
    * @generated from field: int64 czxid = 5;
    */
   czxid: bigint;
 
   /**
-   * zxid that last changed its data.
+   * The zxid that last modified the znode's data.
    *
    * @generated from field: int64 mzxid = 6;
    */
   mzxid: bigint;
 
   /**
-   * zxid that last made or deleted a child of it.
+   * The zxid that last created or deleted a child of the znode.
    *
    * @generated from field: int64 pzxid = 7;
    */
   pzxid: bigint;
 
   /**
-   * When it was made, in milliseconds since 1970.
+   * Creation time, in milliseconds since the Unix epoch.
    *
    * @generated from field: int64 ctime_ms = 8;
    */
   ctimeMs: bigint;
 
   /**
-   * When its data last changed.
+   * Time of the last data change, in milliseconds since the Unix epoch.
    *
    * @generated from field: int64 mtime_ms = 9;
    */
   mtimeMs: bigint;
 
   /**
-   * Changes of its data.
+   * Data version: the number of changes to the znode's data.
    *
    * @generated from field: int32 version = 10;
    */
   version: number;
 
   /**
-   * Changes of its access control list.
+   * ACL version: the number of changes to the znode's ACL.
    *
    * @generated from field: int32 aversion = 11;
    */
   aversion: number;
 
   /**
-   * Children made so far, deleted ones included.
+   * Number of children ever created under the znode, including deleted ones.
    *
    * @generated from field: int32 children_created = 12;
    */

@@ -4,10 +4,13 @@
 
 // The KRaft consensus protocol (KIP-595, KIP-853, KIP-996) between the voters and observers of one log.
 //
-// Conventions of all Milena packages: error codes are Kafka's numbers (0 is none); ids of type uuid are 22 characters of
-// unpadded base64url; -1 means "none" or "unknown" where a field says so; offsets are absolute; times are in
-// milliseconds, points in time since 1970 UTC. Refusals that concern the request as a whole, before its content
-// matters, arrive as a gRPC status with google.rpc.ErrorInfo.
+// Conventions of all Milena packages:
+// - Error codes are Kafka's; 0 means no error.
+// - UUIDs are 22 characters of unpadded base64url.
+// - Where a field's comment says so, -1 means "none" or "unknown".
+// - Offsets are absolute.
+// - Durations are in milliseconds, and timestamps in milliseconds since the Unix epoch.
+// - A request that is rejected before its content is processed fails with a gRPC status and google.rpc.ErrorInfo.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -20,7 +23,7 @@ export const file_milena_raft_v1_raft: GenFile = /*@__PURE__*/
   fileDesc("ChltaWxlbmEvcmFmdC92MS9yYWZ0LnByb3RvEg5taWxlbmEucmFmdC52MSIyCg5Ub3BpY1BhcnRpdGlvbhINCgV0b3BpYxgBIAEoCRIRCglwYXJ0aXRpb24YAiABKAUiLgoKUmVwbGljYUtleRIKCgJpZBgBIAEoBRIUCgxkaXJlY3RvcnlfaWQYAiABKAkiOwoMTm9kZUVuZHBvaW50Eg8KB25vZGVfaWQYASABKAUSDAoEaG9zdBgCIAEoCRIMCgRwb3J0GAMgASgFIjMKDkVwb2NoRW5kT2Zmc2V0Eg0KBWVwb2NoGAEgASgREhIKCmVuZF9vZmZzZXQYAiABKBIiLwoKU25hcHNob3RJZBISCgplbmRfb2Zmc2V0GAEgASgDEg0KBWVwb2NoGAIgASgFIv4BCgtWb3RlUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRINCgVlcG9jaBgEIAEoBRItCgljYW5kaWRhdGUYBSABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EhIKCmxhc3RfZXBvY2gYBiABKAUSEwoLbGFzdF9vZmZzZXQYByABKAMSEAoIcHJlX3ZvdGUYCCABKAgikQEKDFZvdGVSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERIUCgx2b3RlX2dyYW50ZWQYBCABKAgSNQoPbGVhZGVyX2VuZHBvaW50GAUgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IuoBChdCZWdpblF1b3J1bUVwb2NoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIRCglsZWFkZXJfaWQYBCABKAUSDQoFZXBvY2gYBSABKAUSNQoPbGVhZGVyX2VuZHBvaW50GAYgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IocBChhCZWdpblF1b3J1bUVwb2NoUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50IusBChVFbmRRdW9ydW1FcG9jaFJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIRCglsZWFkZXJfaWQYAyABKAUSDQoFZXBvY2gYBCABKAUSOAoUcHJlZmVycmVkX2NhbmRpZGF0ZXMYBSADKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EikKBXZvdGVyGAYgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleSKFAQoWRW5kUXVvcnVtRXBvY2hSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQipAIKDEZldGNoUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEisKB3JlcGxpY2EYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5Eg0KBWVwb2NoGAQgASgFEhQKDGZldGNoX29mZnNldBgFIAEoAxIaChJsYXN0X2ZldGNoZWRfZXBvY2gYBiABKAUSEwoLbWF4X3dhaXRfbXMYByABKAUSFgoOaGlnaF93YXRlcm1hcmsYCCABKBISEgoKcmVhZF9yb3VuZBgJIAEoAxIYChBzb2Z0d2FyZV92ZXJzaW9uGAogASgJIr0CCg1GZXRjaFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIWCg5oaWdoX3dhdGVybWFyaxgFIAEoEhIYChBsb2dfc3RhcnRfb2Zmc2V0GAYgASgDEjcKD2RpdmVyZ2luZ19lcG9jaBgHIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLkVwb2NoRW5kT2Zmc2V0Eg8KB3JlY29yZHMYCCABKAwSLwoLc25hcHNob3RfaWQYCSABKAsyGi5taWxlbmEucmFmdC52MS5TbmFwc2hvdElkEhIKCnJlYWRfcm91bmQYCiABKAMi9QEKFEZldGNoU25hcHNob3RSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SKwoHcmVwbGljYRgDIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSDQoFZXBvY2gYBCABKAUSLwoLc25hcHNob3RfaWQYBSABKAsyGi5taWxlbmEucmFmdC52MS5TbmFwc2hvdElkEhAKCHBvc2l0aW9uGAYgASgDEhEKCW1heF9ieXRlcxgHIAEoBSLkAQoVRmV0Y2hTbmFwc2hvdFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIvCgtzbmFwc2hvdF9pZBgFIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlNuYXBzaG90SWQSDAoEc2l6ZRgGIAEoAxIQCghwb3NpdGlvbhgHIAEoAxINCgVieXRlcxgIIAEoDCJkChVEZXNjcmliZVF1b3J1bVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbiKfAgoWRGVzY3JpYmVRdW9ydW1SZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhEKCWxlYWRlcl9pZBgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKAUSNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhYKDmhpZ2hfd2F0ZXJtYXJrGAUgASgSEjQKDmN1cnJlbnRfdm90ZXJzGAYgAygLMhwubWlsZW5hLnJhZnQudjEuUmVwbGljYVN0YXRlEi8KCW9ic2VydmVycxgHIAMoCzIcLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FTdGF0ZRISCgpjbHVzdGVyX2lkGAggASgJIuMBCgxSZXBsaWNhU3RhdGUSKwoHcmVwbGljYRgBIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSFgoObG9nX2VuZF9vZmZzZXQYAiABKBISHwoXbGFzdF9mZXRjaF90aW1lc3RhbXBfbXMYAyABKBISIwobbGFzdF9jYXVnaHRfdXBfdGltZXN0YW1wX21zGAQgASgSEi4KCGVuZHBvaW50GAUgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EhgKEHNvZnR3YXJlX3ZlcnNpb24YBiABKAkicwoQUmVhZEluZGV4UmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEhIKCnRpbWVvdXRfbXMYAyABKAUilAEKEVJlYWRJbmRleFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBISCgpyZWFkX2luZGV4GAUgASgSIi0KEUtyYWZ0VmVyc2lvblJhbmdlEgsKA21pbhgBIAEoBRILCgNtYXgYAiABKAUikgEKFkRlc2NyaWJlUmVwbGljYVJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhIrCgdyZXBsaWNhGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleSLuAQoXRGVzY3JpYmVSZXBsaWNhUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERINCgVlcG9jaBgCIAEoBRIRCglsZWFkZXJfaWQYAyABKBESNQoPbGVhZGVyX2VuZHBvaW50GAQgASgLMhwubWlsZW5hLnJhZnQudjEuTm9kZUVuZHBvaW50EisKB3JlcGxpY2EYBSABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5EjkKDmtyYWZ0X3ZlcnNpb25zGAYgASgLMiEubWlsZW5hLnJhZnQudjEuS3JhZnRWZXJzaW9uUmFuZ2Ui6QEKD0FkZFZvdGVyUmVxdWVzdBISCgpjbHVzdGVyX2lkGAEgASgJEjcKD3RvcGljX3BhcnRpdGlvbhgCIAEoCzIeLm1pbGVuYS5yYWZ0LnYxLlRvcGljUGFydGl0aW9uEikKBXZvdGVyGAMgASgLMhoubWlsZW5hLnJhZnQudjEuUmVwbGljYUtleRIuCghlbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBISCgp0aW1lb3V0X21zGAUgASgFEhoKEmFja193aGVuX2NvbW1pdHRlZBgGIAEoCCKWAQoQQWRkVm90ZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSFQoNZXJyb3JfbWVzc2FnZRgFIAEoCSKMAQoSUmVtb3ZlVm90ZXJSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSNwoPdG9waWNfcGFydGl0aW9uGAIgASgLMh4ubWlsZW5hLnJhZnQudjEuVG9waWNQYXJ0aXRpb24SKQoFdm90ZXIYAyABKAsyGi5taWxlbmEucmFmdC52MS5SZXBsaWNhS2V5IpkBChNSZW1vdmVWb3RlclJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESDQoFZXBvY2gYAiABKAUSEQoJbGVhZGVyX2lkGAMgASgREjUKD2xlYWRlcl9lbmRwb2ludBgEIAEoCzIcLm1pbGVuYS5yYWZ0LnYxLk5vZGVFbmRwb2ludBIVCg1lcnJvcl9tZXNzYWdlGAUgASgJIoYCChJVcGRhdGVWb3RlclJlcXVlc3QSEgoKY2x1c3Rlcl9pZBgBIAEoCRI3Cg90b3BpY19wYXJ0aXRpb24YAiABKAsyHi5taWxlbmEucmFmdC52MS5Ub3BpY1BhcnRpdGlvbhINCgVlcG9jaBgDIAEoBRIpCgV2b3RlchgEIAEoCzIaLm1pbGVuYS5yYWZ0LnYxLlJlcGxpY2FLZXkSLgoIZW5kcG9pbnQYBSABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSOQoOa3JhZnRfdmVyc2lvbnMYBiABKAsyIS5taWxlbmEucmFmdC52MS5LcmFmdFZlcnNpb25SYW5nZSKZAQoTVXBkYXRlVm90ZXJSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREg0KBWVwb2NoGAIgASgFEhEKCWxlYWRlcl9pZBgDIAEoERI1Cg9sZWFkZXJfZW5kcG9pbnQYBCABKAsyHC5taWxlbmEucmFmdC52MS5Ob2RlRW5kcG9pbnQSFQoNZXJyb3JfbWVzc2FnZRgFIAEoCTLWBwoLUmFmdFNlcnZpY2USQQoEVm90ZRIbLm1pbGVuYS5yYWZ0LnYxLlZvdGVSZXF1ZXN0GhwubWlsZW5hLnJhZnQudjEuVm90ZVJlc3BvbnNlEmUKEEJlZ2luUXVvcnVtRXBvY2gSJy5taWxlbmEucmFmdC52MS5CZWdpblF1b3J1bUVwb2NoUmVxdWVzdBooLm1pbGVuYS5yYWZ0LnYxLkJlZ2luUXVvcnVtRXBvY2hSZXNwb25zZRJfCg5FbmRRdW9ydW1FcG9jaBIlLm1pbGVuYS5yYWZ0LnYxLkVuZFF1b3J1bUVwb2NoUmVxdWVzdBomLm1pbGVuYS5yYWZ0LnYxLkVuZFF1b3J1bUVwb2NoUmVzcG9uc2USSAoFRmV0Y2gSHC5taWxlbmEucmFmdC52MS5GZXRjaFJlcXVlc3QaHS5taWxlbmEucmFmdC52MS5GZXRjaFJlc3BvbnNlKAEwARJcCg1GZXRjaFNuYXBzaG90EiQubWlsZW5hLnJhZnQudjEuRmV0Y2hTbmFwc2hvdFJlcXVlc3QaJS5taWxlbmEucmFmdC52MS5GZXRjaFNuYXBzaG90UmVzcG9uc2USXwoORGVzY3JpYmVRdW9ydW0SJS5taWxlbmEucmFmdC52MS5EZXNjcmliZVF1b3J1bVJlcXVlc3QaJi5taWxlbmEucmFmdC52MS5EZXNjcmliZVF1b3J1bVJlc3BvbnNlElAKCVJlYWRJbmRleBIgLm1pbGVuYS5yYWZ0LnYxLlJlYWRJbmRleFJlcXVlc3QaIS5taWxlbmEucmFmdC52MS5SZWFkSW5kZXhSZXNwb25zZRJiCg9EZXNjcmliZVJlcGxpY2ESJi5taWxlbmEucmFmdC52MS5EZXNjcmliZVJlcGxpY2FSZXF1ZXN0GicubWlsZW5hLnJhZnQudjEuRGVzY3JpYmVSZXBsaWNhUmVzcG9uc2USTQoIQWRkVm90ZXISHy5taWxlbmEucmFmdC52MS5BZGRWb3RlclJlcXVlc3QaIC5taWxlbmEucmFmdC52MS5BZGRWb3RlclJlc3BvbnNlElYKC1JlbW92ZVZvdGVyEiIubWlsZW5hLnJhZnQudjEuUmVtb3ZlVm90ZXJSZXF1ZXN0GiMubWlsZW5hLnJhZnQudjEuUmVtb3ZlVm90ZXJSZXNwb25zZRJWCgtVcGRhdGVWb3RlchIiLm1pbGVuYS5yYWZ0LnYxLlVwZGF0ZVZvdGVyUmVxdWVzdBojLm1pbGVuYS5yYWZ0LnYxLlVwZGF0ZVZvdGVyUmVzcG9uc2ViBnByb3RvMw");
 
 /**
- * A partition by the name of its topic.
+ * A partition, identified by topic name and index.
  *
  * @generated from message milena.raft.v1.TopicPartition
  */
@@ -33,7 +36,7 @@ export type TopicPartition = Message<"milena.raft.v1.TopicPartition"> & {
   topic: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 2;
    */
@@ -48,7 +51,7 @@ export const TopicPartitionSchema: GenMessage<TopicPartition> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 0);
 
 /**
- * A replica of the log: a node together with the directory that holds its copy.
+ * Identifies a replica of the log by node id and directory id.
  *
  * @generated from message milena.raft.v1.ReplicaKey
  */
@@ -61,7 +64,7 @@ export type ReplicaKey = Message<"milena.raft.v1.ReplicaKey"> & {
   id: number;
 
   /**
-   * Directory id, a uuid; empty when unknown.
+   * Directory id (UUID); empty if unknown.
    *
    * @generated from field: string directory_id = 2;
    */
@@ -76,7 +79,7 @@ export const ReplicaKeySchema: GenMessage<ReplicaKey> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 1);
 
 /**
- * Where a node listens for this protocol.
+ * The address of a node's Raft listener.
  *
  * @generated from message milena.raft.v1.NodeEndpoint
  */
@@ -111,20 +114,20 @@ export const NodeEndpointSchema: GenMessage<NodeEndpoint> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 2);
 
 /**
- * The end of an epoch in a log.
+ * A leader epoch and its end offset in a log.
  *
  * @generated from message milena.raft.v1.EpochEndOffset
  */
 export type EpochEndOffset = Message<"milena.raft.v1.EpochEndOffset"> & {
   /**
-   * Epoch; -1 for none.
+   * Leader epoch; -1 if there is none.
    *
    * @generated from field: sint32 epoch = 1;
    */
   epoch: number;
 
   /**
-   * Offset after the last record of that epoch; -1 for none.
+   * Offset after the last record of `epoch`; -1 if there is none.
    *
    * @generated from field: sint64 end_offset = 2;
    */
@@ -139,20 +142,20 @@ export const EpochEndOffsetSchema: GenMessage<EpochEndOffset> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 3);
 
 /**
- * Names a snapshot: everything the log says before an offset.
+ * Identifies a snapshot, which contains the state of the log below an offset.
  *
  * @generated from message milena.raft.v1.SnapshotId
  */
 export type SnapshotId = Message<"milena.raft.v1.SnapshotId"> & {
   /**
-   * Offset behind the last record contained.
+   * Offset after the last record that the snapshot covers.
    *
    * @generated from field: int64 end_offset = 1;
    */
   endOffset: bigint;
 
   /**
-   * Epoch of that record.
+   * Epoch of the last record that the snapshot covers.
    *
    * @generated from field: int32 epoch = 2;
    */
@@ -167,13 +170,13 @@ export const SnapshotIdSchema: GenMessage<SnapshotId> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 4);
 
 /**
- * Asks one voter for its vote.
+ * A candidate's request for the vote of one voter.
  *
  * @generated from message milena.raft.v1.VoteRequest
  */
 export type VoteRequest = Message<"milena.raft.v1.VoteRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -187,21 +190,21 @@ export type VoteRequest = Message<"milena.raft.v1.VoteRequest"> & {
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The voter this request is meant for.
+   * The voter to which the request is addressed.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 3;
    */
   voter?: ReplicaKey | undefined;
 
   /**
-   * Epoch of the election; with pre_vote the candidate's current epoch, not yet raised.
+   * Epoch of the election. In a pre-vote, the candidate's current epoch, which it has not incremented yet.
    *
    * @generated from field: int32 epoch = 4;
    */
   epoch: number;
 
   /**
-   * Who asks.
+   * The candidate that requests the vote.
    *
    * @generated from field: milena.raft.v1.ReplicaKey candidate = 5;
    */
@@ -222,7 +225,7 @@ export type VoteRequest = Message<"milena.raft.v1.VoteRequest"> & {
   lastOffset: bigint;
 
   /**
-   * True when the answer binds nobody: the candidate only wants to know whether it could win.
+   * True for a pre-vote (KIP-996): the response is not binding and only shows whether the candidate could win.
    *
    * @generated from field: bool pre_vote = 8;
    */
@@ -243,7 +246,7 @@ export const VoteRequestSchema: GenMessage<VoteRequest> = /*@__PURE__*/
  */
 export type VoteResponse = Message<"milena.raft.v1.VoteResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -257,7 +260,7 @@ export type VoteResponse = Message<"milena.raft.v1.VoteResponse"> & {
   epoch: number;
 
   /**
-   * The leader the voter knows in that epoch; -1 for none.
+   * Node id of the leader that the voter knows in `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
@@ -271,7 +274,7 @@ export type VoteResponse = Message<"milena.raft.v1.VoteResponse"> & {
   voteGranted: boolean;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 5;
    */
@@ -292,42 +295,42 @@ export const VoteResponseSchema: GenMessage<VoteResponse> = /*@__PURE__*/
  */
 export type BeginQuorumEpochRequest = Message<"milena.raft.v1.BeginQuorumEpochRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The voter this request is meant for.
+   * The voter to which the request is addressed.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 3;
    */
   voter?: ReplicaKey | undefined;
 
   /**
-   * Node id of the leader, who sends this.
+   * Node id of the leader, which sends the request.
    *
    * @generated from field: int32 leader_id = 4;
    */
   leaderId: number;
 
   /**
-   * Epoch it leads.
+   * The leader's epoch.
    *
    * @generated from field: int32 epoch = 5;
    */
   epoch: number;
 
   /**
-   * Where it listens.
+   * Endpoint of the leader.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 6;
    */
@@ -342,13 +345,13 @@ export const BeginQuorumEpochRequestSchema: GenMessage<BeginQuorumEpochRequest> 
   messageDesc(file_milena_raft_v1_raft, 7);
 
 /**
- * What the voter knows after the announcement.
+ * The voter's epoch and known leader after it has processed the request.
  *
  * @generated from message milena.raft.v1.BeginQuorumEpochResponse
  */
 export type BeginQuorumEpochResponse = Message<"milena.raft.v1.BeginQuorumEpochResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -362,14 +365,14 @@ export type BeginQuorumEpochResponse = Message<"milena.raft.v1.BeginQuorumEpochR
   epoch: number;
 
   /**
-   * The leader the voter knows in that epoch; -1 for none.
+   * Node id of the leader that the voter knows in `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
@@ -384,48 +387,49 @@ export const BeginQuorumEpochResponseSchema: GenMessage<BeginQuorumEpochResponse
   messageDesc(file_milena_raft_v1_raft, 8);
 
 /**
- * Announces that the leader of an epoch steps down.
+ * Announces that the leader of an epoch resigns.
  *
  * @generated from message milena.raft.v1.EndQuorumEpochRequest
  */
 export type EndQuorumEpochRequest = Message<"milena.raft.v1.EndQuorumEpochRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * Node id of the leader that steps down, who sends this.
+   * Node id of the resigning leader, which sends the request.
    *
    * @generated from field: int32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Epoch it led.
+   * The resigning leader's epoch.
    *
    * @generated from field: int32 epoch = 4;
    */
   epoch: number;
 
   /**
-   * Voters by log end offset, furthest first: the first one starts an election at once, the others a little later.
+   * Preferred successors: the voters in descending order of log end offset. The first starts an election immediately,
+   * the others after a backoff.
    *
    * @generated from field: repeated milena.raft.v1.ReplicaKey preferred_candidates = 5;
    */
   preferredCandidates: ReplicaKey[];
 
   /**
-   * The voter this request is meant for.
+   * The voter to which the request is addressed.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 6;
    */
@@ -440,13 +444,13 @@ export const EndQuorumEpochRequestSchema: GenMessage<EndQuorumEpochRequest> = /*
   messageDesc(file_milena_raft_v1_raft, 9);
 
 /**
- * What the voter knows after the announcement.
+ * The voter's epoch and known leader after it has processed the request.
  *
  * @generated from message milena.raft.v1.EndQuorumEpochResponse
  */
 export type EndQuorumEpochResponse = Message<"milena.raft.v1.EndQuorumEpochResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -460,14 +464,14 @@ export type EndQuorumEpochResponse = Message<"milena.raft.v1.EndQuorumEpochRespo
   epoch: number;
 
   /**
-   * The leader the voter knows in that epoch; -1 for none.
+   * Node id of the leader that the voter knows in `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
@@ -482,13 +486,14 @@ export const EndQuorumEpochResponseSchema: GenMessage<EndQuorumEpochResponse> = 
   messageDesc(file_milena_raft_v1_raft, 10);
 
 /**
- * Asks for the records from an offset on. The offset also acknowledges: what lies before it is durable at the sender.
+ * Request for the records from `fetch_offset` on. It also acknowledges that all earlier records are durable on the
+ * sender.
  *
  * @generated from message milena.raft.v1.FetchRequest
  */
 export type FetchRequest = Message<"milena.raft.v1.FetchRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -502,21 +507,21 @@ export type FetchRequest = Message<"milena.raft.v1.FetchRequest"> & {
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * Who fetches.
+   * The replica that sends the request.
    *
    * @generated from field: milena.raft.v1.ReplicaKey replica = 3;
    */
   replica?: ReplicaKey | undefined;
 
   /**
-   * The leader epoch the sender knows.
+   * The current leader epoch known to the sender.
    *
    * @generated from field: int32 epoch = 4;
    */
   epoch: number;
 
   /**
-   * Where to read from: the sender's log end offset.
+   * First offset to fetch: the sender's log end offset.
    *
    * @generated from field: int64 fetch_offset = 5;
    */
@@ -530,22 +535,22 @@ export type FetchRequest = Message<"milena.raft.v1.FetchRequest"> & {
   lastFetchedEpoch: number;
 
   /**
-   * How long the leader may wait for records, milliseconds.
+   * Maximum time that the leader waits for new records, in milliseconds.
    *
    * @generated from field: int32 max_wait_ms = 7;
    */
   maxWaitMs: number;
 
   /**
-   * The sender's high watermark, so that a newer one is told at once (KAFKA-14145); -1 for none.
+   * The sender's high watermark; -1 if unknown. A leader with a higher one responds immediately (KAFKA-14145).
    *
    * @generated from field: sint64 high_watermark = 8;
    */
   highWatermark: bigint;
 
   /**
-   * The largest read_round that the leader of this epoch has told the sender, which confirms the questions up to that
-   * number: this fetch was sent after them. 0 for none.
+   * The highest `read_round` that the sender has received from the leader of this epoch; 0 if none. It proves that this
+   * fetch was sent after the ReadIndex requests up to that number, and so confirms the leadership for them.
    *
    * @generated from field: int64 read_round = 9;
    */
@@ -567,41 +572,41 @@ export const FetchRequestSchema: GenMessage<FetchRequest> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 11);
 
 /**
- * The answer to one FetchRequest of the stream.
+ * The response to one FetchRequest of the stream.
  *
  * @generated from message milena.raft.v1.FetchResponse
  */
 export type FetchResponse = Message<"milena.raft.v1.FetchResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * The leader's high watermark; -1 for none.
+   * The leader's high watermark; -1 if unknown.
    *
    * @generated from field: sint64 high_watermark = 5;
    */
@@ -615,28 +620,31 @@ export type FetchResponse = Message<"milena.raft.v1.FetchResponse"> & {
   logStartOffset: bigint;
 
   /**
-   * Set when the sender's log diverged: the largest epoch not above the one fetched, and where it ends at the leader.
+   * Set if the sender's log has diverged: the leader's largest epoch that does not exceed `last_fetched_epoch`, with
+   * its end offset in the leader's log.
    *
    * @generated from field: milena.raft.v1.EpochEndOffset diverging_epoch = 7;
    */
   divergingEpoch?: EpochEndOffset | undefined;
 
   /**
-   * Whole record batches from fetch_offset on. Their records carry the traceparent of what caused them.
+   * Complete record batches, starting at `fetch_offset`. Records carry the traceparent of the request that caused them.
    *
    * @generated from field: bytes records = 8;
    */
   records: Uint8Array;
 
   /**
-   * Set when the sender must fetch this snapshot first: the leader's log no longer holds what its log lacks.
+   * Set if the leader's log no longer contains the records that the sender needs. The sender must fetch this snapshot
+   * first.
    *
    * @generated from field: milena.raft.v1.SnapshotId snapshot_id = 9;
    */
   snapshotId?: SnapshotId | undefined;
 
   /**
-   * Number of the last ReadIndex that reached the leader in this epoch; the next fetch repeats it. 0 for none.
+   * Sequence number of the last ReadIndex request that the leader received in this epoch; 0 if none. The next
+   * FetchRequest echoes it.
    *
    * @generated from field: int64 read_round = 10;
    */
@@ -651,55 +659,55 @@ export const FetchResponseSchema: GenMessage<FetchResponse> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 12);
 
 /**
- * Asks the leader for a piece of a snapshot.
+ * Request for one chunk of a snapshot.
  *
  * @generated from message milena.raft.v1.FetchSnapshotRequest
  */
 export type FetchSnapshotRequest = Message<"milena.raft.v1.FetchSnapshotRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log the snapshot stands for.
+   * The log to which the snapshot belongs.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * Who fetches.
+   * The replica that sends the request.
    *
    * @generated from field: milena.raft.v1.ReplicaKey replica = 3;
    */
   replica?: ReplicaKey | undefined;
 
   /**
-   * The leader epoch the sender knows.
+   * The current leader epoch known to the sender.
    *
    * @generated from field: int32 epoch = 4;
    */
   epoch: number;
 
   /**
-   * The snapshot.
+   * The snapshot to fetch.
    *
    * @generated from field: milena.raft.v1.SnapshotId snapshot_id = 5;
    */
   snapshotId?: SnapshotId | undefined;
 
   /**
-   * The byte to begin with: as many as the sender has.
+   * Byte position at which the chunk starts: the number of bytes that the sender already has.
    *
    * @generated from field: int64 position = 6;
    */
   position: bigint;
 
   /**
-   * Most bytes to send.
+   * Maximum size of the chunk, in bytes.
    *
    * @generated from field: int32 max_bytes = 7;
    */
@@ -714,62 +722,62 @@ export const FetchSnapshotRequestSchema: GenMessage<FetchSnapshotRequest> = /*@_
   messageDesc(file_milena_raft_v1_raft, 13);
 
 /**
- * A piece of a snapshot.
+ * One chunk of a snapshot.
  *
  * @generated from message milena.raft.v1.FetchSnapshotResponse
  */
 export type FetchSnapshotResponse = Message<"milena.raft.v1.FetchSnapshotResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * The snapshot asked for.
+   * The requested snapshot.
    *
    * @generated from field: milena.raft.v1.SnapshotId snapshot_id = 5;
    */
   snapshotId?: SnapshotId | undefined;
 
   /**
-   * Size of the whole snapshot in bytes; 0 with an error.
+   * Total size of the snapshot, in bytes; 0 on error.
    *
    * @generated from field: int64 size = 6;
    */
   size: bigint;
 
   /**
-   * Where the piece begins.
+   * Byte position of the chunk in the snapshot.
    *
    * @generated from field: int64 position = 7;
    */
   position: bigint;
 
   /**
-   * The piece; it may begin and end inside a record batch.
+   * The bytes of the chunk. They are not aligned to record batch boundaries.
    *
    * @generated from field: bytes bytes = 8;
    */
@@ -784,20 +792,20 @@ export const FetchSnapshotResponseSchema: GenMessage<FetchSnapshotResponse> = /*
   messageDesc(file_milena_raft_v1_raft, 14);
 
 /**
- * Asks the leader about the quorum.
+ * Request to the leader to describe the quorum.
  *
  * @generated from message milena.raft.v1.DescribeQuorumRequest
  */
 export type DescribeQuorumRequest = Message<"milena.raft.v1.DescribeQuorumRequest"> & {
   /**
-   * Cluster id, a uuid; empty when the caller wants to learn it.
+   * Cluster id (UUID); empty if the caller wants to discover it.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
@@ -818,28 +826,28 @@ export const DescribeQuorumRequestSchema: GenMessage<DescribeQuorumRequest> = /*
  */
 export type DescribeQuorumResponse = Message<"milena.raft.v1.DescribeQuorumResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * Node id of the leader; -1 for none.
+   * Node id of the leader; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 2;
    */
   leaderId: number;
 
   /**
-   * Its epoch.
+   * Current leader epoch.
    *
    * @generated from field: int32 leader_epoch = 3;
    */
   leaderEpoch: number;
 
   /**
-   * Where the leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
@@ -853,21 +861,21 @@ export type DescribeQuorumResponse = Message<"milena.raft.v1.DescribeQuorumRespo
   highWatermark: bigint;
 
   /**
-   * The voters, the leader among them, by node id. Empty unless the answering node leads.
+   * The voters, including the leader, sorted by node id. Empty unless the responding node is the leader.
    *
    * @generated from field: repeated milena.raft.v1.ReplicaState current_voters = 6;
    */
   currentVoters: ReplicaState[];
 
   /**
-   * Everybody else who fetched lately, by node id. Empty unless the answering node leads.
+   * Non-voting replicas that fetched recently, sorted by node id. Empty unless the responding node is the leader.
    *
    * @generated from field: repeated milena.raft.v1.ReplicaState observers = 7;
    */
   observers: ReplicaState[];
 
   /**
-   * Cluster id of the answering node, whatever the error: how a node that was never formatted learns it.
+   * Cluster id of the responding node, set even on error. An unformatted node learns the cluster id from this field.
    *
    * @generated from field: string cluster_id = 8;
    */
@@ -882,7 +890,7 @@ export const DescribeQuorumResponseSchema: GenMessage<DescribeQuorumResponse> = 
   messageDesc(file_milena_raft_v1_raft, 16);
 
 /**
- * How far one replica has come.
+ * Replication progress of one replica.
  *
  * @generated from message milena.raft.v1.ReplicaState
  */
@@ -895,28 +903,28 @@ export type ReplicaState = Message<"milena.raft.v1.ReplicaState"> & {
   replica?: ReplicaKey | undefined;
 
   /**
-   * Its log end offset as of its last fetch; -1 while unknown.
+   * The replica's log end offset at its last fetch; -1 if unknown.
    *
    * @generated from field: sint64 log_end_offset = 2;
    */
   logEndOffset: bigint;
 
   /**
-   * When it fetched last by the leader's wall clock; -1 for never.
+   * Time of the replica's last fetch, by the leader's wall clock; -1 if it has never fetched.
    *
    * @generated from field: sint64 last_fetch_timestamp_ms = 3;
    */
   lastFetchTimestampMs: bigint;
 
   /**
-   * When it was last level with the leader's log end offset; -1 for never.
+   * Time at which the replica was last caught up with the leader's log end offset; -1 if it never was.
    *
    * @generated from field: sint64 last_caught_up_timestamp_ms = 4;
    */
   lastCaughtUpTimestampMs: bigint;
 
   /**
-   * Where a voter listens; unset for observers.
+   * Endpoint of a voter; unset for an observer.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint endpoint = 5;
    */
@@ -938,27 +946,27 @@ export const ReplicaStateSchema: GenMessage<ReplicaState> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 17);
 
 /**
- * Asks the leader how far to read.
+ * Request to the leader for the read index of a linearizable read.
  *
  * @generated from message milena.raft.v1.ReadIndexRequest
  */
 export type ReadIndexRequest = Message<"milena.raft.v1.ReadIndexRequest"> & {
   /**
-   * Cluster id, a uuid; empty when the caller does not know it.
+   * Cluster id (UUID); empty if the caller does not know it.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * How long the leader may take, milliseconds.
+   * Request timeout, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 3;
    */
@@ -973,42 +981,42 @@ export const ReadIndexRequestSchema: GenMessage<ReadIndexRequest> = /*@__PURE__*
   messageDesc(file_milena_raft_v1_raft, 18);
 
 /**
- * How far to read.
+ * The read index for a linearizable read.
  *
  * @generated from message milena.raft.v1.ReadIndexResponse
  */
 export type ReadIndexResponse = Message<"milena.raft.v1.ReadIndexResponse"> & {
   /**
-   * Kafka error number: NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT when no majority confirmed in time,
-   * THROTTLING_QUOTA_EXCEEDED when too many wait.
+   * Kafka error code: NOT_LEADER_OR_FOLLOWER; REQUEST_TIMED_OUT if no majority confirmed the leadership in time;
+   * THROTTLING_QUOTA_EXCEEDED if too many reads are pending.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * Offset behind the last record to be read; -1 with an error.
+   * The reader must apply all records below this offset; -1 on error.
    *
    * @generated from field: sint64 read_index = 5;
    */
@@ -1023,7 +1031,7 @@ export const ReadIndexResponseSchema: GenMessage<ReadIndexResponse> = /*@__PURE_
   messageDesc(file_milena_raft_v1_raft, 19);
 
 /**
- * Levels of the feature kraft.version.
+ * A range of supported levels of the `kraft.version` feature.
  *
  * @generated from message milena.raft.v1.KraftVersionRange
  */
@@ -1051,27 +1059,27 @@ export const KraftVersionRangeSchema: GenMessage<KraftVersionRange> = /*@__PURE_
   messageDesc(file_milena_raft_v1_raft, 20);
 
 /**
- * Asks which replica answers at an endpoint.
+ * Request for the identity of the replica at an endpoint.
  *
  * @generated from message milena.raft.v1.DescribeReplicaRequest
  */
 export type DescribeReplicaRequest = Message<"milena.raft.v1.DescribeReplicaRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The replica expected there.
+   * The replica that the caller expects at this endpoint.
    *
    * @generated from field: milena.raft.v1.ReplicaKey replica = 3;
    */
@@ -1086,13 +1094,13 @@ export const DescribeReplicaRequestSchema: GenMessage<DescribeReplicaRequest> = 
   messageDesc(file_milena_raft_v1_raft, 21);
 
 /**
- * The replica that answers.
+ * The identity and supported versions of the responding replica.
  *
  * @generated from message milena.raft.v1.DescribeReplicaResponse
  */
 export type DescribeReplicaResponse = Message<"milena.raft.v1.DescribeReplicaResponse"> & {
   /**
-   * Kafka error number; INVALID_VOTER_KEY when another replica than expected answers.
+   * Kafka error code; INVALID_VOTER_KEY if the responding replica is not the expected one.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -1106,28 +1114,28 @@ export type DescribeReplicaResponse = Message<"milena.raft.v1.DescribeReplicaRes
   epoch: number;
 
   /**
-   * The leader it knows in that epoch; -1 for none.
+   * Node id of the leader that the replica knows in `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * The replica that answers, whatever the error.
+   * The responding replica, set even on error.
    *
    * @generated from field: milena.raft.v1.ReplicaKey replica = 5;
    */
   replica?: ReplicaKey | undefined;
 
   /**
-   * Levels of kraft.version it supports.
+   * Levels of `kraft.version` that the replica supports.
    *
    * @generated from field: milena.raft.v1.KraftVersionRange kraft_versions = 6;
    */
@@ -1142,48 +1150,49 @@ export const DescribeReplicaResponseSchema: GenMessage<DescribeReplicaResponse> 
   messageDesc(file_milena_raft_v1_raft, 22);
 
 /**
- * Asks the leader to add a voter.
+ * Request to add a voter to the quorum.
  *
  * @generated from message milena.raft.v1.AddVoterRequest
  */
 export type AddVoterRequest = Message<"milena.raft.v1.AddVoterRequest"> & {
   /**
-   * Cluster id, a uuid; empty when the caller does not know it.
+   * Cluster id (UUID); empty if the caller does not know it.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The newcomer, with its directory id.
+   * Node id and directory id of the new voter.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 3;
    */
   voter?: ReplicaKey | undefined;
 
   /**
-   * Where it listens.
+   * Endpoint of the new voter.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint endpoint = 4;
    */
   endpoint?: NodeEndpoint | undefined;
 
   /**
-   * How long the leader may take to reach it, to let it catch up and to commit, milliseconds.
+   * Timeout for reaching the new voter, letting it catch up and committing the change, in milliseconds.
    *
    * @generated from field: int32 timeout_ms = 5;
    */
   timeoutMs: number;
 
   /**
-   * False: answer as soon as the new voter set is appended, as a newcomer that adds itself wants.
+   * If false, the leader responds as soon as the new voter set is appended, before it is committed. A controller that
+   * adds itself needs this.
    *
    * @generated from field: bool ack_when_committed = 6;
    */
@@ -1198,41 +1207,41 @@ export const AddVoterRequestSchema: GenMessage<AddVoterRequest> = /*@__PURE__*/
   messageDesc(file_milena_raft_v1_raft, 23);
 
 /**
- * What became of the addition.
+ * Result of AddVoter.
  *
  * @generated from message milena.raft.v1.AddVoterResponse
  */
 export type AddVoterResponse = Message<"milena.raft.v1.AddVoterResponse"> & {
   /**
-   * Kafka error number: DUPLICATE_VOTER, UNSUPPORTED_VERSION, REQUEST_TIMED_OUT, INVALID_VOTER_KEY ...
+   * Kafka error code, e.g. DUPLICATE_VOTER, UNSUPPORTED_VERSION, REQUEST_TIMED_OUT or INVALID_VOTER_KEY.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * Why it failed, for people; empty when there is nothing to say.
+   * Human-readable error message; empty if there is none.
    *
    * @generated from field: string error_message = 5;
    */
@@ -1247,27 +1256,27 @@ export const AddVoterResponseSchema: GenMessage<AddVoterResponse> = /*@__PURE__*
   messageDesc(file_milena_raft_v1_raft, 24);
 
 /**
- * Asks the leader to remove a voter.
+ * Request to remove a voter from the quorum.
  *
  * @generated from message milena.raft.v1.RemoveVoterRequest
  */
 export type RemoveVoterRequest = Message<"milena.raft.v1.RemoveVoterRequest"> & {
   /**
-   * Cluster id, a uuid; empty when the caller does not know it.
+   * Cluster id (UUID); empty if the caller does not know it.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The voter, with its directory id.
+   * Node id and directory id of the voter.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 3;
    */
@@ -1282,41 +1291,41 @@ export const RemoveVoterRequestSchema: GenMessage<RemoveVoterRequest> = /*@__PUR
   messageDesc(file_milena_raft_v1_raft, 25);
 
 /**
- * What became of the removal.
+ * Result of RemoveVoter.
  *
  * @generated from message milena.raft.v1.RemoveVoterResponse
  */
 export type RemoveVoterResponse = Message<"milena.raft.v1.RemoveVoterResponse"> & {
   /**
-   * Kafka error number: VOTER_NOT_FOUND, UNSUPPORTED_VERSION, REQUEST_TIMED_OUT ...
+   * Kafka error code, e.g. VOTER_NOT_FOUND, UNSUPPORTED_VERSION or REQUEST_TIMED_OUT.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * Why it failed, for people; empty when there is nothing to say.
+   * Human-readable error message; empty if there is none.
    *
    * @generated from field: string error_message = 5;
    */
@@ -1331,48 +1340,48 @@ export const RemoveVoterResponseSchema: GenMessage<RemoveVoterResponse> = /*@__P
   messageDesc(file_milena_raft_v1_raft, 26);
 
 /**
- * A voter tells the leader what its entry in the voter set should say.
+ * A voter's request to the leader to update its own entry in the voter set.
  *
  * @generated from message milena.raft.v1.UpdateVoterRequest
  */
 export type UpdateVoterRequest = Message<"milena.raft.v1.UpdateVoterRequest"> & {
   /**
-   * Cluster id, a uuid; empty when the caller does not know it.
+   * Cluster id (UUID); empty if the caller does not know it.
    *
    * @generated from field: string cluster_id = 1;
    */
   clusterId: string;
 
   /**
-   * The log concerned.
+   * The log to which the request applies.
    *
    * @generated from field: milena.raft.v1.TopicPartition topic_partition = 2;
    */
   topicPartition?: TopicPartition | undefined;
 
   /**
-   * The epoch the sender is in.
+   * The sender's current epoch.
    *
    * @generated from field: int32 epoch = 3;
    */
   epoch: number;
 
   /**
-   * The voter, with its directory id.
+   * Node id and directory id of the voter.
    *
    * @generated from field: milena.raft.v1.ReplicaKey voter = 4;
    */
   voter?: ReplicaKey | undefined;
 
   /**
-   * Where it listens now.
+   * The voter's current endpoint.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint endpoint = 5;
    */
   endpoint?: NodeEndpoint | undefined;
 
   /**
-   * Levels of kraft.version it supports now.
+   * Levels of `kraft.version` that the voter now supports.
    *
    * @generated from field: milena.raft.v1.KraftVersionRange kraft_versions = 6;
    */
@@ -1387,41 +1396,41 @@ export const UpdateVoterRequestSchema: GenMessage<UpdateVoterRequest> = /*@__PUR
   messageDesc(file_milena_raft_v1_raft, 27);
 
 /**
- * What became of the update.
+ * Result of UpdateVoter.
  *
  * @generated from message milena.raft.v1.UpdateVoterResponse
  */
 export type UpdateVoterResponse = Message<"milena.raft.v1.UpdateVoterResponse"> & {
   /**
-   * Kafka error number: VOTER_NOT_FOUND, UNSUPPORTED_VERSION, REQUEST_TIMED_OUT ...
+   * Kafka error code, e.g. VOTER_NOT_FOUND, UNSUPPORTED_VERSION or REQUEST_TIMED_OUT.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * The answering node's epoch.
+   * Current epoch of the responding node.
    *
    * @generated from field: int32 epoch = 2;
    */
   epoch: number;
 
   /**
-   * The leader of that epoch; -1 for none.
+   * Node id of the leader of `epoch`; -1 if unknown.
    *
    * @generated from field: sint32 leader_id = 3;
    */
   leaderId: number;
 
   /**
-   * Where that leader listens; unset when unknown.
+   * Endpoint of the leader; unset if unknown.
    *
    * @generated from field: milena.raft.v1.NodeEndpoint leader_endpoint = 4;
    */
   leaderEndpoint?: NodeEndpoint | undefined;
 
   /**
-   * Why it failed, for people; empty when there is nothing to say.
+   * Human-readable error message; empty if there is none.
    *
    * @generated from field: string error_message = 5;
    */
@@ -1436,13 +1445,13 @@ export const UpdateVoterResponseSchema: GenMessage<UpdateVoterResponse> = /*@__P
   messageDesc(file_milena_raft_v1_raft, 28);
 
 /**
- * Consensus of one replicated log. Every request names the cluster and the log it is meant for.
+ * Raft consensus for one replicated log. Every request identifies the cluster and the log that it is addressed to.
  *
  * @generated from service milena.raft.v1.RaftService
  */
 export const RaftService: GenService<{
   /**
-   * Asks for a vote or, before that, whether a vote would be granted (pre-vote, KIP-996).
+   * Requests a vote or a pre-vote (KIP-996).
    *
    * @generated from rpc milena.raft.v1.RaftService.Vote
    */
@@ -1452,7 +1461,7 @@ export const RaftService: GenService<{
     output: typeof VoteResponseSchema;
   },
   /**
-   * Tells a voter that has not fetched who leads the epoch.
+   * Announces the leader of an epoch to a voter that has not fetched from it.
    *
    * @generated from rpc milena.raft.v1.RaftService.BeginQuorumEpoch
    */
@@ -1462,7 +1471,7 @@ export const RaftService: GenService<{
     output: typeof BeginQuorumEpochResponseSchema;
   },
   /**
-   * Tells the voters that the leader steps down, and who should follow it.
+   * Notifies the voters that the leader resigns, and names its preferred successors.
    *
    * @generated from rpc milena.raft.v1.RaftService.EndQuorumEpoch
    */
@@ -1472,8 +1481,8 @@ export const RaftService: GenService<{
     output: typeof EndQuorumEpochResponseSchema;
   },
   /**
-   * Pulls records. One long-lived stream per pair of peers; answers come in the order of the requests, each when there
-   * is something to tell or its wait is over.
+   * Fetches records from the leader, over one long-lived stream per pair of nodes. Responses are sent in request order,
+   * each as soon as there is something new or its `max_wait_ms` has expired.
    *
    * @generated from rpc milena.raft.v1.RaftService.Fetch
    */
@@ -1483,9 +1492,9 @@ export const RaftService: GenService<{
     output: typeof FetchResponseSchema;
   },
   /**
-   * Pulls one piece of a snapshot that the answer to a Fetch named (KIP-630). One call per piece, not a stream of pieces:
-   * each call proves to the leader that the replica lives, each answer proves to the replica that this leader still leads,
-   * and after a failure the next call goes on where the bytes end.
+   * Fetches one chunk of the snapshot that a Fetch response named (KIP-630). Each chunk is a separate call, not part of
+   * a stream: each request shows the leader that the replica is alive, each response shows the replica that the leader
+   * still leads, and after a failure the download resumes at the last position.
    *
    * @generated from rpc milena.raft.v1.RaftService.FetchSnapshot
    */
@@ -1505,8 +1514,9 @@ export const RaftService: GenService<{
     output: typeof DescribeQuorumResponseSchema;
   },
   /**
-   * Tells how much of the log a reader must have applied to see all that was committed before it asked (read index). The
-   * leader answers when a majority of voters has confirmed that it still leads; it is the linearization point of reads.
+   * Returns the read index: the offset up to which a reader must apply the log to see everything committed before the
+   * request. The leader responds after a majority of voters has confirmed its leadership. This is the linearization
+   * point of reads.
    *
    * @generated from rpc milena.raft.v1.RaftService.ReadIndex
    */
@@ -1516,7 +1526,8 @@ export const RaftService: GenService<{
     output: typeof ReadIndexResponseSchema;
   },
   /**
-   * Tells which replica answers here and what it supports. The leader asks before an endpoint enters the voter set.
+   * Returns the identity and supported versions of the replica at this endpoint. The leader calls it before it adds the
+   * endpoint to the voter set.
    *
    * @generated from rpc milena.raft.v1.RaftService.DescribeReplica
    */
@@ -1526,7 +1537,7 @@ export const RaftService: GenService<{
     output: typeof DescribeReplicaResponseSchema;
   },
   /**
-   * Adds a voter (KIP-853). The leader answers when the new voter set is committed, or at the end of the time given.
+   * Adds a voter (KIP-853). The leader responds when the new voter set is committed or the timeout expires.
    *
    * @generated from rpc milena.raft.v1.RaftService.AddVoter
    */
@@ -1536,7 +1547,7 @@ export const RaftService: GenService<{
     output: typeof AddVoterResponseSchema;
   },
   /**
-   * Removes a voter (KIP-853). The leader answers when the new voter set is committed.
+   * Removes a voter (KIP-853). The leader responds when the new voter set is committed.
    *
    * @generated from rpc milena.raft.v1.RaftService.RemoveVoter
    */

@@ -2,8 +2,8 @@
 // @generated from file milena/replica/v1/replica_control.proto (package milena.replica.v1, syntax proto3)
 /* eslint-disable */
 
-// What the active controller tells brokers in ZooKeeper mode, where there is no metadata log to fetch. Conventions: see
-// milena.raft.v1.
+// Requests from the active controller to brokers in ZooKeeper mode, which has no metadata log for brokers to fetch. For
+// conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -18,14 +18,14 @@ export const file_milena_replica_v1_replica_control: GenFile = /*@__PURE__*/
   fileDesc("CidtaWxlbmEvcmVwbGljYS92MS9yZXBsaWNhX2NvbnRyb2wucHJvdG8SEW1pbGVuYS5yZXBsaWNhLnYxIsYDCgxQdXNoZWRSZWNvcmQSQwoPcmVnaXN0ZXJfYnJva2VyGAEgASgLMigubWlsZW5hLm1ldGFkYXRhLnYxLlJlZ2lzdGVyQnJva2VyUmVjb3JkSAASRwoRdW5yZWdpc3Rlcl9icm9rZXIYAiABKAsyKi5taWxlbmEubWV0YWRhdGEudjEuVW5yZWdpc3RlckJyb2tlclJlY29yZEgAEj8KDWZlYXR1cmVfbGV2ZWwYAyABKAsyJi5taWxlbmEubWV0YWRhdGEudjEuRmVhdHVyZUxldmVsUmVjb3JkSAASMAoFdG9waWMYBCABKAsyHy5taWxlbmEubWV0YWRhdGEudjEuVG9waWNSZWNvcmRIABI4CglwYXJ0aXRpb24YBSABKAsyIy5taWxlbmEubWV0YWRhdGEudjEuUGFydGl0aW9uUmVjb3JkSAASPQoMcmVtb3ZlX3RvcGljGAYgASgLMiUubWlsZW5hLm1ldGFkYXRhLnYxLlJlbW92ZVRvcGljUmVjb3JkSAASMgoGY29uZmlnGAcgASgLMiAubWlsZW5hLm1ldGFkYXRhLnYxLkNvbmZpZ1JlY29yZEgAQggKBnJlY29yZCLfAQoEUHVzaBIVCg1jb250cm9sbGVyX2lkGAEgASgFEhgKEGNvbnRyb2xsZXJfZXBvY2gYAiABKAUSEQoJYnJva2VyX2lkGAMgASgFEhQKDGJyb2tlcl9lcG9jaBgEIAEoAxIQCghzZXF1ZW5jZRgFIAEoBRIPCgdpc19mdWxsGAYgASgIEg8KB2lzX2xhc3QYByABKAgSFwoPbWV0YWRhdGFfb2Zmc2V0GAggASgDEjAKB3JlY29yZHMYCSADKAsyHy5taWxlbmEucmVwbGljYS52MS5QdXNoZWRSZWNvcmQiPAoTTGVhZGVyQW5kSXNyUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJBChRMZWFkZXJBbmRJc3JSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhUKDWVycm9yX21lc3NhZ2UYAiABKAkiPgoVVXBkYXRlTWV0YWRhdGFSZXF1ZXN0EiUKBHB1c2gYASABKAsyFy5taWxlbmEucmVwbGljYS52MS5QdXNoIkMKFlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoERIVCg1lcnJvcl9tZXNzYWdlGAIgASgJIjsKElN0b3BSZXBsaWNhUmVxdWVzdBIlCgRwdXNoGAEgASgLMhcubWlsZW5hLnJlcGxpY2EudjEuUHVzaCJAChNTdG9wUmVwbGljYVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCTK9AgoVUmVwbGljYUNvbnRyb2xTZXJ2aWNlEl8KDExlYWRlckFuZElzchImLm1pbGVuYS5yZXBsaWNhLnYxLkxlYWRlckFuZElzclJlcXVlc3QaJy5taWxlbmEucmVwbGljYS52MS5MZWFkZXJBbmRJc3JSZXNwb25zZRJlCg5VcGRhdGVNZXRhZGF0YRIoLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVxdWVzdBopLm1pbGVuYS5yZXBsaWNhLnYxLlVwZGF0ZU1ldGFkYXRhUmVzcG9uc2USXAoLU3RvcFJlcGxpY2ESJS5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlcXVlc3QaJi5taWxlbmEucmVwbGljYS52MS5TdG9wUmVwbGljYVJlc3BvbnNlYgZwcm90bzM", [file_milena_metadata_v1_records]);
 
 /**
- * A record of the metadata log. That of a broker or a partition says all of it, not what changed; a topic is known by its id,
- * so that the end of one never harms another that was made under its name.
+ * A metadata record that the controller pushes to a broker. Broker and partition records hold the complete state, not a
+ * delta. Topics are identified by id, so deleting a topic never affects a new topic of the same name.
  *
  * @generated from message milena.replica.v1.PushedRecord
  */
 export type PushedRecord = Message<"milena.replica.v1.PushedRecord"> & {
   /**
-   * What it is about.
+   * The record, by type.
    *
    * @generated from oneof milena.replica.v1.PushedRecord.record
    */
@@ -39,7 +39,7 @@ export type PushedRecord = Message<"milena.replica.v1.PushedRecord"> & {
     case: "registerBroker";
   } | {
     /**
-     * A broker that no longer is.
+     * A broker that is no longer registered.
      *
      * @generated from field: milena.metadata.v1.UnregisterBrokerRecord unregister_broker = 2;
      */
@@ -96,7 +96,7 @@ export const PushedRecordSchema: GenMessage<PushedRecord> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica_control, 0);
 
 /**
- * A change of the metadata, or a part of it.
+ * A metadata change, or a part of one, that the controller pushes to a broker.
  *
  * @generated from message milena.replica.v1.Push
  */
@@ -109,35 +109,36 @@ export type Push = Message<"milena.replica.v1.Push"> & {
   controllerId: number;
 
   /**
-   * Its epoch, as in /controller_epoch.
+   * Controller epoch, as stored in the /controller_epoch znode.
    *
    * @generated from field: int32 controller_epoch = 2;
    */
   controllerEpoch: number;
 
   /**
-   * Broker it is meant for.
+   * Id of the broker to which the request is addressed.
    *
    * @generated from field: int32 broker_id = 3;
    */
   brokerId: number;
 
   /**
-   * Epoch of that broker's registration: the zxid that created /brokers/ids/N.
+   * Broker epoch of the recipient: the zxid that created its /brokers/ids/N znode.
    *
    * @generated from field: int64 broker_epoch = 4;
    */
   brokerEpoch: bigint;
 
   /**
-   * Counts the requests of this controller epoch to this broker epoch, from 0.
+   * Sequence number of the request for this controller epoch and broker epoch, starting at 0.
    *
    * @generated from field: int32 sequence = 5;
    */
   sequence: number;
 
   /**
-   * Whether the change holds all there is, and what it does not name is gone. The first one does.
+   * True if the change is a full snapshot of the metadata: anything that it omits has been deleted. The first change is
+   * always full.
    *
    * @generated from field: bool is_full = 6;
    */
@@ -151,7 +152,7 @@ export type Push = Message<"milena.replica.v1.Push"> & {
   isLast: boolean;
 
   /**
-   * Where the change ends in the controller's metadata.
+   * Offset in the controller's metadata at which the change ends.
    *
    * @generated from field: int64 metadata_offset = 8;
    */
@@ -173,13 +174,13 @@ export const PushSchema: GenMessage<Push> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica_control, 1);
 
 /**
- * Partitions to have a replica of.
+ * Sends the state of the partitions that the broker hosts, as leader or follower.
  *
  * @generated from message milena.replica.v1.LeaderAndIsrRequest
  */
 export type LeaderAndIsrRequest = Message<"milena.replica.v1.LeaderAndIsrRequest"> & {
   /**
-   * The change.
+   * The metadata change, or a part of it.
    *
    * @generated from field: milena.replica.v1.Push push = 1;
    */
@@ -194,20 +195,20 @@ export const LeaderAndIsrRequestSchema: GenMessage<LeaderAndIsrRequest> = /*@__P
   messageDesc(file_milena_replica_v1_replica_control, 2);
 
 /**
- * Whether the request was taken.
+ * Reports whether the broker accepted the request.
  *
  * @generated from message milena.replica.v1.LeaderAndIsrResponse
  */
 export type LeaderAndIsrResponse = Message<"milena.replica.v1.LeaderAndIsrResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -222,13 +223,13 @@ export const LeaderAndIsrResponseSchema: GenMessage<LeaderAndIsrResponse> = /*@_
   messageDesc(file_milena_replica_v1_replica_control, 3);
 
 /**
- * Metadata to know.
+ * Sends the metadata that the broker only caches.
  *
  * @generated from message milena.replica.v1.UpdateMetadataRequest
  */
 export type UpdateMetadataRequest = Message<"milena.replica.v1.UpdateMetadataRequest"> & {
   /**
-   * The change.
+   * The metadata change, or a part of it.
    *
    * @generated from field: milena.replica.v1.Push push = 1;
    */
@@ -243,20 +244,20 @@ export const UpdateMetadataRequestSchema: GenMessage<UpdateMetadataRequest> = /*
   messageDesc(file_milena_replica_v1_replica_control, 4);
 
 /**
- * Whether the request was taken.
+ * Reports whether the broker accepted the request.
  *
  * @generated from message milena.replica.v1.UpdateMetadataResponse
  */
 export type UpdateMetadataResponse = Message<"milena.replica.v1.UpdateMetadataResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -271,13 +272,13 @@ export const UpdateMetadataResponseSchema: GenMessage<UpdateMetadataResponse> = 
   messageDesc(file_milena_replica_v1_replica_control, 5);
 
 /**
- * Partitions to give up.
+ * Sends the partitions and topics that the broker no longer hosts.
  *
  * @generated from message milena.replica.v1.StopReplicaRequest
  */
 export type StopReplicaRequest = Message<"milena.replica.v1.StopReplicaRequest"> & {
   /**
-   * The change.
+   * The metadata change, or a part of it.
    *
    * @generated from field: milena.replica.v1.Push push = 1;
    */
@@ -292,20 +293,20 @@ export const StopReplicaRequestSchema: GenMessage<StopReplicaRequest> = /*@__PUR
   messageDesc(file_milena_replica_v1_replica_control, 6);
 
 /**
- * Whether the request was taken.
+ * Reports whether the broker accepted the request.
  *
  * @generated from message milena.replica.v1.StopReplicaResponse
  */
 export type StopReplicaResponse = Message<"milena.replica.v1.StopReplicaResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
@@ -320,15 +321,16 @@ export const StopReplicaResponseSchema: GenMessage<StopReplicaResponse> = /*@__P
   messageDesc(file_milena_replica_v1_replica_control, 7);
 
 /**
- * Served by brokers to the active controller. The requests to one broker come one after the other, each again until it is
- * answered. A change of the metadata takes as many as it needs, of all three kinds; it takes effect as a whole, with the last.
- * Refused are STALE_CONTROLLER_EPOCH, STALE_BROKER_EPOCH, and OUT_OF_ORDER_SEQUENCE_NUMBER.
+ * Served by brokers to the active controller in ZooKeeper mode. The controller sends one request at a time to each
+ * broker and retries it until it gets a response. One metadata change may span several requests of all three types; the
+ * broker applies it atomically with the last one. Errors: STALE_CONTROLLER_EPOCH, STALE_BROKER_EPOCH and
+ * OUT_OF_ORDER_SEQUENCE_NUMBER.
  *
  * @generated from service milena.replica.v1.ReplicaControlService
  */
 export const ReplicaControlService: GenService<{
   /**
-   * Partitions that the broker is to have a replica of, as leader or follower.
+   * Sends the state of the partitions that the broker hosts, as leader or follower.
    *
    * @generated from rpc milena.replica.v1.ReplicaControlService.LeaderAndIsr
    */
@@ -338,7 +340,8 @@ export const ReplicaControlService: GenService<{
     output: typeof LeaderAndIsrResponseSchema;
   },
   /**
-   * All that the broker only has to know: brokers, features, configuration, topics, partitions of others.
+   * Sends the metadata that the broker only caches: brokers, features, configs, topics, and partitions of other
+   * brokers.
    *
    * @generated from rpc milena.replica.v1.ReplicaControlService.UpdateMetadata
    */
@@ -348,7 +351,7 @@ export const ReplicaControlService: GenService<{
     output: typeof UpdateMetadataResponseSchema;
   },
   /**
-   * Partitions and topics that the broker no longer has a replica of.
+   * Sends the partitions and topics that the broker no longer hosts.
    *
    * @generated from rpc milena.replica.v1.ReplicaControlService.StopReplica
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/replica/v1/replica.proto (package milena.replica.v1, syntax proto3)
 /* eslint-disable */
 
-// Replication of partitions between brokers. Conventions: see milena.raft.v1.
+// Replication of partitions between brokers. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,20 +15,20 @@ export const file_milena_replica_v1_replica: GenFile = /*@__PURE__*/
   fileDesc("Ch9taWxlbmEvcmVwbGljYS92MS9yZXBsaWNhLnByb3RvEhFtaWxlbmEucmVwbGljYS52MSKcAQoORmV0Y2hQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSFAoMZmV0Y2hfb2Zmc2V0GAIgASgDEhwKFGN1cnJlbnRfbGVhZGVyX2Vwb2NoGAMgASgREhoKEmxhc3RfZmV0Y2hlZF9lcG9jaBgEIAEoERIYChBsb2dfc3RhcnRfb2Zmc2V0GAUgASgDEhEKCW1heF9ieXRlcxgGIAEoBSJVCgpGZXRjaFRvcGljEhAKCHRvcGljX2lkGAEgASgJEjUKCnBhcnRpdGlvbnMYAiADKAsyIS5taWxlbmEucmVwbGljYS52MS5GZXRjaFBhcnRpdGlvbiLgAQoMRmV0Y2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSEwoLbWF4X3dhaXRfbXMYBCABKAUSEQoJbWluX2J5dGVzGAUgASgFEhEKCW1heF9ieXRlcxgGIAEoBRItCgZ0b3BpY3MYByADKAsyHS5taWxlbmEucmVwbGljYS52MS5GZXRjaFRvcGljEhMKC3RyYWNlcGFyZW50GAggASgJEhMKC2luY3JlbWVudGFsGAkgASgIIjMKDkVwb2NoRW5kT2Zmc2V0Eg0KBWVwb2NoGAEgASgREhIKCmVuZF9vZmZzZXQYAiABKBIiOwoQTGVhZGVySWRBbmRFcG9jaBIRCglsZWFkZXJfaWQYASABKBESFAoMbGVhZGVyX2Vwb2NoGAIgASgRIpQCChRGZXRjaFBhcnRpdGlvblJlc3VsdBINCgVpbmRleBgBIAEoBRISCgplcnJvcl9jb2RlGAIgASgREhYKDmhpZ2hfd2F0ZXJtYXJrGAMgASgSEhgKEGxvZ19zdGFydF9vZmZzZXQYBCABKBISOgoPZGl2ZXJnaW5nX2Vwb2NoGAUgASgLMiEubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hFbmRPZmZzZXQSFgoOcmVjb3Jkc19sZW5ndGgYBiABKAUSOwoOY3VycmVudF9sZWFkZXIYByABKAsyIy5taWxlbmEucmVwbGljYS52MS5MZWFkZXJJZEFuZEVwb2NoEhYKDmxvZ19lbmRfb2Zmc2V0GAggASgSImEKEEZldGNoVG9waWNSZXN1bHQSEAoIdG9waWNfaWQYASABKAkSOwoKcGFydGl0aW9ucxgCIAMoCzInLm1pbGVuYS5yZXBsaWNhLnYxLkZldGNoUGFydGl0aW9uUmVzdWx0IpkBCg1GZXRjaFJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBESFQoNZXJyb3JfbWVzc2FnZRgCIAEoCRIzCgZ0b3BpY3MYAyADKAsyIy5taWxlbmEucmVwbGljYS52MS5GZXRjaFRvcGljUmVzdWx0Eg8KB3JlY29yZHMYBCABKAwSFwoPa2VlcHNfcG9zaXRpb25zGAUgASgIIlUKEEVwb2NoT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSHAoUY3VycmVudF9sZWFkZXJfZXBvY2gYAiABKBESFAoMbGVhZGVyX2Vwb2NoGAMgASgFIlkKDEVwb2NoT2ZUb3BpYxIQCgh0b3BpY19pZBgBIAEoCRI3CgpwYXJ0aXRpb25zGAIgAygLMiMubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlBhcnRpdGlvbiKMAQobT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXF1ZXN0EhIKCmNsdXN0ZXJfaWQYASABKAkSEgoKcmVwbGljYV9pZBgCIAEoBRIUCgxicm9rZXJfZXBvY2gYAyABKAMSLwoGdG9waWNzGAQgAygLMh8ubWlsZW5hLnJlcGxpY2EudjEuRXBvY2hPZlRvcGljImIKE0Vwb2NoRW5kT2ZQYXJ0aXRpb24SDQoFaW5kZXgYASABKAUSEgoKZXJyb3JfY29kZRgCIAEoERIUCgxsZWFkZXJfZXBvY2gYAyABKBESEgoKZW5kX29mZnNldBgEIAEoEiJfCg9FcG9jaEVuZE9mVG9waWMSEAoIdG9waWNfaWQYASABKAkSOgoKcGFydGl0aW9ucxgCIAMoCzImLm1pbGVuYS5yZXBsaWNhLnYxLkVwb2NoRW5kT2ZQYXJ0aXRpb24iUgocT2Zmc2V0Rm9yTGVhZGVyRXBvY2hSZXNwb25zZRIyCgZ0b3BpY3MYASADKAsyIi5taWxlbmEucmVwbGljYS52MS5FcG9jaEVuZE9mVG9waWMy2QEKDlJlcGxpY2FTZXJ2aWNlEk4KBUZldGNoEh8ubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXF1ZXN0GiAubWlsZW5hLnJlcGxpY2EudjEuRmV0Y2hSZXNwb25zZSgBMAESdwoUT2Zmc2V0Rm9yTGVhZGVyRXBvY2gSLi5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlcXVlc3QaLy5taWxlbmEucmVwbGljYS52MS5PZmZzZXRGb3JMZWFkZXJFcG9jaFJlc3BvbnNlYgZwcm90bzM");
 
 /**
- * Where to read in one partition. The fetch offset also acknowledges what lies before it.
+ * The fetch position in one partition. The fetch offset also acknowledges all earlier records.
  *
  * @generated from message milena.replica.v1.FetchPartition
  */
 export type FetchPartition = Message<"milena.replica.v1.FetchPartition"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 1;
    */
   index: number;
 
   /**
-   * Where to read from: the follower's log end offset.
+   * First offset to fetch: the follower's log end offset.
    *
    * @generated from field: int64 fetch_offset = 2;
    */
@@ -56,7 +56,7 @@ export type FetchPartition = Message<"milena.replica.v1.FetchPartition"> & {
   logStartOffset: bigint;
 
   /**
-   * Most bytes of records from this partition; the first batch of the answer is sent even when it is larger.
+   * Maximum bytes of records from this partition. The first batch of the response is returned even if it is larger.
    *
    * @generated from field: int32 max_bytes = 6;
    */
@@ -77,14 +77,14 @@ export const FetchPartitionSchema: GenMessage<FetchPartition> = /*@__PURE__*/
  */
 export type FetchTopic = Message<"milena.replica.v1.FetchTopic"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * The partitions to fetch.
    *
    * @generated from field: repeated milena.replica.v1.FetchPartition partitions = 2;
    */
@@ -99,13 +99,13 @@ export const FetchTopicSchema: GenMessage<FetchTopic> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 1);
 
 /**
- * Asks for records. Partitions are served in the order in which they were named.
+ * A follower's request for records. The leader serves the partitions in the order in which they were requested.
  *
  * @generated from message milena.replica.v1.FetchRequest
  */
 export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -119,28 +119,28 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
   replicaId: number;
 
   /**
-   * Its broker epoch (KIP-903).
+   * Broker epoch of the follower (KIP-903).
    *
    * @generated from field: int64 broker_epoch = 3;
    */
   brokerEpoch: bigint;
 
   /**
-   * How long the leader may wait for min_bytes, milliseconds.
+   * Maximum time that the leader waits for `min_bytes`, in milliseconds.
    *
    * @generated from field: int32 max_wait_ms = 4;
    */
   maxWaitMs: number;
 
   /**
-   * Least bytes of records worth an answer before the wait is over.
+   * Minimum bytes of records for which the leader responds before `max_wait_ms` has expired.
    *
    * @generated from field: int32 min_bytes = 5;
    */
   minBytes: number;
 
   /**
-   * Most bytes of records in the whole answer; one batch is sent even when it is larger.
+   * Maximum bytes of records in the response. The first batch is returned even if it is larger.
    *
    * @generated from field: int32 max_bytes = 6;
    */
@@ -154,14 +154,15 @@ export type FetchRequest = Message<"milena.replica.v1.FetchRequest"> & {
   topics: FetchTopic[];
 
   /**
-   * W3C traceparent of what caused this fetch; empty for none.
+   * W3C traceparent of the operation that caused this fetch; empty if there is none.
    *
    * @generated from field: string traceparent = 8;
    */
   traceparent: string;
 
   /**
-   * Whether the positions of earlier requests on this stream hold on, but for partitions that an answer has named since.
+   * True for an incremental fetch: the fetch positions from earlier requests on this stream remain in effect, except
+   * for partitions that have since appeared in a response.
    *
    * @generated from field: bool incremental = 9;
    */
@@ -176,20 +177,20 @@ export const FetchRequestSchema: GenMessage<FetchRequest> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 2);
 
 /**
- * The end of an epoch in a log.
+ * A leader epoch and its end offset in a log.
  *
  * @generated from message milena.replica.v1.EpochEndOffset
  */
 export type EpochEndOffset = Message<"milena.replica.v1.EpochEndOffset"> & {
   /**
-   * Epoch; -1 for none.
+   * Leader epoch; -1 if there is none.
    *
    * @generated from field: sint32 epoch = 1;
    */
   epoch: number;
 
   /**
-   * Offset after the last record of that epoch; -1 for none.
+   * Offset after the last record of `epoch`; -1 if there is none.
    *
    * @generated from field: sint64 end_offset = 2;
    */
@@ -204,7 +205,7 @@ export const EpochEndOffsetSchema: GenMessage<EpochEndOffset> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 3);
 
 /**
- * The leader a broker knows for a partition.
+ * The current leader of a partition, as known to a broker.
  *
  * @generated from message milena.replica.v1.LeaderIdAndEpoch
  */
@@ -232,20 +233,20 @@ export const LeaderIdAndEpochSchema: GenMessage<LeaderIdAndEpoch> = /*@__PURE__*
   messageDesc(file_milena_replica_v1_replica, 4);
 
 /**
- * What is known of one partition, and how many of the answer's record bytes belong to it.
+ * The fetch result for one partition. Its records are in `FetchResponse.records`.
  *
  * @generated from message milena.replica.v1.FetchPartitionResult
  */
 export type FetchPartitionResult = Message<"milena.replica.v1.FetchPartitionResult"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 1;
    */
   index: number;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
@@ -266,28 +267,29 @@ export type FetchPartitionResult = Message<"milena.replica.v1.FetchPartitionResu
   logStartOffset: bigint;
 
   /**
-   * Set when the follower's log diverged: the largest epoch not above the one fetched, and where it ends at the leader.
+   * Set if the follower's log has diverged: the leader's largest epoch that does not exceed `last_fetched_epoch`, with
+   * its end offset in the leader's log.
    *
    * @generated from field: milena.replica.v1.EpochEndOffset diverging_epoch = 5;
    */
   divergingEpoch?: EpochEndOffset | undefined;
 
   /**
-   * Bytes of this partition in `records`, 0 for none.
+   * Number of bytes in `FetchResponse.records` that belong to this partition.
    *
    * @generated from field: int32 records_length = 6;
    */
   recordsLength: number;
 
   /**
-   * Set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH when the answering broker knows better.
+   * The current leader. Set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH if the broker knows a newer leader.
    *
    * @generated from field: milena.replica.v1.LeaderIdAndEpoch current_leader = 7;
    */
   currentLeader?: LeaderIdAndEpoch | undefined;
 
   /**
-   * The leader's log end offset, so that a follower out of range knows where to go on; -1 on any other error.
+   * The leader's log end offset, which a follower needs after OFFSET_OUT_OF_RANGE; -1 on any other error.
    *
    * @generated from field: sint64 log_end_offset = 8;
    */
@@ -302,20 +304,20 @@ export const FetchPartitionResultSchema: GenMessage<FetchPartitionResult> = /*@_
   messageDesc(file_milena_replica_v1_replica, 5);
 
 /**
- * The partitions of one topic in an answer.
+ * The fetch results for one topic.
  *
  * @generated from message milena.replica.v1.FetchTopicResult
  */
 export type FetchTopicResult = Message<"milena.replica.v1.FetchTopicResult"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * One result per partition.
    *
    * @generated from field: repeated milena.replica.v1.FetchPartitionResult partitions = 2;
    */
@@ -330,42 +332,43 @@ export const FetchTopicResultSchema: GenMessage<FetchTopicResult> = /*@__PURE__*
   messageDesc(file_milena_replica_v1_replica, 6);
 
 /**
- * The answer to one FetchRequest of the stream.
+ * The response to one FetchRequest of the stream.
  *
  * @generated from message milena.replica.v1.FetchResponse
  */
 export type FetchResponse = Message<"milena.replica.v1.FetchResponse"> & {
   /**
-   * Kafka error number that concerns the whole request.
+   * Top-level Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * One sentence about the error; empty without one.
+   * Human-readable error message; empty on success.
    *
    * @generated from field: string error_message = 2;
    */
   errorMessage: string;
 
   /**
-   * The partitions, by topic; one that is missing has no news since the last answer on this stream.
+   * The results by topic. A partition is omitted if nothing has changed since the previous response on this stream.
    *
    * @generated from field: repeated milena.replica.v1.FetchTopicResult topics = 3;
    */
   topics: FetchTopicResult[];
 
   /**
-   * Whole record batches of all partitions, one partition after the other in the order of `topics`, cut by
-   * records_length. At the top level, because every level of nesting would copy them once more.
+   * Complete record batches of all partitions, concatenated in the order of `topics` and delimited by `records_length`.
+   * The field is at the top level because each level of nesting would copy the bytes again.
    *
    * @generated from field: bytes records = 4;
    */
   records: Uint8Array;
 
   /**
-   * Whether the leader keeps positions for an incremental request; without it the next one must name all.
+   * Whether the leader has cached the fetch positions for an incremental fetch. If false, the next request must list
+   * all partitions.
    *
    * @generated from field: bool keeps_positions = 5;
    */
@@ -380,13 +383,13 @@ export const FetchResponseSchema: GenMessage<FetchResponse> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 7);
 
 /**
- * An epoch asked for in one partition.
+ * The leader epoch to look up in one partition.
  *
  * @generated from message milena.replica.v1.EpochOfPartition
  */
 export type EpochOfPartition = Message<"milena.replica.v1.EpochOfPartition"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 1;
    */
@@ -400,7 +403,7 @@ export type EpochOfPartition = Message<"milena.replica.v1.EpochOfPartition"> & {
   currentLeaderEpoch: number;
 
   /**
-   * The epoch whose end is asked for.
+   * The leader epoch whose end offset is requested.
    *
    * @generated from field: int32 leader_epoch = 3;
    */
@@ -421,14 +424,14 @@ export const EpochOfPartitionSchema: GenMessage<EpochOfPartition> = /*@__PURE__*
  */
 export type EpochOfTopic = Message<"milena.replica.v1.EpochOfTopic"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * The leader epochs to look up, one per partition.
    *
    * @generated from field: repeated milena.replica.v1.EpochOfPartition partitions = 2;
    */
@@ -443,13 +446,13 @@ export const EpochOfTopicSchema: GenMessage<EpochOfTopic> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 9);
 
 /**
- * Asks where epochs end.
+ * Request for the end offsets of leader epochs.
  *
  * @generated from message milena.replica.v1.OffsetForLeaderEpochRequest
  */
 export type OffsetForLeaderEpochRequest = Message<"milena.replica.v1.OffsetForLeaderEpochRequest"> & {
   /**
-   * Cluster id, a uuid.
+   * Cluster id (UUID).
    *
    * @generated from field: string cluster_id = 1;
    */
@@ -463,7 +466,7 @@ export type OffsetForLeaderEpochRequest = Message<"milena.replica.v1.OffsetForLe
   replicaId: number;
 
   /**
-   * Its broker epoch.
+   * Broker epoch of the sender.
    *
    * @generated from field: int64 broker_epoch = 3;
    */
@@ -485,34 +488,34 @@ export const OffsetForLeaderEpochRequestSchema: GenMessage<OffsetForLeaderEpochR
   messageDesc(file_milena_replica_v1_replica, 10);
 
 /**
- * The end of an epoch in one partition.
+ * The end offset of a leader epoch in one partition.
  *
  * @generated from message milena.replica.v1.EpochEndOfPartition
  */
 export type EpochEndOfPartition = Message<"milena.replica.v1.EpochEndOfPartition"> & {
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 index = 1;
    */
   index: number;
 
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 2;
    */
   errorCode: number;
 
   /**
-   * The largest epoch in the leader's log not above the one asked for; -1 for none.
+   * The largest epoch in the leader's log that does not exceed the requested epoch; -1 if there is none.
    *
    * @generated from field: sint32 leader_epoch = 3;
    */
   leaderEpoch: number;
 
   /**
-   * Offset after that epoch's last record; -1 for none.
+   * Offset after the last record of `leader_epoch`; -1 if there is none.
    *
    * @generated from field: sint64 end_offset = 4;
    */
@@ -527,20 +530,20 @@ export const EpochEndOfPartitionSchema: GenMessage<EpochEndOfPartition> = /*@__P
   messageDesc(file_milena_replica_v1_replica, 11);
 
 /**
- * The partitions of one topic in an answer.
+ * The epoch end offsets for one topic.
  *
  * @generated from message milena.replica.v1.EpochEndOfTopic
  */
 export type EpochEndOfTopic = Message<"milena.replica.v1.EpochEndOfTopic"> & {
   /**
-   * Topic id, a uuid.
+   * Topic id (UUID).
    *
    * @generated from field: string topic_id = 1;
    */
   topicId: string;
 
   /**
-   * Its partitions.
+   * One result per partition.
    *
    * @generated from field: repeated milena.replica.v1.EpochEndOfPartition partitions = 2;
    */
@@ -555,13 +558,13 @@ export const EpochEndOfTopicSchema: GenMessage<EpochEndOfTopic> = /*@__PURE__*/
   messageDesc(file_milena_replica_v1_replica, 12);
 
 /**
- * The ends of the epochs asked for, in the order of the request.
+ * The end offsets of the requested leader epochs, in request order.
  *
  * @generated from message milena.replica.v1.OffsetForLeaderEpochResponse
  */
 export type OffsetForLeaderEpochResponse = Message<"milena.replica.v1.OffsetForLeaderEpochResponse"> & {
   /**
-   * The epochs, by topic.
+   * The end offsets, by topic.
    *
    * @generated from field: repeated milena.replica.v1.EpochEndOfTopic topics = 1;
    */
@@ -582,8 +585,8 @@ export const OffsetForLeaderEpochResponseSchema: GenMessage<OffsetForLeaderEpoch
  */
 export const ReplicaService: GenService<{
   /**
-   * Pulls records of many partitions. One long-lived stream per follower and leader; answers come in the order of the
-   * requests, each when there is something to tell or its wait is over.
+   * Fetches records of many partitions, over one long-lived stream per follower and leader. Responses are sent in
+   * request order, each as soon as there is something new or its `max_wait_ms` has expired.
    *
    * @generated from rpc milena.replica.v1.ReplicaService.Fetch
    */
@@ -593,7 +596,8 @@ export const ReplicaService: GenService<{
     output: typeof FetchResponseSchema;
   },
   /**
-   * Tells where epochs end in the leader's log, so that a follower can find where to truncate (KIP-101, KIP-279).
+   * Returns the end offsets of leader epochs, from which a follower determines its truncation offset (KIP-101,
+   * KIP-279).
    *
    * @generated from rpc milena.replica.v1.ReplicaService.OffsetForLeaderEpoch
    */

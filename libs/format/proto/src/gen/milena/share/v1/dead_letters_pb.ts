@@ -2,7 +2,8 @@
 // @generated from file milena/share/v1/dead_letters.proto (package milena.share.v1, syntax proto3)
 /* eslint-disable */
 
-// Records that no member of a share group could do anything with (KIP-1191), between brokers. Conventions: see milena.raft.v1.
+// Inter-broker writes to the dead-letter queues of share groups, which hold records that no member could process
+// (KIP-1191). For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,7 +16,7 @@ export const file_milena_share_v1_dead_letters: GenFile = /*@__PURE__*/
   fileDesc("CiJtaWxlbmEvc2hhcmUvdjEvZGVhZF9sZXR0ZXJzLnByb3RvEg9taWxlbmEuc2hhcmUudjEiWAoTV3JpdGVMZXR0ZXJzUmVxdWVzdBINCgV0b3BpYxgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRIRCglwYXJ0aXRpb24YAyABKAUSDQoFYmF0Y2gYBCABKAwiKgoUV3JpdGVMZXR0ZXJzUmVzcG9uc2USEgoKZXJyb3JfY29kZRgBIAEoETJwChFEZWFkTGV0dGVyU2VydmljZRJbCgxXcml0ZUxldHRlcnMSJC5taWxlbmEuc2hhcmUudjEuV3JpdGVMZXR0ZXJzUmVxdWVzdBolLm1pbGVuYS5zaGFyZS52MS5Xcml0ZUxldHRlcnNSZXNwb25zZWIGcHJvdG8z");
 
 /**
- * Letters for one partition.
+ * Request to append dead-letter records to one partition.
  *
  * @generated from message milena.share.v1.WriteLettersRequest
  */
@@ -35,14 +36,14 @@ export type WriteLettersRequest = Message<"milena.share.v1.WriteLettersRequest">
   topicId: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 3;
    */
   partition: number;
 
   /**
-   * One record batch, as producers send it.
+   * One record batch, in the format of a Produce request.
    *
    * @generated from field: bytes batch = 4;
    */
@@ -57,13 +58,13 @@ export const WriteLettersRequestSchema: GenMessage<WriteLettersRequest> = /*@__P
   messageDesc(file_milena_share_v1_dead_letters, 0);
 
 /**
- * Whether they are written.
+ * Result of WriteLetters.
  *
  * @generated from message milena.share.v1.WriteLettersResponse
  */
 export type WriteLettersResponse = Message<"milena.share.v1.WriteLettersResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -78,13 +79,13 @@ export const WriteLettersResponseSchema: GenMessage<WriteLettersResponse> = /*@_
   messageDesc(file_milena_share_v1_dead_letters, 1);
 
 /**
- * Served by every broker to the others, for the partitions of dead-letter queues that it leads.
+ * Served by every broker to other brokers, for the dead-letter queue partitions that it leads.
  *
  * @generated from service milena.share.v1.DeadLetterService
  */
 export const DeadLetterService: GenService<{
   /**
-   * Writes letters to a partition. Answered when they are committed.
+   * Appends dead-letter records to a partition. Returns once they are committed.
    *
    * @generated from rpc milena.share.v1.DeadLetterService.WriteLetters
    */

@@ -2,7 +2,8 @@
 // @generated from file milena/share/v1/share_state.proto (package milena.share.v1, syntax proto3)
 /* eslint-disable */
 
-// What share groups have done with the records of partitions (KIP-932), between brokers. Conventions: see milena.raft.v1.
+// Inter-broker access to the share coordinator, which persists the delivery state of share groups (KIP-932). For
+// conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -15,7 +16,7 @@ export const file_milena_share_v1_share_state: GenFile = /*@__PURE__*/
   fileDesc("CiFtaWxlbmEvc2hhcmUvdjEvc2hhcmVfc3RhdGUucHJvdG8SD21pbGVuYS5zaGFyZS52MSJHCg5TaGFyZVBhcnRpdGlvbhIQCghncm91cF9pZBgBIAEoCRIQCgh0b3BpY19pZBgCIAEoCRIRCglwYXJ0aXRpb24YAyABKAUiZwoKU3RhdGVCYXRjaBIUCgxmaXJzdF9vZmZzZXQYASABKAMSEwoLbGFzdF9vZmZzZXQYAiABKAMSFgoOZGVsaXZlcnlfc3RhdGUYAyABKAUSFgoOZGVsaXZlcnlfY291bnQYBCABKAUicQoWSW5pdGlhbGl6ZVN0YXRlUmVxdWVzdBIsCgNrZXkYASABKAsyHy5taWxlbmEuc2hhcmUudjEuU2hhcmVQYXJ0aXRpb24SEwoLc3RhdGVfZXBvY2gYAiABKAUSFAoMc3RhcnRfb2Zmc2V0GAMgASgSIi0KF0luaXRpYWxpemVTdGF0ZVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBEiVgoQUmVhZFN0YXRlUmVxdWVzdBIsCgNrZXkYASABKAsyHy5taWxlbmEuc2hhcmUudjEuU2hhcmVQYXJ0aXRpb24SFAoMbGVhZGVyX2Vwb2NoGAIgASgRIrcBChFSZWFkU3RhdGVSZXNwb25zZRISCgplcnJvcl9jb2RlGAEgASgREhMKC3N0YXRlX2Vwb2NoGAIgASgFEhQKDGxlYWRlcl9lcG9jaBgDIAEoERIUCgxzdGFydF9vZmZzZXQYBCABKBISHwoXZGVsaXZlcnlfY29tcGxldGVfY291bnQYBSABKBESLAoHYmF0Y2hlcxgGIAMoCzIbLm1pbGVuYS5zaGFyZS52MS5TdGF0ZUJhdGNoItEBChFXcml0ZVN0YXRlUmVxdWVzdBIsCgNrZXkYASABKAsyHy5taWxlbmEuc2hhcmUudjEuU2hhcmVQYXJ0aXRpb24SEwoLc3RhdGVfZXBvY2gYAiABKAUSFAoMbGVhZGVyX2Vwb2NoGAMgASgFEhQKDHN0YXJ0X29mZnNldBgEIAEoAxIfChdkZWxpdmVyeV9jb21wbGV0ZV9jb3VudBgFIAEoERIsCgdiYXRjaGVzGAYgAygLMhsubWlsZW5hLnNoYXJlLnYxLlN0YXRlQmF0Y2giKAoSV3JpdGVTdGF0ZVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBEiQgoSRGVsZXRlU3RhdGVSZXF1ZXN0EiwKA2tleRgBIAEoCzIfLm1pbGVuYS5zaGFyZS52MS5TaGFyZVBhcnRpdGlvbiIpChNEZWxldGVTdGF0ZVJlc3BvbnNlEhIKCmVycm9yX2NvZGUYASABKBEy/gIKEVNoYXJlU3RhdGVTZXJ2aWNlEmQKD0luaXRpYWxpemVTdGF0ZRInLm1pbGVuYS5zaGFyZS52MS5Jbml0aWFsaXplU3RhdGVSZXF1ZXN0GigubWlsZW5hLnNoYXJlLnYxLkluaXRpYWxpemVTdGF0ZVJlc3BvbnNlElIKCVJlYWRTdGF0ZRIhLm1pbGVuYS5zaGFyZS52MS5SZWFkU3RhdGVSZXF1ZXN0GiIubWlsZW5hLnNoYXJlLnYxLlJlYWRTdGF0ZVJlc3BvbnNlElUKCldyaXRlU3RhdGUSIi5taWxlbmEuc2hhcmUudjEuV3JpdGVTdGF0ZVJlcXVlc3QaIy5taWxlbmEuc2hhcmUudjEuV3JpdGVTdGF0ZVJlc3BvbnNlElgKC0RlbGV0ZVN0YXRlEiMubWlsZW5hLnNoYXJlLnYxLkRlbGV0ZVN0YXRlUmVxdWVzdBokLm1pbGVuYS5zaGFyZS52MS5EZWxldGVTdGF0ZVJlc3BvbnNlYgZwcm90bzM");
 
 /**
- * A partition that a group shares.
+ * A share partition: a topic partition as consumed by one share group.
  *
  * @generated from message milena.share.v1.SharePartition
  */
@@ -35,7 +36,7 @@ export type SharePartition = Message<"milena.share.v1.SharePartition"> & {
   topicId: string;
 
   /**
-   * Index of the partition.
+   * Partition index.
    *
    * @generated from field: int32 partition = 3;
    */
@@ -50,34 +51,34 @@ export const SharePartitionSchema: GenMessage<SharePartition> = /*@__PURE__*/
   messageDesc(file_milena_share_v1_share_state, 0);
 
 /**
- * Records next to each other that have the same state.
+ * A range of consecutive records with the same delivery state.
  *
  * @generated from message milena.share.v1.StateBatch
  */
 export type StateBatch = Message<"milena.share.v1.StateBatch"> & {
   /**
-   * The first of them.
+   * First offset of the range.
    *
    * @generated from field: int64 first_offset = 1;
    */
   firstOffset: bigint;
 
   /**
-   * The last of them.
+   * Last offset of the range, inclusive.
    *
    * @generated from field: int64 last_offset = 2;
    */
   lastOffset: bigint;
 
   /**
-   * Kafka's number: 0 available, 2 acknowledged, 4 archived.
+   * Kafka's delivery state: 0 available, 2 acknowledged, 4 archived.
    *
    * @generated from field: int32 delivery_state = 3;
    */
   deliveryState: number;
 
   /**
-   * How often they have been given to somebody.
+   * Number of times that the records have been delivered to a consumer.
    *
    * @generated from field: int32 delivery_count = 4;
    */
@@ -92,27 +93,27 @@ export const StateBatchSchema: GenMessage<StateBatch> = /*@__PURE__*/
   messageDesc(file_milena_share_v1_share_state, 1);
 
 /**
- * A group begins to share a partition.
+ * Request to initialize the state of a share partition.
  *
  * @generated from message milena.share.v1.InitializeStateRequest
  */
 export type InitializeStateRequest = Message<"milena.share.v1.InitializeStateRequest"> & {
   /**
-   * The partition.
+   * The share partition.
    *
    * @generated from field: milena.share.v1.SharePartition key = 1;
    */
   key?: SharePartition | undefined;
 
   /**
-   * Grows whenever the group begins anew.
+   * State epoch. Increases each time the share partition is re-initialized.
    *
    * @generated from field: int32 state_epoch = 2;
    */
   stateEpoch: number;
 
   /**
-   * Where the group begins; -1 leaves it to the leader of the partition.
+   * Share-partition start offset; -1 lets the partition leader choose it.
    *
    * @generated from field: sint64 start_offset = 3;
    */
@@ -127,13 +128,13 @@ export const InitializeStateRequestSchema: GenMessage<InitializeStateRequest> = 
   messageDesc(file_milena_share_v1_share_state, 2);
 
 /**
- * Whether the state is kept.
+ * Result of InitializeState.
  *
  * @generated from message milena.share.v1.InitializeStateResponse
  */
 export type InitializeStateResponse = Message<"milena.share.v1.InitializeStateResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -148,20 +149,20 @@ export const InitializeStateResponseSchema: GenMessage<InitializeStateResponse> 
   messageDesc(file_milena_share_v1_share_state, 3);
 
 /**
- * The leader of a partition asks for its state.
+ * Request for the persisted state of a share partition.
  *
  * @generated from message milena.share.v1.ReadStateRequest
  */
 export type ReadStateRequest = Message<"milena.share.v1.ReadStateRequest"> & {
   /**
-   * The partition.
+   * The share partition.
    *
    * @generated from field: milena.share.v1.SharePartition key = 1;
    */
   key?: SharePartition | undefined;
 
   /**
-   * Epoch of the leader; -1 for somebody else, who only looks.
+   * Leader epoch of the partition leader; -1 if the caller is not the leader and only inspects the state.
    *
    * @generated from field: sint32 leader_epoch = 2;
    */
@@ -176,48 +177,49 @@ export const ReadStateRequestSchema: GenMessage<ReadStateRequest> = /*@__PURE__*
   messageDesc(file_milena_share_v1_share_state, 4);
 
 /**
- * What is kept of a partition.
+ * The persisted state of a share partition.
  *
  * @generated from message milena.share.v1.ReadStateResponse
  */
 export type ReadStateResponse = Message<"milena.share.v1.ReadStateResponse"> & {
   /**
-   * Kafka error number; without a state nothing else counts.
+   * Kafka error code. If no state is returned, the other fields are meaningless.
    *
    * @generated from field: sint32 error_code = 1;
    */
   errorCode: number;
 
   /**
-   * Grows whenever the group begins anew.
+   * State epoch. Increases each time the share partition is re-initialized.
    *
    * @generated from field: int32 state_epoch = 2;
    */
   stateEpoch: number;
 
   /**
-   * Epoch of the leader that wrote or read last; -1 for none.
+   * Leader epoch of the leader that last read or wrote the state; -1 if there is none.
    *
    * @generated from field: sint32 leader_epoch = 3;
    */
   leaderEpoch: number;
 
   /**
-   * The first record that is not done with; -1 when the group has not begun.
+   * Share-partition start offset: the first record whose delivery is not complete; -1 if the group has not started
+   * consuming.
    *
    * @generated from field: sint64 start_offset = 4;
    */
   startOffset: bigint;
 
   /**
-   * Records from there on that are done with; -1 when nobody counted them.
+   * Number of records from `start_offset` on whose delivery is complete; -1 if unknown.
    *
    * @generated from field: sint32 delivery_complete_count = 5;
    */
   deliveryCompleteCount: number;
 
   /**
-   * What is known of records from there on.
+   * Delivery state of the records from `start_offset` on.
    *
    * @generated from field: repeated milena.share.v1.StateBatch batches = 6;
    */
@@ -232,48 +234,48 @@ export const ReadStateResponseSchema: GenMessage<ReadStateResponse> = /*@__PURE_
   messageDesc(file_milena_share_v1_share_state, 5);
 
 /**
- * What the leader of a partition has to keep.
+ * Request from the partition leader to persist the state of a share partition.
  *
  * @generated from message milena.share.v1.WriteStateRequest
  */
 export type WriteStateRequest = Message<"milena.share.v1.WriteStateRequest"> & {
   /**
-   * The partition.
+   * The share partition.
    *
    * @generated from field: milena.share.v1.SharePartition key = 1;
    */
   key?: SharePartition | undefined;
 
   /**
-   * Of the state that the leader knows.
+   * State epoch known to the partition leader.
    *
    * @generated from field: int32 state_epoch = 2;
    */
   stateEpoch: number;
 
   /**
-   * Epoch of the leader.
+   * Leader epoch of the partition leader.
    *
    * @generated from field: int32 leader_epoch = 3;
    */
   leaderEpoch: number;
 
   /**
-   * The first record that is not done with.
+   * Share-partition start offset: the first record whose delivery is not complete.
    *
    * @generated from field: int64 start_offset = 4;
    */
   startOffset: bigint;
 
   /**
-   * Records from there on that are done with.
+   * Number of records from `start_offset` on whose delivery is complete.
    *
    * @generated from field: sint32 delivery_complete_count = 5;
    */
   deliveryCompleteCount: number;
 
   /**
-   * What is known of records from there on.
+   * Delivery state of the records from `start_offset` on.
    *
    * @generated from field: repeated milena.share.v1.StateBatch batches = 6;
    */
@@ -288,13 +290,13 @@ export const WriteStateRequestSchema: GenMessage<WriteStateRequest> = /*@__PURE_
   messageDesc(file_milena_share_v1_share_state, 6);
 
 /**
- * Whether it is kept.
+ * Result of WriteState.
  *
  * @generated from message milena.share.v1.WriteStateResponse
  */
 export type WriteStateResponse = Message<"milena.share.v1.WriteStateResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -309,13 +311,13 @@ export const WriteStateResponseSchema: GenMessage<WriteStateResponse> = /*@__PUR
   messageDesc(file_milena_share_v1_share_state, 7);
 
 /**
- * A group shares a partition no more.
+ * Request to delete the state of a share partition.
  *
  * @generated from message milena.share.v1.DeleteStateRequest
  */
 export type DeleteStateRequest = Message<"milena.share.v1.DeleteStateRequest"> & {
   /**
-   * The partition.
+   * The share partition.
    *
    * @generated from field: milena.share.v1.SharePartition key = 1;
    */
@@ -330,13 +332,13 @@ export const DeleteStateRequestSchema: GenMessage<DeleteStateRequest> = /*@__PUR
   messageDesc(file_milena_share_v1_share_state, 8);
 
 /**
- * Whether the state is forgotten.
+ * Result of DeleteState.
  *
  * @generated from message milena.share.v1.DeleteStateResponse
  */
 export type DeleteStateResponse = Message<"milena.share.v1.DeleteStateResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -351,13 +353,14 @@ export const DeleteStateResponseSchema: GenMessage<DeleteStateResponse> = /*@__P
   messageDesc(file_milena_share_v1_share_state, 9);
 
 /**
- * Served by every broker to the others, for the partitions of `__share_group_state` that it leads.
+ * The share coordinator. Served by every broker to other brokers, for the `__share_group_state` partitions that it
+ * leads.
  *
  * @generated from service milena.share.v1.ShareStateService
  */
 export const ShareStateService: GenService<{
   /**
-   * Begins to keep the state of a partition in a share group, or begins anew.
+   * Initializes or re-initializes the state of a share partition.
    *
    * @generated from rpc milena.share.v1.ShareStateService.InitializeState
    */
@@ -367,7 +370,7 @@ export const ShareStateService: GenService<{
     output: typeof InitializeStateResponseSchema;
   },
   /**
-   * Tells the leader of a partition what is kept; former leaders are refused from then on.
+   * Returns the persisted state of a share partition to the partition leader. Fences leaders of earlier epochs.
    *
    * @generated from rpc milena.share.v1.ShareStateService.ReadState
    */
@@ -377,7 +380,7 @@ export const ShareStateService: GenService<{
     output: typeof ReadStateResponseSchema;
   },
   /**
-   * Keeps what the leader of a partition has to keep. Answered when that is committed.
+   * Persists a state update from the partition leader. Returns once the update is committed.
    *
    * @generated from rpc milena.share.v1.ShareStateService.WriteState
    */
@@ -387,7 +390,7 @@ export const ShareStateService: GenService<{
     output: typeof WriteStateResponseSchema;
   },
   /**
-   * Forgets the state of a partition in a share group.
+   * Deletes the state of a share partition.
    *
    * @generated from rpc milena.share.v1.ShareStateService.DeleteState
    */

@@ -2,7 +2,7 @@
 // @generated from file milena/transaction/v1/transaction.proto (package milena.transaction.v1, syntax proto3)
 /* eslint-disable */
 
-// Transactions between brokers: leaders of partitions and coordinators of transactional ids. Conventions: see milena.raft.v1.
+// Inter-broker requests between partition leaders and transaction coordinators. For conventions, see milena.raft.v1.
 
 import type { GenFile, GenMessage, GenService } from "@bufbuild/protobuf/codegenv2";
 import { fileDesc, messageDesc, serviceDesc } from "@bufbuild/protobuf/codegenv2";
@@ -28,7 +28,7 @@ export type TransactionTopic = Message<"milena.transaction.v1.TransactionTopic">
   name: string;
 
   /**
-   * Indexes of its partitions.
+   * Partition indexes.
    *
    * @generated from field: repeated int32 partitions = 2;
    */
@@ -43,7 +43,7 @@ export const TransactionTopicSchema: GenMessage<TransactionTopic> = /*@__PURE__*
   messageDesc(file_milena_transaction_v1_transaction, 0);
 
 /**
- * Partitions that a producer is about to write to.
+ * Request to add partitions to a transaction, or to verify that it includes them.
  *
  * @generated from message milena.transaction.v1.AddPartitionsRequest
  */
@@ -56,21 +56,22 @@ export type AddPartitionsRequest = Message<"milena.transaction.v1.AddPartitionsR
   transactionalId: string;
 
   /**
-   * Its producer id.
+   * Producer id.
    *
    * @generated from field: int64 producer_id = 2;
    */
   producerId: bigint;
 
   /**
-   * Its epoch.
+   * Producer epoch.
    *
    * @generated from field: int32 producer_epoch = 3;
    */
   producerEpoch: number;
 
   /**
-   * Whether nothing is to be added: older clients have done so themselves.
+   * If true, only verifies that the transaction includes the partitions. Used for older clients, which add partitions
+   * themselves.
    *
    * @generated from field: bool verify_only = 4;
    */
@@ -92,13 +93,13 @@ export const AddPartitionsRequestSchema: GenMessage<AddPartitionsRequest> = /*@_
   messageDesc(file_milena_transaction_v1_transaction, 1);
 
 /**
- * Whether the transaction has all of the partitions.
+ * Result of AddPartitions. Success means that the transaction includes all the partitions.
  *
  * @generated from message milena.transaction.v1.AddPartitionsResponse
  */
 export type AddPartitionsResponse = Message<"milena.transaction.v1.AddPartitionsResponse"> & {
   /**
-   * Kafka error number.
+   * Kafka error code; 0 on success.
    *
    * @generated from field: sint32 error_code = 1;
    */
@@ -113,7 +114,7 @@ export const AddPartitionsResponseSchema: GenMessage<AddPartitionsResponse> = /*
   messageDesc(file_milena_transaction_v1_transaction, 2);
 
 /**
- * The end of one transaction in partitions of one broker.
+ * The commit or abort marker of one transaction, for partitions that one broker leads.
  *
  * @generated from message milena.transaction.v1.TransactionMarker
  */
@@ -126,28 +127,28 @@ export type TransactionMarker = Message<"milena.transaction.v1.TransactionMarker
   producerId: bigint;
 
   /**
-   * Epoch of the marker.
+   * Producer epoch of the marker.
    *
    * @generated from field: int32 producer_epoch = 2;
    */
   producerEpoch: number;
 
   /**
-   * Whether the transaction was committed; else it was aborted.
+   * True for a commit marker, false for an abort marker.
    *
    * @generated from field: bool is_commit = 3;
    */
   isCommit: boolean;
 
   /**
-   * Leader epoch of the coordinator that decided.
+   * Coordinator epoch of the transaction coordinator that ended the transaction.
    *
    * @generated from field: int32 coordinator_epoch = 4;
    */
   coordinatorEpoch: number;
 
   /**
-   * Whether the transaction's records have a smaller epoch than the marker (transaction.version 2).
+   * True if the marker has a higher producer epoch than the transaction's records (transaction.version 2).
    *
    * @generated from field: bool ends_epoch = 5;
    */
@@ -161,8 +162,8 @@ export type TransactionMarker = Message<"milena.transaction.v1.TransactionMarker
   topics: TransactionTopic[];
 
   /**
-   * Grows with every decision of this coordinator in its epoch, so that a request that comes late can be told from the next
-   * transaction's; 0 for none.
+   * Sequence number of the commit or abort decision within the coordinator epoch; 0 if there is none. It distinguishes
+   * a delayed marker from the marker of the next transaction.
    *
    * @generated from field: int64 decision = 7;
    */
@@ -177,13 +178,13 @@ export const TransactionMarkerSchema: GenMessage<TransactionMarker> = /*@__PURE_
   messageDesc(file_milena_transaction_v1_transaction, 3);
 
 /**
- * Markers to write.
+ * Request to write transaction markers.
  *
  * @generated from message milena.transaction.v1.WriteMarkersRequest
  */
 export type WriteMarkersRequest = Message<"milena.transaction.v1.WriteMarkersRequest"> & {
   /**
-   * The ends of some transactions.
+   * The markers, one per transaction.
    *
    * @generated from field: repeated milena.transaction.v1.TransactionMarker markers = 1;
    */
@@ -198,13 +199,13 @@ export const WriteMarkersRequestSchema: GenMessage<WriteMarkersRequest> = /*@__P
   messageDesc(file_milena_transaction_v1_transaction, 4);
 
 /**
- * The outcome of each marker.
+ * Result of WriteMarkers.
  *
  * @generated from message milena.transaction.v1.WriteMarkersResponse
  */
 export type WriteMarkersResponse = Message<"milena.transaction.v1.WriteMarkersResponse"> & {
   /**
-   * Kafka error numbers, one per partition, in the order of the request.
+   * Kafka error codes, one per partition, in request order.
    *
    * @generated from field: repeated sint32 error_codes = 1;
    */
@@ -219,14 +220,14 @@ export const WriteMarkersResponseSchema: GenMessage<WriteMarkersResponse> = /*@_
   messageDesc(file_milena_transaction_v1_transaction, 5);
 
 /**
- * Served by every broker to the others.
+ * Transaction requests that every broker serves to other brokers.
  *
  * @generated from service milena.transaction.v1.TransactionService
  */
 export const TransactionService: GenService<{
   /**
-   * Adds partitions to the open transaction of a producer, or asks whether it has them (KIP-890). Asked of the coordinator of
-   * the transactional id before a leader appends the first records of a transaction.
+   * Adds partitions to a producer's open transaction, or verifies that it includes them (KIP-890). A partition leader
+   * sends this to the transaction coordinator before it appends the first records of a transaction.
    *
    * @generated from rpc milena.transaction.v1.TransactionService.AddPartitions
    */
@@ -236,7 +237,7 @@ export const TransactionService: GenService<{
     output: typeof AddPartitionsResponseSchema;
   },
   /**
-   * Ends transactions in partitions that the broker leads. Answered when the markers are committed.
+   * Writes commit or abort markers to partitions that the broker leads. Returns once the markers are committed.
    *
    * @generated from rpc milena.transaction.v1.TransactionService.WriteMarkers
    */
