@@ -1,6 +1,9 @@
 import type { ChannelFailure, Distribution, Meter, SpanOptions, TraceContext, Tracer } from '@milena/platform';
 
-/** Names of OpenTelemetry's RPC conventions (semantic-conventions 1.44), kept in one place because they still move. */
+/**
+ * Attribute names of OpenTelemetry's RPC conventions (semantic-conventions 1.44), in one place because they are
+ * unstable.
+ */
 const ATTRIBUTES = {
   system: 'rpc.system.name',
   method: 'rpc.method',
@@ -9,42 +12,45 @@ const ATTRIBUTES = {
 } as const;
 const DURATION_METRIC = {
   client: { name: 'rpc_client_call_duration_seconds', help: 'Duration of gRPC calls made, by method and status' },
-  server: { name: 'rpc_server_call_duration_seconds', help: 'Duration of gRPC calls answered, by method and status' },
+  server: { name: 'rpc_server_call_duration_seconds', help: 'Duration of gRPC calls served, by method and status' },
 } as const;
 
-/** A call that is measured. */
+/** A call whose duration is measured and that may be traced. */
 export interface ObservedCall {
-  /** Context to hand on: of the call's span, or of its cause when nothing is traced. */
+  /** The trace context to propagate: that of the call's span, or the parent's if the call has no span. */
   readonly trace: TraceContext | undefined;
-  /** The call is over; `undefined` for OK. */
+  /** Records the end of the call. `failure` is undefined on success. */
   end(failure: ChannelFailure | undefined): void;
 }
 
-/** What is known of a call when it begins. */
+/** The attributes of a call at its start. */
 export interface CallStart {
-  /** `/package.Service/Method`. */
+  /** Method path: `/package.Service/Method`. */
   readonly method: string;
   readonly parent?: TraceContext | undefined;
-  /** False for streams, whose messages carry traces of their own. */
+  /** Whether the call may get a span. False for streams, whose messages carry their own trace context. */
   readonly traced: boolean;
   readonly attributes: Readonly<Record<string, string | number>>;
 }
 
-/** Starts the measurements of one side's calls. */
+/** Starts measuring and tracing one call. */
 export type ObserveCall = (start: CallStart) => ObservedCall;
 
-/** Where measurements go. */
+/** Options of `createCallInstruments`. */
 export interface CallInstrumentsOptions {
   readonly side: 'client' | 'server';
-  /** What the calls are made over; gRPC when left out. */
+  /** The RPC protocol. Default: `grpc`. */
   readonly system?: 'grpc' | 'connectrpc';
   readonly tracer: Tracer;
   readonly meter: Meter;
-  /** Whether a call that belongs to no trace begins one; false when left out. */
+  /** Whether a call without a trace context starts a new trace. Default: false. */
   readonly startsTraces?: boolean;
 }
 
-/** Spans and durations of calls: a span per unary call that is part of a trace, a duration per call and stream. */
+/**
+ * Instruments calls: creates a span for each unary call that is part of a trace, and records the duration of each call
+ * and stream.
+ */
 export function createCallInstruments(settings: CallInstrumentsOptions): ObserveCall {
   const { side, system = 'grpc', tracer, meter, startsTraces = false } = settings;
   const { name, help } = DURATION_METRIC[side];

@@ -3,10 +3,13 @@ import type { ChannelFailure, ChannelFailureReason } from '@milena/platform';
 import { failureOfStatus } from './failure-status';
 import { grpcStatusName } from './grpc-status';
 
-/** The caller gave up. */
+/** The failure of a call that the caller cancelled. */
 export const CANCELLED: ChannelFailure = { reason: 'cancelled', message: 'cancelled by the caller' };
 
-/** What it means that a socket failed, by the system's code or a text that has it. A peer that cannot be reached may be alive. */
+/**
+ * Classifies a socket error by its system error code, or a text that contains it. An unreachable peer may still be
+ * alive.
+ */
 function socketFailureReason(text: string): ChannelFailureReason {
   if (text.includes('ECONNREFUSED')) return 'refused';
   return /ETIMEDOUT|EHOSTUNREACH|ENETUNREACH|Name resolution failed|ENOTFOUND|EAI_/.test(text) ? 'timeout' : 'reset';
@@ -21,8 +24,9 @@ function lacksIpv6({ code, address = '' }: SocketError): boolean {
 }
 
 /**
- * Classifies the error of a socket. For a name with several addresses, Node tries each and reports an AggregateError with
- * the code of the first attempt. The peer counts as `refused` only if every address refused: it may listen on just one.
+ * Classifies a socket error. For a name with several addresses, Node tries each and reports an AggregateError with the
+ * code of the first attempt. The result is `refused` only if every address refused the connection, because the peer may
+ * listen on just one.
  */
 export function socketFailure(error: SocketError): ChannelFailure {
   const { errors } = error as { readonly errors?: readonly SocketError[] };
@@ -33,18 +37,19 @@ export function socketFailure(error: SocketError): ChannelFailure {
 }
 
 /**
- * Why grpc-js could not connect or lost the connection; undefined for a status that the peer sent. grpc-js reports these
- * as statuses of its own making, which carry no details but a text.
+ * Why grpc-js failed to connect or lost the connection; undefined for a status that the peer sent. grpc-js reports
+ * connection failures as statuses that it generates itself, with only a text as details.
  */
 function connectionReason({ code, details }: StatusObject): ChannelFailureReason | undefined {
   switch (code) {
     case status.DEADLINE_EXCEEDED:
       return 'timeout';
     case status.CANCELLED:
-      // We never see our own cancellation here, so the peer or the connection ended the stream.
+      // A local cancellation never gets here, so the peer or the connection ended the stream.
       return 'reset';
     case status.UNAVAILABLE:
-      // A refused stream was not looked at (RFC 9113, 8.7): its peer is stopping, or serves as many calls as it can.
+      // A refused stream was not processed (RFC 9113, section 8.7): the peer is stopping or at its limit of concurrent
+      // calls.
       return details.includes('Stream refused by server') ? 'refused' : socketFailureReason(details);
     case status.INTERNAL:
       return /RST_STREAM|Failed to start HTTP\/2 stream/.test(details) ? 'reset' : undefined;
@@ -53,7 +58,7 @@ function connectionReason({ code, details }: StatusObject): ChannelFailureReason
   }
 }
 
-/** What a status other than OK means to the caller. */
+/** Converts a gRPC status other than OK to a ChannelFailure. */
 export function channelFailure(outcome: StatusObject): ChannelFailure {
   const failure = failureOfStatus(outcome.metadata);
   if (failure !== undefined) {

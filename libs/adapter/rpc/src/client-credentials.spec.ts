@@ -3,10 +3,10 @@ import { createServer, type AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createGrpcConnector } from './grpc-connector';
 
-/** Longer than grpc-js waits before it tries again. */
+/** Longer than the reconnect backoff of grpc-js. */
 const BACKOFF_MS = 1_500;
 
-it('calls that were refused leave no connections for a server that comes back', async () => {
+it('refused calls leak no connections to a server that restarts', async () => {
   let connections = 0;
   const server = createServer((socket) => {
     connections += 1;

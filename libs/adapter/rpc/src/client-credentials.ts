@@ -5,13 +5,13 @@ import { CallCredentials, ChannelCredentials } from '@grpc/grpc-js';
 import { endpointText, type Endpoint } from '@milena/model';
 import { requireServerUri } from '@milena/tls';
 
-/** How a caller speaks TLS. */
+/** TLS settings of an RPC client. */
 export interface ClientTls {
-  /** Asked for each connection, so that it has the certificates of that time. */
+  /** Returns the TLS options. Called for each connection, so that rotated certificates take effect. */
   readonly options: (host: string) => ConnectionOptions;
-  /** The URI that the server's certificate must have before a method, given by its path, is called on it. */
+  /** Returns the URI that the server's certificate must contain for calls of the method with this path. */
   readonly serverUri?: (method: string) => string;
-  /** A server's certificate was not accepted. */
+  /** Called when a server's certificate is rejected. */
   readonly onFailed?: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
 }
 
@@ -21,7 +21,7 @@ export interface CallTarget {
   readonly method: string;
 }
 
-/** Begins TLS with a peer, and tells when its certificate is not accepted. */
+/** Opens a TLS connection to a peer, and calls `onFailed` if its certificate is rejected. */
 export function connectSecurely(
   { endpoint, method }: CallTarget,
   { options, serverUri, onFailed }: ClientTls,
@@ -41,9 +41,9 @@ async function secured(plain: Socket, target: CallTarget, tls: ClientTls): Promi
 }
 
 /**
- * Credentials for one peer; plain text without `tls`. They make no connection for a client that was closed: grpc-js 1.14 tries
- * once more after a refusal, a second later, closed or not, and keeps that connection for ever, so that a peer that came back
- * would get one for each call that it missed.
+ * Creates the channel credentials for one peer; plaintext without `tls`. They prevent a closed client from connecting:
+ * after a refused connection, grpc-js 1.14 retries once a second later, even if the client is closed, and never closes
+ * that connection. A restarted peer would otherwise get one leaked connection for each call that it missed.
  */
 export function clientCredentials(target: CallTarget, tls: ClientTls | undefined): ChannelCredentials {
   const _createSecureConnector: ChannelCredentials['_createSecureConnector'] = () => {

@@ -9,13 +9,13 @@ import { SendQueue } from './send-queue';
 export interface ClientStreamSettings {
   readonly connectTimeoutMs: number;
   readonly maxQueuedBytes: number;
-  /** Counts the messages sent. */
+  /** Counts the messages sent on the stream. */
   readonly requests: Counter;
 }
 
 type Call = ClientDuplexStream<Uint8Array, Uint8Array>;
 
-/** The caller's end of a bidirectional call. */
+/** The client side of a bidirectional gRPC stream. */
 class ClientStream implements ChannelStream {
   readonly #queue: SendQueue;
   readonly #requests: Counter;
@@ -32,7 +32,7 @@ class ClientStream implements ChannelStream {
   ) {
     this.#requests = requests;
     this.#queue = new SendQueue(call, maxQueuedBytes);
-    const late: ChannelFailure = { reason: 'timeout', message: `no connection within ${connectTimeoutMs} ms` };
+    const late: ChannelFailure = { reason: 'timeout', message: `failed to connect within ${connectTimeoutMs} ms` };
     this.#connectTimer = setTimeout(() => this.#giveUp(late), connectTimeoutMs);
     call.on('metadata', () => clearTimeout(this.#connectTimer));
     call.on('data', (message: Uint8Array) => this.#receive(message));
@@ -44,7 +44,7 @@ class ClientStream implements ChannelStream {
       this.#status = outcome;
       this.#closeWhenComplete();
     });
-    // The status event tells everything that this one does; without a listener it would stop the process.
+    // The status event carries the same information, but an error event without a listener would crash the process.
     call.on('error', () => {});
   }
 
@@ -74,7 +74,7 @@ class ClientStream implements ChannelStream {
     }
   }
 
-  /** A call that ended well is over once its last message was read; a failed one at once. */
+  /** Closes a successful call after its last message has been read, and a failed call immediately. */
   #closeWhenComplete(): void {
     if (this.#status === undefined) return;
     if (this.#status.code !== status.OK) this.#close(channelFailure(this.#status));
@@ -101,7 +101,7 @@ class ClientStream implements ChannelStream {
   }
 }
 
-/** Hands a bidirectional call to `handlers`. */
+/** Wraps a bidirectional gRPC call as a ChannelStream whose events go to `handlers`. */
 export function openClientStream(call: Call, handlers: StreamHandlers, settings: ClientStreamSettings): ChannelStream {
   return new ClientStream(call, handlers, settings);
 }

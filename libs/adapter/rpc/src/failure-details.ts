@@ -2,9 +2,9 @@ import type { DescMessage, MessageInitShape } from '@bufbuild/protobuf';
 import { errorInfo, type Failure } from '@milena/model';
 import { BadRequestSchema, ErrorInfoSchema } from '@milena/proto';
 
-/** Domain of the reasons in google.rpc.ErrorInfo: Kafka's error names. */
+/** The google.rpc.ErrorInfo domain whose reasons are Kafka error names. */
 export const ERROR_DOMAIN = 'kafka.apache.org';
-/** Details travel in headers of limited size: whatever they are made of is cut to this. */
+/** Maximum length of each text in the error details, which are sent in headers of limited size. */
 const TEXT_CHARACTERS_MAX = 128;
 const ENTRIES_MAX = 4;
 
@@ -15,8 +15,8 @@ export interface FailureDetail<Schema extends DescMessage = DescMessage> {
 }
 
 /**
- * The details of a Failure: ErrorInfo with Kafka's name and number of the error and what it is about; BadRequest when
- * fields of the request are to blame.
+ * Builds the error details of a Failure: an ErrorInfo with the Kafka error name, its code and the affected resource,
+ * and a BadRequest if request fields are invalid.
  */
 export function failureDetails({ code, about = {}, violations = [] }: Failure): readonly FailureDetail[] {
   const metadata: Record<string, string> = { kafka_error_code: String(errorInfo(code).code) };
@@ -37,7 +37,7 @@ function shortText(text: string): string {
   return wellFormed(text.slice(0, TEXT_CHARACTERS_MAX));
 }
 
-/** Through UTF-8, which replaces half a surrogate pair: encoders throw on one. */
+/** Replaces lone surrogates, on which encoders throw, by a round trip through UTF-8. */
 export function wellFormed(text: string): string {
   return Buffer.from(text).toString();
 }

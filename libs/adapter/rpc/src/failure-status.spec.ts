@@ -12,7 +12,7 @@ describe('the status of a Failure', () => {
     expect(failureOfStatus(metadata)).toEqual(failed);
   });
 
-  it('says what it is about, and which fields are to blame', () => {
+  it('names the affected resource and the invalid fields', () => {
     const { metadata } = failureStatus({
       code: 'INVALID_PARTITIONS',
       message: 'too few',
@@ -29,7 +29,7 @@ describe('the status of a Failure', () => {
     expect(fieldViolations).toMatchObject([{ field: 'partition_count', description: 'must be at least 1' }]);
   });
 
-  it('keeps its headers small and valid whatever the message', () => {
+  it('keeps its headers small and valid for any message', () => {
     const { details, metadata } = failureStatus({
       code: 'INVALID_REQUEST',
       message: `half a pair \ud800 ${'x'.repeat(50_000)}`,
@@ -42,7 +42,7 @@ describe('the status of a Failure', () => {
     expect(failureOfStatus(metadata)?.code).toBe('INVALID_REQUEST');
   });
 
-  it('finds nothing in the status of a stranger', () => {
+  it('finds no Failure in a status from another kind of server', () => {
     expect(failureOfStatus(new Metadata())).toBeUndefined();
     const garbage = new Metadata();
     garbage.set('grpc-status-details-bin', Buffer.from('this is no protobuf message'));

@@ -7,10 +7,14 @@ import { ERROR_DOMAIN, failureDetails, wellFormed } from './failure-details';
 import { grpcStatusCode } from './grpc-status';
 
 const DETAILS_KEY = 'grpc-status-details-bin';
-/** Status and details travel in HTTP/2 headers, whose whole list peers may limit to 16 KiB. */
+/**
+ * Maximum length of a status message. Status and details are sent in HTTP/2 headers, which peers may limit to 16 KiB.
+ */
 const MESSAGE_CHARACTERS_MAX = 1024;
 
-/** The gRPC status of a Failure: the table's status code, with google.rpc.Status and its details (AIP-193). */
+/**
+ * Converts a Failure to a gRPC status: the status code from the error table, plus google.rpc.Status details (AIP-193).
+ */
 export function failureStatus(failure: Failure): StatusObject {
   const code = grpcStatusCode(errorInfo(failure.code).grpcStatus);
   const message = wellFormed(failure.message.slice(0, MESSAGE_CHARACTERS_MAX));
@@ -23,7 +27,10 @@ export function failureStatus(failure: Failure): StatusObject {
   return { code, details: message, metadata };
 }
 
-/** The Failure in the details of a status; undefined when there is none, it cannot be read, or it is not one of ours. */
+/**
+ * Extracts the Failure from the details of a status; undefined if they are missing, malformed or of another error
+ * domain.
+ */
 export function failureOfStatus(metadata: Metadata): Failure | undefined {
   const [bytes] = metadata.get(DETAILS_KEY);
   if (!Buffer.isBuffer(bytes)) return undefined;
@@ -34,7 +41,7 @@ export function failureOfStatus(metadata: Metadata): Failure | undefined {
       if (info?.domain === ERROR_DOMAIN && isErrorName(info.reason)) return { code: info.reason, message };
     }
   } catch {
-    // The peer sent bytes that are no google.rpc.Status: its status code and message still stand.
+    // The details are not a valid google.rpc.Status. The status code and message still apply.
   }
   return undefined;
 }

@@ -55,7 +55,7 @@ describeChannelContract('gRPC', () => {
 });
 
 describe('a channel that has no connection yet', () => {
-  it('makes one for all the calls of a moment', async () => {
+  it('opens one connection for all concurrent calls', async () => {
     const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
     const peers = new Set<string>();
     server.unary(ECHO, (request, { peer }) => {
@@ -74,8 +74,8 @@ describe('a channel that has no connection yet', () => {
   });
 });
 
-describe('a call that its peer does not take in', () => {
-  it('is refused: nothing was done', async () => {
+describe('a call whose HTTP/2 stream the peer refuses', () => {
+  it('fails as refused, because it was not processed', async () => {
     const peer = createHttp2Server();
     peer.on('stream', (stream) => {
       stream.on('error', () => {});
@@ -93,12 +93,12 @@ describe('a call that its peer does not take in', () => {
 });
 
 describe('a channel whose connection hangs', () => {
-  it('tries another one with the next call', async () => {
+  it('opens a new connection for the next call', async () => {
     const relayed = createGrpcServer({ host: '127.0.0.1', port: 0 });
     relayed.unary(ECHO, (bytes) => Promise.resolve(success(bytes)));
     const target = await relayed.start();
     const accepted: Socket[] = [];
-    // The first connection is accepted and never heard of again, as behind a firewall that forgot it.
+    // The first connection is accepted and then stays silent, as behind a firewall that has dropped its state.
     const relay = createServer((incoming) => {
       accepted.push(incoming);
       if (accepted.length === 1) return;

@@ -21,12 +21,12 @@ import { deserializeBytes, serializeBytes } from './pass-through';
 import type { RequestCounts } from './request-counts';
 
 /**
- * 24 days. Node fires a timer of more than 2^31 - 1 ms at once. A gRPC server rounds the deadline up to seconds before it sets
- * its timer, so that value itself is too long as well.
+ * Maximum call timeout: 24 days. Node fires a timer of more than 2^31 - 1 ms immediately. A gRPC server rounds the
+ * deadline up to seconds before it sets its timer, so 2^31 - 1 ms is too long as well.
  */
 const TIMEOUT_MS_MAX = 24 * 24 * 3_600_000;
 
-/** What all channels of a connector share. */
+/** The settings and state that all channels of a connector share. */
 export interface GrpcChannelSettings {
   readonly tls: ClientTls | undefined;
   readonly channelOptions: ChannelOptions;
@@ -38,7 +38,7 @@ export interface GrpcChannelSettings {
   readonly maxReceiveBytes: number;
 }
 
-/** For messages that were counted as calls. */
+/** A no-op counter, for stream messages that have already been counted as calls. */
 const UNCOUNTED = { add() {} };
 
 function originMetadata(trace: TraceContext | undefined, callId: string | undefined): Metadata {
@@ -49,10 +49,10 @@ function originMetadata(trace: TraceContext | undefined, callId: string | undefi
 }
 
 /**
- * A channel over a grpc-js client. A client whose connection was refused, broke, or is not made in time is thrown away, and
- * the next call makes a new one, which resolves the peer's name: grpc-js would answer calls with the old error until its
- * reconnect backoff is over, wait for a connection that hangs, or connect to where the name led before (it resolves at most
- * every 30 s), and here the caller decides when to try again.
+ * A channel over a grpc-js client. The channel discards a client whose connection was refused, was lost or timed out;
+ * the next call creates a new client, which resolves the peer's name again. This lets the caller decide when to retry.
+ * grpc-js itself would fail calls with the old error until its reconnect backoff expires, keep waiting for a hanging
+ * connection attempt, or connect to a stale address (it resolves at most every 30 s).
  */
 export class GrpcChannel implements Channel {
   readonly #cancels = new Set<() => void>();
@@ -176,7 +176,7 @@ export class GrpcChannel implements Channel {
     this.#client = undefined;
   }
 
-  /** The client to use, or why there is none: the channel is closed, or grpc-js cannot read the endpoint's host. */
+  /** Returns the client to use, or a failure if the channel is closed or grpc-js cannot parse the endpoint's host. */
   #currentClient(method: string): Client | ChannelFailure {
     if (this.#closed) return CANCELLED;
     const { tls, channelOptions } = this.settings;
@@ -188,7 +188,7 @@ export class GrpcChannel implements Channel {
       this.#client ??= new Client(endpointText(this.endpoint), clientCredentials(target, tls), channelOptions);
       return this.#client;
     } catch (error) {
-      // A host may come from a peer; one that does not parse is no better than one that does not resolve.
+      // The host may come from a peer. A malformed host is treated like one that does not resolve.
       return { reason: 'timeout', message: error instanceof Error ? error.message : String(error) };
     }
   }
@@ -198,7 +198,10 @@ export class GrpcChannel implements Channel {
     return this.settings.observe({ method, traced, parent, attributes });
   }
 
-  /** A connection that was not made within the time of a whole call may never be: the next call tries another one. */
+  /**
+   * Discards the client after a connection failure. A connection attempt that outlasts a call's timeout may never
+   * succeed.
+   */
   #dropIfBroken(client: Client | ChannelFailure, { reason }: ChannelFailure): void {
     if (!(client instanceof Client)) return;
     const isBroken = reason === 'refused' || reason === 'reset' || (reason === 'timeout' && !this.isConnected);
@@ -212,7 +215,9 @@ export class GrpcChannel implements Channel {
   }
 }
 
-/** Whether the connection was lost without a call to tell it: a client is idle before its first call and then only after. */
+/**
+ * Whether the client lost its connection between calls. Once it has made a call, that is the only way to become idle.
+ */
 function isIdle(client: Client): boolean {
   return client.getChannel().getConnectivityState(false) === connectivityState.IDLE;
 }

@@ -1,11 +1,11 @@
 import type { ChannelFailure } from '@milena/platform';
 import { createGrpcConnector } from './grpc-connector';
 
-/** Hosts that a peer may have told us and that no connection can be tried to. */
+/** Malformed hosts that a peer might send. */
 const NO_HOSTS = ['a\nb', 'a\0'];
 
-describe('an endpoint whose host cannot be', () => {
-  it.each(NO_HOSTS)('fails the calls to %j and nothing else', async (host) => {
+describe('an endpoint with a malformed host', () => {
+  it.each(NO_HOSTS)('fails the calls to %j and affects nothing else', async (host) => {
     const channel = createGrpcConnector().connect({ host, port: 9093 }, 'test');
     const outcome = await channel.unary('/a.B/C', new Uint8Array(), { timeoutMs: 1000 });
     expect(outcome).toMatchObject({ ok: false, error: { reason: 'timeout' } });
@@ -16,7 +16,7 @@ describe('an endpoint whose host cannot be', () => {
     channel.close();
   });
 
-  it.each(NO_HOSTS)('does not count as %j refusing connections', async (host) => {
+  it.each(NO_HOSTS)('does not report %j as refusing connections', async (host) => {
     expect(await createGrpcConnector().refuses({ host, port: 9094 }, 1000)).toBe(false);
   });
 });

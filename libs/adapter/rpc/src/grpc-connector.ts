@@ -9,21 +9,23 @@ import { createRequestCounts } from './request-counts';
 
 /** Settings of outgoing connections. Times are milliseconds, sizes bytes. */
 export interface GrpcConnectorOptions {
-  /** Plain text when left out. */
+  /** TLS settings. Without them, connections use plaintext. */
   readonly tls?: ClientTls;
   readonly tracer?: Tracer;
   readonly meter?: Meter;
-  /** A connection with calls under way is probed this often; 5 s. */
+  /** Keep-alive ping interval of a connection with in-flight calls. Default: 5 s. */
   readonly keepAliveMs?: number;
-  /** A probe unanswered for this long breaks the connection; 5 s. */
+  /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
   readonly keepAliveTimeoutMs?: number;
-  /** How long a stream waits until its server has accepted it; 5 s. */
+  /** How long a stream waits for the server to accept it. Default: 5 s. */
   readonly connectTimeoutMs?: number;
-  /** Longest message accepted from a server; 128 MiB, because one batch may exceed every fetch limit. */
+  /**
+   * Maximum size of a message from a server. Default: 128 MiB, because one record batch may exceed every fetch limit.
+   */
   readonly maxReceiveBytes?: number;
-  /** HTTP/2 window of a connection: how far a server may run ahead; 8 MiB. */
+  /** HTTP/2 flow control window of a connection. Default: 8 MiB. */
   readonly flowControlWindowBytes?: number;
-  /** Unsent bytes past which a stream is cancelled; 64 MiB. */
+  /** A stream is cancelled when its unsent bytes exceed this limit. Default: 64 MiB. */
   readonly maxQueuedBytes?: number;
 }
 
@@ -32,7 +34,8 @@ const RECEIVE_BYTES_MAX = 128 * MIB;
 
 function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
   return {
-    // grpc-js merges equal channels into one connection; raft and replica data must never share one.
+    // By default grpc-js shares a connection between equal channels, but Raft and replication traffic must never share
+    // one.
     'grpc.use_local_subchannel_pool': 1,
     'grpc.keepalive_time_ms': options.keepAliveMs ?? 5000,
     'grpc.keepalive_timeout_ms': options.keepAliveTimeoutMs ?? 5000,
@@ -46,7 +49,7 @@ function channelOptions(options: GrpcConnectorOptions): ChannelOptions {
   };
 }
 
-/** A Connector over gRPC. Each channel has a connection of its own. */
+/** Creates a Connector that uses gRPC. Each channel has its own connection. */
 export function createGrpcConnector(options: GrpcConnectorOptions = {}): Connector {
   const { tracer = noTracer, meter = noMeter, connectTimeoutMs = 5000, maxQueuedBytes = 64 * MIB } = options;
   const settings = {

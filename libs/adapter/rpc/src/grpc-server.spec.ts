@@ -27,7 +27,7 @@ describe('a gRPC server', () => {
     return channel;
   };
 
-  it('is sent requests that are counted: calls, and messages on streams', async () => {
+  it('has its requests counted by the client, both calls and stream messages', async () => {
     const server = create();
     server.unary(ECHO, (request) => Promise.resolve(success(request)));
     const stream = ECHO.replace('Echo', 'Stream');
@@ -52,12 +52,14 @@ describe('a gRPC server', () => {
     });
   });
 
-  it('says which port is taken', async () => {
+  it('names the port that is in use', async () => {
     const { port } = await create().start();
     const second = create({ port });
     const error: unknown = await second.start().catch((reason: unknown) => reason);
     expect(error).toMatchObject({ code: 'EADDRINUSE' });
-    expect(listenErrorText(error, { host, port })).toBe(`port 127.0.0.1:${port} is taken by another process`);
+    expect(listenErrorText(error, { host, port })).toBe(
+      `cannot listen on 127.0.0.1:${port}: the port is already in use`,
+    );
   });
 
   it('can be started again after it was stopped', async () => {
@@ -69,21 +71,21 @@ describe('a gRPC server', () => {
     expect(await connect(port).unary(ECHO, Buffer.from('x'), { timeoutMs: 1000 })).toMatchObject({ ok: true });
   });
 
-  it('lets calls under way finish within the grace, and takes no new ones', async () => {
+  it('completes in-flight calls within the grace period, and accepts no new ones', async () => {
     const server = create();
     let answer: (() => void) | undefined;
     server.unary(ECHO, (request) => new Promise((resolve) => void (answer = () => resolve(success(request)))));
     const endpoint = await server.start();
-    const underWay = connect(endpoint.port).unary(ECHO, Buffer.from('late'), { timeoutMs: 5000 });
+    const inFlight = connect(endpoint.port).unary(ECHO, Buffer.from('late'), { timeoutMs: 5000 });
     await waitUntil(() => answer !== undefined);
     const stopped = server.stop(5000);
     expect(await createGrpcConnector().refuses(endpoint, 1000)).toBe(true);
     answer?.();
-    expect(await underWay).toMatchObject({ ok: true });
+    expect(await inFlight).toMatchObject({ ok: true });
     await stopped;
   });
 
-  it('breaks off calls that outlast the grace', async () => {
+  it('aborts calls that outlast the grace period', async () => {
     const server = create();
     let asked = false;
     server.unary(ECHO, () => {
@@ -91,13 +93,13 @@ describe('a gRPC server', () => {
       return new Promise(() => {});
     });
     const { port } = await server.start();
-    const underWay = connect(port).unary(ECHO, Buffer.from(''), { timeoutMs: 5000 });
+    const inFlight = connect(port).unary(ECHO, Buffer.from(''), { timeoutMs: 5000 });
     await waitUntil(() => asked);
     await server.stop(20);
-    expect(await underWay).toMatchObject({ ok: false, error: { reason: 'reset' } });
+    expect(await inFlight).toMatchObject({ ok: false, error: { reason: 'reset' } });
   });
 
-  it('refuses a request longer than its limit', async () => {
+  it('rejects a request above its size limit', async () => {
     const server = create({ maxReceiveBytes: 1000 });
     server.unary(ECHO, (request) => Promise.resolve(success(request)));
     const { port } = await server.start();
@@ -107,7 +109,7 @@ describe('a gRPC server', () => {
 });
 
 describe('calls over gRPC', () => {
-  it('make a client span and a server span of one trace, and are timed on both sides', async () => {
+  it('create a client span and a server span in one trace, and are timed on both sides', async () => {
     const spans: Record<string, unknown>[] = [];
     let lastSpan = 0;
     const tracer: Tracer = {
@@ -137,7 +139,7 @@ describe('calls over gRPC', () => {
     const channel = createGrpcConnector({ tracer, meter }).connect({ host, port }, 'test');
     const cause = `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01`;
     await channel.unary(ECHO, Buffer.from(''), { timeoutMs: 1000, trace: { traceparent: cause } });
-    // Heartbeats and the like belong to no trace, and begin none.
+    // Calls such as heartbeats belong to no trace and do not start one.
     await channel.unary(ECHO, Buffer.from(''), { timeoutMs: 1000 });
     channel.close();
     await server.stop();

@@ -51,51 +51,66 @@ import { sortConnection, type SortedConnection, type Sorting } from './sort-conn
 
 /** Settings of a server. Times are milliseconds, sizes bytes. */
 export interface GrpcServerOptions extends Sorting {
-  /** Address to listen on; empty for all. */
+  /** Address to listen on; empty for all interfaces. */
   readonly host: string;
-  /** Port to listen on; 0 lets the system choose. */
+  /** Port to listen on; 0 selects a free port. */
   readonly port: number;
-  /** Asked before every call of a registered method; all are admitted without it. Health and reflection are for everybody. */
+  /**
+   * Authorizes each call of a registered method. Without it, all calls are allowed. Health and reflection are exempt.
+   */
   readonly admits?: (method: string, caller: CallContext) => boolean;
   /** Decides whether a TLS connection may make calls at all, for a handshake that also accepts clients of a shared protocol. */
   readonly admitsConnection?: (secured: Secured) => boolean;
-  /** Asked before the message of a registered unary method is read; its handler is told the principal. */
+  /**
+   * Authenticates a call of a registered unary method before its message is read. The handler receives the principal.
+   */
   readonly identify?: Identify;
-  /** Checks the HTTP/2 headers of every call before anything else, those of health and reflection too. */
+  /** Checks the HTTP/2 headers of every call before any other processing, including health and reflection calls. */
   readonly checkHeaders?: CheckHeaders;
-  /** Served beside the registered methods. */
+  /** The health service to serve alongside the registered methods. */
   readonly health?: HealthService;
   readonly logger?: Logger;
   readonly tracer?: Tracer;
   readonly meter?: Meter;
-  /** Whether a call that brings no trace begins one, as at a server for people; false where heartbeats would drown all else. */
+  /**
+   * Whether a call without a trace context starts a new trace. True for the admin API; false where heartbeats would
+   * dominate.
+   */
   readonly startsTraces?: boolean;
-  /** Connections are probed this often; 5 s. */
+  /** Keep-alive ping interval. Default: 5 s. */
   readonly keepAliveMs?: number;
-  /** A probe unanswered for this long breaks the connection; 5 s. */
+  /** The connection is closed if a keep-alive ping gets no response within this time. Default: 5 s. */
   readonly keepAliveTimeoutMs?: number;
-  /** Longest message accepted from a caller; 4 MiB. */
+  /** Maximum size of a message from a client. Default: 4 MiB. */
   readonly maxReceiveBytes?: number;
-  /** Unsent bytes past which a stream is cancelled; 64 MiB. */
+  /** A stream is cancelled when its unsent bytes exceed this limit. Default: 64 MiB. */
   readonly maxQueuedBytes?: number;
-  /** Calls under way on one connection; 128. */
+  /** Maximum number of concurrent calls per connection. Default: 128. */
   readonly maxConcurrentCalls?: number;
-  /** The connection limits; the defaults when left out. A shared port brings its own. */
+  /** Enforces the connection limits. Without it, the default limits apply. A shared port provides its own. */
   readonly admission?: ConnectionAdmission;
 }
 
-/** A gRPC server that other code registers methods with. It offers reflection (v1 and v1alpha) of all it serves. */
+/**
+ * A gRPC server with which other code registers methods. It offers reflection (v1 and v1alpha) for all its services.
+ */
 export interface GrpcServer extends ServiceHost {
   /** Serves a second protocol on the same port. Call it before `start`. */
   share(protocol: SharedPort): void;
-  /** Starts listening; resolves to where. Rejects with the system's error, its code EADDRINUSE when the port is taken. */
+  /** Starts listening and resolves to the bound endpoint. Rejects with the system error, e.g. EADDRINUSE. */
   start(): Promise<Endpoint>;
-  /** Stops accepting, lets calls under way end for at most `graceMs`, then breaks the connections. May be started again. */
+  /**
+   * Stops accepting, waits up to `graceMs` for in-flight calls, then closes all connections. The server can be
+   * restarted.
+   */
   stop(graceMs?: number): Promise<void>;
 }
 
 const MIB = 1024 * 1024;
-/** Tools ask one question at a time; short ones have long answers, which nobody may pile up on 128 streams at once. */
+/**
+ * Send queue limit of a reflection stream. Tools send one request at a time. Small requests have large responses, which
+ * a client must not be able to accumulate on 128 streams.
+ */
 const REFLECTION_QUEUED_BYTES_MAX = 256 * 1024;
 
 function grpcOptions(options: GrpcServerOptions): ServerOptions {
@@ -109,21 +124,21 @@ function grpcOptions(options: GrpcServerOptions): ServerOptions {
   };
 }
 
-/** A bidirectional method as it is served. */
+/** A registered bidirectional streaming method. */
 interface ServedStream {
   readonly method: string;
   readonly accept: StreamAcceptor;
-  /** Unsent bytes past which a stream is cancelled. */
+  /** A stream is cancelled when its unsent bytes exceed this limit. */
   readonly maxQueuedBytes: number;
 }
 
 /** A registered unary method behind its authorization check. */
 type ServedUnary = (request: Uint8Array, caller: CallContext, connection: PeerConnection) => ReturnType<UnaryHandler>;
 
-/** As grpc-js hands it on: with its message, or as a stream of it. */
+/** A unary call as grpc-js passes it to a handler: with its message, or as a stream from which the message is read. */
 type UnaryCall = ServerUnaryCall<Uint8Array, Uint8Array> | ServerReadableStream<Uint8Array, Uint8Array>;
 
-/** One period of listening. */
+/** The resources of a server between `start` and `stop`. */
 interface Listening {
   readonly grpc: Server;
   readonly sockets: NetServer;
@@ -166,7 +181,7 @@ class RegisteringServer implements GrpcServer {
   }
 
   async start(): Promise<Endpoint> {
-    invariant(this.#listening === undefined, 'the server listens already');
+    invariant(this.#listening === undefined, 'the server is not already listening');
     const grpc = new Server(grpcOptions(this.options));
     guardStreams(grpc, this.options.checkHeaders);
     const connections = new PeerConnections();
@@ -214,7 +229,8 @@ class RegisteringServer implements GrpcServer {
     admission.closePending();
     const closed = new Promise<void>((resolve) => sockets.close(() => resolve()));
     if (graceMs > 0) {
-      // Ends each connection after its last call; grpc-js's own answer comes too early, so the sockets are waited for.
+      // Closes each connection after its last call. grpc-js invokes the callback too early, so wait for the sockets
+      // instead.
       grpc.tryShutdown(() => {});
       for (const callee of this.#callees) callee.end();
       await settledWithin(closed, graceMs);
@@ -275,7 +291,9 @@ class RegisteringServer implements GrpcServer {
     });
   }
 
-  /** Not where callers log in: these calls have no place for it. */
+  /**
+   * Accepts a framed stream of unary calls. Not available with `identify`, because framed calls carry no credentials.
+   */
   #acceptCalls(method: string, stream: ChannelStream, connection: PeerConnection): StreamHandlers | undefined {
     const handler = this.#unary.get(method);
     if (handler === undefined || this.options.identify !== undefined || this.#listening === undefined) return undefined;
@@ -296,19 +314,19 @@ class RegisteringServer implements GrpcServer {
   }
 
   #checkNew(method: string): void {
-    invariant(!this.#unary.has(method) && !this.#streams.has(method), 'the method is registered already', { method });
+    invariant(!this.#unary.has(method) && !this.#streams.has(method), 'a method is registered only once', { method });
     invariant(this.#listening === undefined, 'methods are registered before the server starts', { method });
   }
 
   async #listen(sockets: NetServer): Promise<Endpoint> {
     const endpoint = await listenOn(sockets, this.options);
-    sockets.on('error', (error) => this.#logger.error('accepting connections failed', { error: error.message }));
+    sockets.on('error', (error) => this.#logger.error('failed to accept a connection', { error: error.message }));
     return endpoint;
   }
 
   #watch(socket: Socket, connections: PeerConnections): void {
-    // A peer that sends garbage or resets must cost us its connection and nothing else.
-    socket.on('error', (error) => this.#logger.debug('a connection failed', { error: error.message }));
+    // Garbage or a reset from a peer must close that peer's connection and affect nothing else.
+    socket.on('error', (error) => this.#logger.debug('gRPC connection failed', { error: error.message }));
     socket.setNoDelay(true);
     connections.add(socket);
   }
@@ -331,12 +349,15 @@ class RegisteringServer implements GrpcServer {
       };
       const carryOut = () => {
         if ('request' in call) return handler(call.request, context, connection);
-        invariant(identify !== undefined, 'only for that is a unary call served as a stream');
+        invariant(
+          identify !== undefined,
+          'a unary call is served as a stream only if the server authenticates callers',
+        );
         return answerIdentified(identify, (request, caller) => handler(request, caller, connection), call, context);
       };
       void answerUnary(carryOut, observed).then((outcome) => respondWith(outcome, respond));
     };
-    // The same on the wire; of a stream grpc-js reads no message before it is asked to.
+    // A client stream is identical on the wire, but grpc-js does not read its message until the handler requests it.
     grpc.register(method, answer, serializeBytes, deserializeBytes, identify === undefined ? 'unary' : 'clientStream');
   }
 
@@ -359,11 +380,11 @@ class RegisteringServer implements GrpcServer {
 function notAdmitted(method: string) {
   return {
     code: 'CLUSTER_AUTHORIZATION_FAILED',
-    message: `this certificate is of no role that may call ${method}`,
+    message: `the client certificate has no role that is authorized to call ${method}`,
   } as const;
 }
 
-/** Waits until a promise has resolved, or the time is over. */
+/** Waits until `promise` resolves, for at most `ms` milliseconds. */
 function settledWithin(promise: Promise<void>, ms: number): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(resolve, ms);
@@ -374,14 +395,14 @@ function settledWithin(promise: Promise<void>, ms: number): Promise<void> {
   });
 }
 
-/** A gRPC server that does not listen yet. */
+/** Creates a gRPC server. It does not listen until `start`. */
 export function createGrpcServer(options: GrpcServerOptions): GrpcServer {
   return new RegisteringServer(options);
 }
 
-/** What to tell people of an error from `start`: a taken port by its address. */
+/** Formats an error from `GrpcServer.start` as a message that names the endpoint. */
 export function listenErrorText(error: unknown, endpoint: Endpoint): string {
   const code = (error as NodeJS.ErrnoException).code;
-  if (code === 'EADDRINUSE') return `port ${endpointText(endpoint)} is taken by another process`;
+  if (code === 'EADDRINUSE') return `cannot listen on ${endpointText(endpoint)}: the port is already in use`;
   return `cannot listen on ${endpointText(endpoint)}: ${code ?? String(error)}`;
 }

@@ -21,12 +21,14 @@ const NAMES: readonly GrpcStatusName[] = [
 
 const nameByCode = new Map<number, GrpcStatusName>(NAMES.map((name) => [status[name], name]));
 
-/** gRPC's number of a status. */
+/** Returns the numeric code of a gRPC status name. */
 export function grpcStatusCode(name: GrpcStatusName): status {
   return status[name];
 }
 
-/** Name of a status number; those our error table does not use (UNKNOWN, CANCELLED) are INTERNAL. */
+/**
+ * Returns the name of a gRPC status code. Codes that the error table does not use (UNKNOWN, CANCELLED) map to INTERNAL.
+ */
 export function grpcStatusName(code: number): GrpcStatusName {
   return nameByCode.get(code) ?? 'INTERNAL';
 }

@@ -2,35 +2,41 @@ import { constants, type IncomingHttpHeaders, type ServerHttp2Stream } from 'nod
 import { status, type Server } from '@grpc/grpc-js';
 import { invariant } from '@milena/model';
 
-/** Resets a peer may send at once: as many as the calls it may have under way, which it may all give up together. */
+/**
+ * Burst limit for stream resets from a peer. It equals the limit of concurrent calls, which a peer may all cancel at
+ * once.
+ */
 const RESETS_AT_ONCE = 128;
-/** Resets a peer may send per second in the long run. */
+/** Sustained limit for stream resets from a peer, per second. */
 const RESETS_PER_SECOND = 32;
-/** What one call may send to health and reflection, which are for everybody. */
+/** Maximum bytes that one call may send to the health or reflection service, which need no authentication. */
 const OPEN_CALL_BYTES_MAX = 64 * 1024;
 
 /** Returns why a call with these headers is rejected; undefined if it is allowed. */
 export type CheckHeaders = (headers: IncomingHttpHeaders) => string | undefined;
 
-/** What is private to a server of grpc-js 1.14. */
+/** The private members of a grpc-js 1.14 server that `guardStreams` uses. */
 interface Insides {
   readonly commonServerOptions?: Record<string, unknown>;
   _streamHandler?: (interceptors: unknown, stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 }
 
 /**
- * Guards a server against hostile streams. grpc-js has no options for it, so this reaches into it;
- * it must be called before the server makes an injector or binds.
- *
- * - A connection that resets too many is ended (CVE-2023-44487): each costs a call, and the limit on calls never sees it.
- * - A stream that is over before it is handed on is dropped: grpc-js would answer one that it refuses, which throws.
- * - Calls that need no login may send little: grpc-js has one limit for all methods.
- * - A call that `checkHeaders` rejects gets PERMISSION_DENIED, health and reflection included.
+ * Protects a server against malicious HTTP/2 streams. grpc-js has no options for this, so the function uses its private
+ * API. Call it before the server creates a connection injector or binds.
+ * - A connection that resets too many streams is closed (rapid reset, CVE-2023-44487). Each reset stream costs a call,
+ * but never counts against the limit of concurrent calls.
+ * - A stream that is already closed is dropped. grpc-js would throw when it sends a rejection on it.
+ * - Calls that need no authentication have a small size limit. grpc-js has only one limit for all methods.
+ * - A call that `checkHeaders` rejects gets PERMISSION_DENIED, including health and reflection calls.
  */
 export function guardStreams(server: Server, checkHeaders?: CheckHeaders): void {
   const insides = server as unknown as Insides;
   const { commonServerOptions, _streamHandler: serve } = insides;
-  invariant(commonServerOptions !== undefined && serve !== undefined, 'grpc-js has changed inside');
+  invariant(
+    commonServerOptions !== undefined && serve !== undefined,
+    'the grpc-js server has the expected private members',
+  );
   Object.assign(commonServerOptions, { streamResetBurst: RESETS_AT_ONCE, streamResetRate: RESETS_PER_SECOND });
   insides._streamHandler = (interceptors, stream, headers) => {
     if (stream.destroyed || stream.closed) return void stream.on('error', () => {}).destroy();

@@ -33,7 +33,7 @@ describe('the health service', () => {
     return outcome.ok ? outcome.value.status : outcome.error.status;
   };
 
-  it('answers NOT_SERVING until told otherwise, and NOT_FOUND for a service nobody named', async () => {
+  it('reports NOT_SERVING initially, and NOT_FOUND for an unknown service', async () => {
     expect(await check('')).toBe(ServingStatus.NOT_SERVING);
     expect(await check(SERVICE)).toBe('NOT_FOUND');
     health.setServing('', true);
@@ -53,7 +53,7 @@ describe('the health service', () => {
     });
   });
 
-  it('tells a watcher the state at once and each change once, of a service unknown at first too', async () => {
+  it('sends a watcher the current status and then each change once, also for an initially unknown service', async () => {
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure());
     const seen: (ServingStatus | undefined)[] = [];
     const call = client.makeServerStreamRequest(

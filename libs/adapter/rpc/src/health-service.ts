@@ -14,16 +14,22 @@ import {
 import { failureStatus } from './failure-status';
 import { decodeOpenRequest, methodPath } from './typed-service';
 
-/** How often states are asked for on behalf of watchers. */
+/** How often the serving status is polled for Watch calls. */
 const WATCH_INTERVAL_MS = 50;
-/** A watcher's name is kept for as long as it watches, and may have come compressed. */
+/**
+ * Maximum length of the service name in a Watch call. The name is retained during the call and may have arrived
+ * compressed.
+ */
 const NAME_CHARACTERS_MAX = 256;
 
 type Serving = boolean | (() => boolean);
 
-/** Whether services can do their work, as orchestrators and load balancers ask for it (grpc.health.v1). */
+/** The gRPC health service (grpc.health.v1), which orchestrators and load balancers query. */
 export interface HealthService {
-  /** Sets the state of a service (`milena.raft.v1.RaftService`), or of the whole server (the empty name), or who is asked for it. */
+  /**
+   * Sets the status of a service, e.g. `milena.raft.v1.RaftService`, or of the server as a whole (the empty name).
+   * `serving` is a value or a function that is polled.
+   */
   setServing(service: string, serving: Serving): void;
   /** Adds Check, List and Watch to a server that does not listen yet. */
   register(grpc: Server): void;
@@ -87,7 +93,7 @@ class ServingStates implements HealthService {
   #check(service: string, respond: sendUnaryData<HealthCheckResponse>): void {
     const status = this.#status(service);
     if (status === ServingStatus.SERVICE_UNKNOWN) {
-      respond(failureStatus({ code: 'RESOURCE_NOT_FOUND', message: `no service ${JSON.stringify(service)} here` }));
+      respond(failureStatus({ code: 'RESOURCE_NOT_FOUND', message: `unknown service ${JSON.stringify(service)}` }));
     } else {
       respond(null, create(HealthCheckResponseSchema, { status }));
     }
@@ -102,7 +108,7 @@ class ServingStates implements HealthService {
     if (call.request.service.length > NAME_CHARACTERS_MAX)
       return void call.emit(
         'error',
-        failureStatus({ code: 'INVALID_REQUEST', message: 'no service has so long a name' }),
+        failureStatus({ code: 'INVALID_REQUEST', message: 'the service name is too long' }),
       );
     const forget = (): void => void this.#watchers.delete(call);
     call.on('cancelled', forget);
@@ -113,7 +119,7 @@ class ServingStates implements HealthService {
     else this.#tell(call);
   }
 
-  /** Sends the state unless the watcher has it already. */
+  /** Sends the serving status to a watcher if it has changed. */
   #tell(watcher: Watcher): void {
     const status = this.#status(watcher.request.service);
     if (this.#watchers.get(watcher) === status) return;
@@ -122,7 +128,7 @@ class ServingStates implements HealthService {
   }
 }
 
-/** A health service that answers NOT_SERVING for the whole server until told otherwise. */
+/** Creates a health service that reports NOT_SERVING for the server until `setServing` changes that. */
 export function createHealthService(): HealthService {
   return new ServingStates();
 }

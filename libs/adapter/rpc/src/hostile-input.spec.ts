@@ -24,7 +24,7 @@ function frame(type: number, flags: number, stream: number, payload: Buffer): Bu
   return Buffer.concat([header, payload]);
 }
 
-/** A message as gRPC sends it. */
+/** Adds the gRPC length prefix to a message. */
 function prefixed(message: Uint8Array): Buffer {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(message.length, 1);
@@ -38,7 +38,7 @@ function frameTypes(bytes: Buffer): readonly number[] {
   return types;
 }
 
-/** The head of a call, its fields spelt out (RFC 7541, section 6.2.2). */
+/** The HEADERS frame of a call, with literal header fields (RFC 7541, section 6.2.2). */
 function head(stream: number, path: string, contentType = 'application/grpc'): Buffer {
   const fields = {
     ':method': 'POST',
@@ -54,7 +54,7 @@ function head(stream: number, path: string, contentType = 'application/grpc'): B
 
 const reset = (stream: number): Buffer => frame(3, 0, stream, Buffer.from('00000008', 'hex'));
 
-/** A call of STREAM without a message, given up in the same breath. */
+/** A call of STREAM without a message, immediately followed by RST_STREAM. */
 const resetCall = (stream: number): Buffer => Buffer.concat([head(stream, STREAM), reset(stream)]);
 
 describe('a server under hostile input', () => {
@@ -115,7 +115,7 @@ describe('a server under hostile input', () => {
     ['a goodbye with an error', frame(7, 0, 0, Buffer.from('0000000000000002', 'hex'))],
     ['a frame that breaks the protocol', frame(0, 0, 0, Buffer.from('x'))],
     ['a window that grows by nothing', frame(8, 0, 1, Buffer.alloc(4))],
-  ])('when %s comes in one packet with the head', (_ending, ending) => {
+  ])('when %s arrives in the same packet as the headers', (_ending, ending) => {
     it.each([
       ['a unary call', head(1, ECHO)],
       ['a stream', head(1, STREAM)],
@@ -127,7 +127,7 @@ describe('a server under hostile input', () => {
     });
   });
 
-  /** Makes a well-formed HTTP/2 request with a body that is none of gRPC; resolves to the status, if any came. */
+  /** Sends a well-formed HTTP/2 request whose body is not valid gRPC. Resolves to the gRPC status, if there is one. */
   const request = (path: string, headers: Record<string, string>, body: Buffer): Promise<string | undefined> =>
     new Promise((resolve) => {
       const session = connectHttp2(`http://127.0.0.1:${port}`);
@@ -155,13 +155,14 @@ describe('a server under hostile input', () => {
       stream.end(body);
     });
 
-  it.each([ECHO, STREAM])('answers bodies that are no messages with a status, on %s', async (path) => {
+  it.each([ECHO, STREAM])('returns an error status for a body that is not a message, on %s', async (path) => {
     const lyingLength = Buffer.from('007fffffff61', 'hex');
     expect(await request(path, {}, lyingLength)).toBe('8');
     const notGzip = Buffer.from('010000000461626364', 'hex');
     expect(await request(path, { 'grpc-encoding': 'gzip' }, notGzip)).toBe('13');
     expect(await request(path, { 'grpc-encoding': 'unheard-of' }, notGzip)).toBe('12');
-    // Two things are wrong with it; which is told depends on whether its end comes in the same read as its head.
+    // The request has two errors. Which one is reported depends on whether its end arrives in the same read as its
+    // headers.
     expect(await request(path, { 'grpc-timeout': 'soon' }, Buffer.alloc(0))).toMatch(/^1[23]$/);
     await expectAlive();
   });
@@ -169,7 +170,7 @@ describe('a server under hostile input', () => {
   it.each([
     [1_000, '3'],
     [500_000, undefined],
-  ])('keeps no name of %i characters for a watcher of health', async (length, status) => {
+  ])('does not retain a service name of %i characters for a health watcher', async (length, status) => {
     const message = toBinary(
       HealthCheckRequestSchema,
       create(HealthCheckRequestSchema, { service: 'x'.repeat(length) }),
@@ -190,7 +191,7 @@ describe('a server under hostile input', () => {
     },
   );
 
-  it('ends a connection whose calls are reset as soon as they are made', async () => {
+  it('closes a connection that resets its calls as soon as it makes them', async () => {
     const frameTypesAfter = async (count: number): Promise<readonly number[]> => {
       const calls = Array.from({ length: count }, (_, index) => resetCall(2 * index + 1));
       return frameTypes(await attack(Buffer.concat([PREFACE, SETTINGS, ...calls])));
@@ -201,7 +202,7 @@ describe('a server under hostile input', () => {
     await expectAlive();
   });
 
-  it('ends the connection of who asks for descriptors and does not read them', async () => {
+  it('closes the connection of a client that requests descriptors and does not read them', async () => {
     const session = connectHttp2(`http://127.0.0.1:${port}`);
     session.on('error', () => {});
     const closed = new Promise((resolve) => session.on('close', resolve));
@@ -221,7 +222,7 @@ describe('a server under hostile input', () => {
     await expectAlive();
   });
 
-  it('survives a flood of streams that are reset at once', async () => {
+  it('survives a flood of streams that are reset immediately', async () => {
     const session = connectHttp2(`http://127.0.0.1:${port}`);
     session.on('error', () => {});
     const closed = new Promise((resolve) => session.on('close', resolve));

@@ -5,7 +5,7 @@ import { createGrpcServer, type GrpcServer } from './grpc-server';
 
 const WHO = '/milena.test.v1.TestService/Who';
 
-describe('a server that asks who calls', () => {
+describe('a server that authenticates callers', () => {
   let server: GrpcServer;
   let session: ClientHttp2Session;
 
@@ -27,17 +27,17 @@ describe('a server that asks who calls', () => {
   const call = (headers: object) =>
     session.request({ ':method': 'POST', ':path': WHO, 'content-type': 'application/grpc', ...headers });
 
-  it('tells the handler', async () => {
+  it('passes the principal to the handler', async () => {
     const answer = await call({ authorization: 'User:alice' }).end(Buffer.alloc(5)).toArray();
     expect(Buffer.concat(answer).subarray(5).toString()).toBe('User:alice');
   });
 
-  it('refuses a stranger without waiting for his message', async () => {
+  it('rejects an unauthenticated client without waiting for its message', async () => {
     const [headers] = await once(call({}), 'response');
     expect(headers).toMatchObject({ 'grpc-status': '16' });
   });
 
-  it('answers a call that ends without a message', async () => {
+  it('returns an error for a call that ends without a message', async () => {
     const [headers] = await once(call({ authorization: 'User:alice' }).end(), 'response');
     expect(headers).toMatchObject({ 'grpc-status': '3' });
   });

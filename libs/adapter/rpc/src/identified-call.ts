@@ -2,10 +2,12 @@ import type { Readable } from 'node:stream';
 import { failure, type Result } from '@milena/model';
 import type { CallContext, UnaryHandler } from '@milena/platform';
 
-/** Tells who calls, as a principal in Kafka's text form, or why the call is refused. Never rejects. */
+/**
+ * Authenticates a caller. Resolves to its principal, e.g. `User:alice`, or to the error for the call. Never rejects.
+ */
 export type Identify = (caller: CallContext) => Promise<Result<string>>;
 
-/** Undefined when the call ends without one. */
+/** Resolves to the first message of a call, or to undefined if the call ends without one. */
 function firstOf(messages: Readable): Promise<Uint8Array | undefined> {
   return new Promise((resolve) => {
     if (messages.destroyed) return resolve(undefined);
@@ -17,7 +19,10 @@ function firstOf(messages: Readable): Promise<Uint8Array | undefined> {
   });
 }
 
-/** Answers a unary call of which only the head was read: a stranger's message is neither gathered, inflated nor decoded. */
+/**
+ * Authenticates and handles a unary call of which only the headers have been read. The message of an unauthenticated
+ * client is never buffered, decompressed or decoded.
+ */
 export async function answerIdentified(
   identify: Identify,
   handler: UnaryHandler,
@@ -27,6 +32,6 @@ export async function answerIdentified(
   const principal = await identify(caller);
   if (!principal.ok) return principal;
   const request = await firstOf(messages);
-  if (request === undefined) return failure('INVALID_REQUEST', 'the call has no message');
+  if (request === undefined) return failure('INVALID_REQUEST', 'the call ended without a request message');
   return handler(request, { ...caller, principal: principal.value });
 }

@@ -7,10 +7,10 @@ import { waitUntil } from './testing/wait-until';
 
 const METHOD = '/milena.test.v1.TestService/Stream';
 const host = '127.0.0.1';
-/** Sooner than a keep-alive would have found out. */
+/** Less than the time in which keep-alive pings would detect the failure. */
 const AT_ONCE_MS = 4_000;
 
-/** A server of its own process that accepts the stream and prints its port. */
+/** A server, run as a child process, that accepts the stream and prints its port. */
 const SERVER = `
   const { Server, ServerCredentials, Metadata } = require('@grpc/grpc-js');
   const server = new Server();
@@ -19,7 +19,7 @@ const SERVER = `
   server.bindAsync('${host}:0', ServerCredentials.createInsecure(), (error, port) => console.log(port));
 `;
 
-/** A caller of its own process that opens a stream to the port in argv[1]. */
+/** A client, run as a child process, that opens a stream to the port in argv[1]. */
 const CALLER = `
   const { Client, credentials } = require('@grpc/grpc-js');
   const client = new Client('${host}:' + process.argv[1], credentials.createInsecure());
@@ -34,7 +34,7 @@ function run(script: string, ...argv: string[]): ChildProcess {
   return spawn(process.execPath, ['-e', script, ...argv], { cwd: __dirname, stdio: ['ignore', 'pipe', 'inherit'] });
 }
 
-/** How long after SIGKILL a condition holds, milliseconds. */
+/** Sends SIGKILL and resolves to the milliseconds until a condition holds. */
 async function killAndWait(child: ChildProcess, condition: () => boolean): Promise<number> {
   const startMs = performance.now();
   child.kill('SIGKILL');
@@ -48,7 +48,7 @@ describe('a peer that is killed', () => {
     for (const child of children.splice(0)) child.kill('SIGKILL');
   });
 
-  it('is seen by its callers at once: reset, and refused from then on', async () => {
+  it('is detected immediately by its clients: first as reset, then as refused', async () => {
     const child = run(SERVER);
     children.push(child);
     const [line] = (await once(child.stdout!, 'data')) as [Buffer];
@@ -65,7 +65,7 @@ describe('a peer that is killed', () => {
     const tookMs = await killAndWait(child, () => closed.length === 1);
     expect(closed[0]?.reason).toBe('reset');
     expect(tookMs).toBeLessThan(AT_ONCE_MS);
-    // The sockets of a dying process close one after the other: its port may listen a moment longer.
+    // The sockets of a dying process close one after another, so its port may still listen briefly.
     await waitUntil(() => child.signalCode !== null);
     expect(await createGrpcConnector().refuses(endpoint, AT_ONCE_MS)).toBe(true);
     expect(await channel.unary(METHOD, Buffer.alloc(0), { timeoutMs: AT_ONCE_MS })).toMatchObject({
@@ -74,7 +74,7 @@ describe('a peer that is killed', () => {
     channel.close();
   });
 
-  it('is seen by its server at once: reset, not a good end', async () => {
+  it('is detected immediately by its server: as a reset, not as a clean end', async () => {
     const server = createGrpcServer({ host, port: 0 });
     const closed: (ChannelFailure | undefined)[] = [];
     let received = 0;

@@ -10,14 +10,14 @@ const WHO = '/milena.test.v1.TestService/Who';
 const WHO_STREAM = '/milena.test.v1.TestService/WhoStream';
 const NAME = 'controller-1.test';
 
-describe('a peer whose name resolves to another address when it comes back', () => {
+describe('a peer whose name resolves to a new address after a restart', () => {
   const servers: GrpcServer[] = [];
   const channels: Channel[] = [];
-  /** What the name resolves to. */
+  /** The address to which the name resolves. */
   let address = '';
   let lookups = 0;
 
-  // No port of ours stands between grpc-js and the resolver of the system.
+  // grpc-js calls the system resolver directly, so the spec has to replace it.
   const { lookup } = dns.promises;
   const resolve = (name: string) => {
     if (name !== NAME) return Promise.reject(new Error(`nobody asks for ${name}`));
@@ -36,7 +36,7 @@ describe('a peer whose name resolves to another address when it comes back', () 
     await Promise.all(servers.splice(0).map((server) => server.stop()));
   });
 
-  /** A server that says where it is, or that it is `who`. */
+  /** Starts a server that responds with `who`, which defaults to its address. */
   async function serve(host: string, port: number, who = host): Promise<GrpcServer & { readonly port: number }> {
     const server = createGrpcServer({ host, port });
     server.unary(WHO, () => Promise.resolve(success(Buffer.from(who))));
@@ -58,20 +58,20 @@ describe('a peer whose name resolves to another address when it comes back', () 
     return channel;
   }
 
-  it('is found there by the next call but one, over the same channel', async () => {
+  it('is reached by the second call at the latest, over the same channel', async () => {
     address = '127.0.0.2';
     const before = await serve(address, 0);
     const channel = await connected(before.port);
     await before.stop();
     address = '127.0.0.3';
     await serve(address, before.port);
-    // The first call may find out that the old connection is gone.
+    // The first call may only detect that the old connection is closed.
     const outcomes = [await ask(channel, 5000), await ask(channel, 5000)].map(answered);
     expect(outcomes.at(-1)).toBe('127.0.0.3');
     expect(lookups).toBeGreaterThan(1);
   });
 
-  it('is found there after it was down: each attempt asks for its address', async () => {
+  it('is reached after an outage, because each attempt resolves the name again', async () => {
     address = '127.0.0.2';
     const before = await serve(address, 0);
     const channel = await connected(before.port);
@@ -85,7 +85,7 @@ describe('a peer whose name resolves to another address when it comes back', () 
     expect(lookups).toBe(asked + 1);
   });
 
-  it('is found there by the next call when the connection broke unused, whoever has its old address now', async () => {
+  it('is reached by the next call if the idle connection was lost, even if another server has the old address', async () => {
     address = '127.0.0.2';
     const before = await serve(address, 0);
     const channel = await connected(before.port);
@@ -98,7 +98,7 @@ describe('a peer whose name resolves to another address when it comes back', () 
     expect(lookups).toBe(2);
   });
 
-  it('is found there by the next stream after one that broke and one that was refused', async () => {
+  it('is reached by the next stream after one was reset and one was refused', async () => {
     address = '127.0.0.2';
     const before = await serve(address, 0);
     const channel = createGrpcConnector().connect({ host: NAME, port: before.port }, 'test');
@@ -125,7 +125,7 @@ describe('a peer whose name resolves to another address when it comes back', () 
     expect(lookups).toBe(3);
   });
 
-  it('is found there when its old machine fell silent, as soon as a probe of the connection is unanswered', async () => {
+  it('is reached once a keep-alive ping to its unresponsive old address times out', async () => {
     address = '127.0.0.2';
     const before = await serve(address, 0);
     const sockets: Socket[] = [];
@@ -140,7 +140,7 @@ describe('a peer whose name resolves to another address when it comes back', () 
     for (const socket of sockets) socket.unpipe().pause();
     address = '127.0.0.3';
     await serve(address, port);
-    // Nothing but silence tells it from a peer that is slow.
+    // Only the keep-alive timeout distinguishes this peer from a slow one.
     const outcomes = [await ask(channel, 5000), await ask(channel, 5000)].map(answered);
     for (const socket of sockets) socket.destroy();
     relay.close();

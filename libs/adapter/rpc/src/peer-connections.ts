@@ -2,15 +2,15 @@ import type { Socket } from 'node:net';
 import { endpointText } from '@milena/model';
 import type { CallContext } from '@milena/platform';
 
-/** The TCP connection that a call came in on. */
+/** The TCP connection on which a call arrived. */
 export interface PeerConnection {
-  /** What all its calls have in common. */
+  /** The context that all calls on this connection share. */
   readonly context: Pick<CallContext, 'peer' | 'tls'>;
   /** Reports an authorized call. False means that a connection limit has closed the connection. */
   authenticate(): boolean;
   /** Whether the connection is gone or the peer has closed its side. */
   isBroken(): boolean;
-  /** Breaks the connection and with it every call on it. */
+  /** Closes the connection, which aborts all its calls. */
   destroy(): void;
 }
 
@@ -21,27 +21,30 @@ const gone: PeerConnection = {
   destroy() {},
 };
 
-/** The open connections of a server, found by what grpc-js calls their peer. */
+/** The open connections of a server, indexed by grpc-js's peer string. */
 export class PeerConnections {
   readonly #byPeer = new Map<string, PeerConnection>();
   readonly #sockets = new Set<Socket>();
 
-  /** A socket was accepted. */
+  /** Tracks an accepted socket until it closes. */
   add(socket: Socket): void {
     this.#sockets.add(socket);
     socket.once('close', () => this.#sockets.delete(socket));
   }
 
-  /** Another protocol has taken over the socket. */
+  /** Stops tracking a socket that another protocol has taken over. */
   remove(socket: Socket): void {
     this.#sockets.delete(socket);
   }
 
-  /** It is known who is on it; undefined, and it is closed, when it cannot be told from another. */
+  /**
+   * Registers a connection with its TLS identity. Closes the socket and returns undefined if its remote address and
+   * port do not identify it uniquely.
+   */
   identify(socket: Socket, tls: CallContext['tls'], authenticate: () => boolean): PeerConnection | undefined {
     const { remoteAddress: host, remotePort: port } = socket;
     const key = `${host}:${port}`;
-    // One port of a caller can be connected to two addresses of ours: neither may pass for the other.
+    // One remote port can connect to two local addresses. Neither connection may get the identity of the other.
     if (host === undefined || port === undefined || this.#byPeer.has(key)) return void socket.destroy();
     const connection: PeerConnection = {
       context: { peer: endpointText({ host, port }), ...(tls && { tls }) },
@@ -54,7 +57,7 @@ export class PeerConnections {
     return connection;
   }
 
-  /** The connection of a grpc-js peer text (`address:port`, no brackets). */
+  /** Finds the connection for a grpc-js peer string (`address:port`, without brackets). */
   find(peer: string): PeerConnection {
     return this.#byPeer.get(peer) ?? gone;
   }

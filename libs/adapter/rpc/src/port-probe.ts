@@ -3,8 +3,8 @@ import type { Endpoint } from '@milena/model';
 import { socketFailure } from './channel-failure';
 
 /**
- * Whether a TCP connection to the port is refused: true only when the machine answers that nobody listens. Silence, an
- * unreachable network, an unknown or unusable name is false, because the process may be alive behind it.
+ * Whether a TCP connection to the port is refused, which proves that no process listens there. A timeout, an
+ * unreachable network, or an unknown or malformed name yields false, because the process may still be alive.
  */
 export function isPortRefused({ host, port }: Endpoint, timeoutMs: number): Promise<boolean> {
   return new Promise((resolve) => {
@@ -12,7 +12,7 @@ export function isPortRefused({ host, port }: Endpoint, timeoutMs: number): Prom
     try {
       socket = connect({ host, port });
     } catch {
-      // The host may come from a peer, and Node throws on one that cannot be: nobody has refused anything.
+      // The host may come from a peer, and Node throws if it is malformed. That is not a refused connection.
       return resolve(false);
     }
     const finish = (refused: boolean): void => {

@@ -3,7 +3,7 @@ export interface MessageWriter {
   write(message: Uint8Array, done: () => void): unknown;
 }
 
-/** Counts what a stream has been given and the connection has not taken yet, and refuses past a bound. */
+/** Counts the bytes that were written to a stream but not yet sent, and rejects messages above a limit. */
 export class SendQueue {
   #bytes = 0;
 
@@ -17,10 +17,10 @@ export class SendQueue {
   }
 
   get overflowText(): string {
-    return `more than ${this.maxBytes} bytes wait to be sent`;
+    return `send queue exceeds ${this.maxBytes} bytes`;
   }
 
-  /** Writes a message; false when others wait and it would exceed the bound. */
+  /** Writes a message. Returns false instead if other messages are queued and this one would exceed the limit. */
   offer(message: Uint8Array): boolean {
     const size = message.byteLength;
     if (this.#bytes > 0 && this.#bytes + size > this.maxBytes) return false;

@@ -53,7 +53,7 @@ describe('a stream at the server', () => {
     };
   }
 
-  it('never takes a connection that breaks for a caller that ends or cancels', async () => {
+  it('never mistakes a lost connection for a client that ends or cancels the stream', async () => {
     const connector = createGrpcConnector();
     for (let round = 0; round < 10; round++) {
       for (const way of ['cancel', 'end', 'reset', 'close'] as const) {
@@ -76,7 +76,7 @@ describe('a stream at the server', () => {
     }
   });
 
-  it('cancels a stream whose peer does not read, by breaking its connection', async () => {
+  it('cancels a stream whose peer does not read by closing its connection', async () => {
     const relay = await startRelay();
     const channel = createGrpcConnector().connect({ host: '127.0.0.1', port: relay.port }, 'test');
     closing.unshift(() => channel.close());

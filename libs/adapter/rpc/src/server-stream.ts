@@ -9,7 +9,7 @@ import { SendQueue } from './send-queue';
 
 type Call = ServerDuplexStream<Uint8Array, Uint8Array>;
 
-/** What a stream needs of its server. */
+/** The connection, instrumentation and limit of one server stream. */
 export interface ServerStreamSettings {
   readonly context: CallContext;
   readonly connection: PeerConnection;
@@ -19,7 +19,7 @@ export interface ServerStreamSettings {
 
 const CANCELLED: ChannelFailure = { reason: 'cancelled', message: 'cancelled' };
 
-/** The server's end of a bidirectional call. */
+/** The server side of a bidirectional gRPC stream. */
 class ServerStream implements ChannelStream {
   readonly #queue: SendQueue;
   readonly #handlers: StreamHandlers;
@@ -36,10 +36,10 @@ class ServerStream implements ChannelStream {
     call.on('data', (message: Uint8Array) => this.#receive(message));
     call.on('end', () => this.#ended());
     call.on('cancelled', () => this.#lost());
-    // Every stream ends with 'end' or 'cancelled'; without a listener an error would stop the process.
+    // Every stream ends with 'end' or 'cancelled', but an error event without a listener would crash the process.
     call.on('error', () => {});
     this.#handlers = accept(this, settings.context);
-    // Tells the caller that the stream is accepted: it stops waiting for the connection.
+    // The initial metadata shows the client that the stream is accepted, which stops its connect timeout.
     call.sendMetadata(new Metadata());
   }
 
@@ -78,7 +78,10 @@ class ServerStream implements ChannelStream {
     this.#endLater(CANCELLED);
   }
 
-  /** A status travels behind what waits to be sent; when a peer has stopped reading, only its connection can be broken. */
+  /**
+   * Aborts the stream. A status would queue behind unsent messages, so if the peer has stopped reading, this closes the
+   * connection instead.
+   */
   #giveUp(failure: ChannelFailure): void {
     if (!this.#sending) return;
     this.#sending = false;
@@ -88,8 +91,9 @@ class ServerStream implements ChannelStream {
   }
 
   /**
-   * A broken or cancelled stream ends too, and says so only later. Metadata is never sent twice, but asking for it makes
-   * grpc-js look whether the HTTP/2 stream was reset; it emits 'cancelled' in that case, before the next turn of the loop.
+   * Handles the 'end' event, which a broken or cancelled stream also emits, before it reports the cancellation.
+   * Metadata is never sent twice, but the attempt makes grpc-js check whether the HTTP/2 stream was reset. If so, it
+   * emits 'cancelled' before the next iteration of the event loop.
    */
   #ended(): void {
     this.call.sendMetadata(new Metadata());
@@ -98,12 +102,15 @@ class ServerStream implements ChannelStream {
     });
   }
 
-  /** The caller cancelled, or its connection broke: the socket shows which, once its events have run. */
+  /**
+   * Handles a cancellation by the client or a lost connection. The socket's state shows which, once its events have
+   * run.
+   */
   #lost(): void {
     this.#sending = false;
     setImmediate(() => {
       const broke = this.settings.connection.isBroken();
-      this.#closed(broke ? { reason: 'reset', message: 'the connection broke' } : CANCELLED);
+      this.#closed(broke ? { reason: 'reset', message: 'the connection was lost' } : CANCELLED);
     });
   }
 
@@ -126,7 +133,7 @@ class ServerStream implements ChannelStream {
   }
 }
 
-/** Hands a bidirectional call to whom it is for. */
+/** Wraps an incoming bidirectional gRPC call as a ChannelStream and passes it to `accept`. */
 export function acceptServerStream(call: Call, accept: StreamAcceptor, settings: ServerStreamSettings): void {
   new ServerStream(call, accept, settings);
 }

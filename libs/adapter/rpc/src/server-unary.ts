@@ -18,14 +18,16 @@ async function outcomeOf(answer: Answer): Promise<Result<Uint8Array> | undefined
   }
 }
 
-/** What the handler makes of one unary call; undefined when it broke an invariant, which stops the process. */
+/**
+ * Runs the handler of a unary call. Resolves to undefined if it violated an invariant, which terminates the process.
+ */
 export async function answerUnary(answer: Answer, observed: ObservedCall): Promise<Result<Uint8Array> | undefined> {
   const outcome = await outcomeOf(answer);
   if (outcome !== undefined) observed.end(outcome.ok ? undefined : statusOf(outcome.error));
   return outcome;
 }
 
-/** Tells it over gRPC. */
+/** Sends the outcome of a unary call as a gRPC response or status. */
 export function respondWith(outcome: Result<Uint8Array> | undefined, respond: sendUnaryData<Uint8Array>): void {
   if (outcome === undefined) respond({ code: status.INTERNAL, details: 'internal error' });
   else if (outcome.ok) respond(null, outcome.value);

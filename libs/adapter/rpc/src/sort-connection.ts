@@ -2,22 +2,22 @@ import type { Socket } from 'node:net';
 import type { Handshake, Secured } from '@milena/tls';
 import { PREFACE } from './framed/framing';
 
-/** How long a connection may be silent before it has said what it is for. */
+/** How long a new connection may take to send the first byte, which identifies its protocol. */
 const SILENCE_MS_MAX = 30_000;
 /** The first byte of a ClientHello. */
 const TLS_HANDSHAKE = 0x16;
 /** The first byte of HTTP/2's connection preface, `PRI * HTTP/2.0`. */
 const HTTP2_PREFACE = 0x50;
 
-/** What a server takes. */
+/** Whether a server accepts TLS, plaintext or both. */
 export interface Sorting {
-  /** Plain text when left out. */
+  /** The TLS handshake. Without it, the server uses plaintext. */
   readonly handshake?: Handshake | undefined;
-  /** Whether plain text is taken beside TLS. */
+  /** Whether the server accepts plaintext connections in addition to TLS. */
   readonly takesPlaintext?: boolean;
 }
 
-/** A connection, with all its bytes unread; its timeout is still set. */
+/** A connection whose protocol has been detected. None of its bytes has been consumed, and its timeout is still set. */
 export interface SortedConnection {
   readonly socket: Socket;
   /** The result of the TLS handshake; undefined for a plaintext connection. */

@@ -10,7 +10,7 @@ const MAX_QUEUED_BYTES = 64 * 1024;
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Forwards a connection in pieces of the given sizes, over and over, a turn of the loop between them. */
+/** Forwards a connection in chunks, cycling through the given sizes, with one event loop iteration between chunks. */
 async function forward(from: Socket, to: Socket, pieces: readonly number[]): Promise<void> {
   let next = 0;
   for await (const chunk of from as AsyncIterable<Buffer>) {
@@ -23,7 +23,7 @@ async function forward(from: Socket, to: Socket, pieces: readonly number[]): Pro
   }
 }
 
-/** A message that tells its number and is as long as it says. */
+/** Creates a message that contains its index and has the given size. */
 function message(index: number, size: number): Buffer {
   const bytes = Buffer.alloc(4 + size, index);
   bytes.writeInt32BE(index);
@@ -84,10 +84,10 @@ describe('streams between a client and a server', () => {
     return { stream, received, closed };
   }
 
-  // One piece of each round is large, so that no run takes a turn of the loop for every byte.
+  // One chunk of each cycle is large, so that no run needs an event loop iteration for every byte.
   const cuts = fc.array(fc.integer({ min: 1, max: 100 }), { maxLength: 6 }).map((small) => [...small, 1_000]);
 
-  it('answer everything, in order, and go on, however the bytes are cut and however late answers are', async () => {
+  it('respond to every message in order, however the bytes are split and however late the responses are', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 12 });
     await fc.assert(
       fc.asyncProperty(cuts, sizes, fc.array(fc.boolean(), { maxLength: 12 }), async (cut, messages, answering) => {
@@ -116,7 +116,7 @@ describe('streams between a client and a server', () => {
     );
   });
 
-  it('that are given more than they can hold end and say so: nothing is missing in what arrived', async () => {
+  it('fail with an error when their send queue overflows, without gaps in what was delivered', async () => {
     await fc.assert(
       fc.asyncProperty(cuts, fc.integer({ min: 1, max: 20_000 }), async (cut, size) => {
         pieces = cut;

@@ -19,7 +19,7 @@ describe('a typed service', () => {
     return { time, channel, client: createServiceClient(channel, BrokerLifecycleService) };
   };
 
-  it('carries messages by their types', async () => {
+  it('encodes and decodes requests and responses', async () => {
     const { time, client } = setUp();
     const heartbeat = await time.resolve(client.brokerHeartbeat({ brokerId: 1 }, { timeoutMs: 100 }));
     expect(heartbeat).toMatchObject({ ok: true, value: { isCaughtUp: true, isFenced: false } });
@@ -27,13 +27,13 @@ describe('a typed service', () => {
     expect(registration).toMatchObject({ ok: true, value: { brokerEpoch: 77n } });
   });
 
-  it('carries a Failure', async () => {
+  it('passes a Failure to the client', async () => {
     const { time, client } = setUp();
     const outcome = await time.resolve(client.brokerHeartbeat({ brokerId: 2 }, { timeoutMs: 100 }));
     expect(outcome).toMatchObject({ ok: false, error: { failure: { code: 'STALE_BROKER_EPOCH' } } });
   });
 
-  it('answers INVALID_REQUEST to bytes that are no message', async () => {
+  it('returns INVALID_REQUEST for bytes that are not a valid message', async () => {
     const { time, channel } = setUp();
     const path = methodPath(BrokerLifecycleService.method.brokerHeartbeat);
     expect(path).toBe('/milena.controller.v1.BrokerLifecycleService/BrokerHeartbeat');
@@ -43,7 +43,7 @@ describe('a typed service', () => {
 });
 
 describe('decoding a message', () => {
-  it('throws MalformedInput for every message cut short, and reads the whole one', () => {
+  it('throws MalformedInput for every truncated message, and decodes the complete one', () => {
     const bytes = toBinary(
       BrokerHeartbeatRequestSchema,
       create(BrokerHeartbeatRequestSchema, {
@@ -55,7 +55,7 @@ describe('decoding a message', () => {
     );
     expect(decodeMessage(BrokerHeartbeatRequestSchema, bytes).principal).toBe('User:x');
     expect(() => decodeMessage(BrokerHeartbeatRequestSchema, bytes.subarray(0, bytes.length - 1))).toThrow(
-      /not a milena.controller.v1.BrokerHeartbeatRequest/,
+      /failed to decode milena.controller.v1.BrokerHeartbeatRequest/,
     );
   });
 });

@@ -82,7 +82,7 @@ describe('a controller process', () => {
     const config = configOf(`101@${HOST}:${port}`);
     await format(config);
     const squatter = createServer().listen(port, HOST);
-    await expect(create(config).start()).rejects.toThrow(`port ${HOST}:${port} is taken`);
+    await expect(create(config).start()).rejects.toThrow(`${HOST}:${port}: the port is already in use`);
     squatter.close();
   });
 

@@ -202,7 +202,7 @@ describe('a shim process', () => {
       outputs,
       onFatal: (error) => fatal.push(error),
     });
-    await expect(again.start()).rejects.toThrow(`port ${HOST}:${port} is taken`);
+    await expect(again.start()).rejects.toThrow(`${HOST}:${port}: the port is already in use`);
     await again.stop();
     squatter.close();
   });

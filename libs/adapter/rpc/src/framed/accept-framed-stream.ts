@@ -4,15 +4,15 @@ import type { ChannelStream, StreamHandlers } from '@milena/platform';
 import { FrameReader, type FrameEvents } from './frame-reader';
 import { FramedStream } from './framed-stream';
 
-/** What a server does with framed streams. */
+/** The limits and the acceptor with which a server serves framed streams. */
 export interface FramedService {
   readonly maxReceiveBytes: number;
   readonly maxQueuedBytes: number;
-  /** Accepts a stream; undefined refuses it. */
+  /** Returns the handlers of a new stream, or undefined to reject it. */
   readonly accept: (method: string, stream: ChannelStream) => StreamHandlers | undefined;
 }
 
-/** Serves a connection that begins as a framed stream does. */
+/** Serves a connection whose first byte is that of the framed stream preface. */
 export function acceptFramedStream(socket: Socket, { accept, maxQueuedBytes, maxReceiveBytes }: FramedService): void {
   let accepted: StreamHandlers | undefined;
   const handlers: StreamHandlers = {
@@ -20,7 +20,7 @@ export function acceptFramedStream(socket: Socket, { accept, maxQueuedBytes, max
       if (accepted !== undefined) return accepted.onMessage(Buffer.from(frame));
       socket.setTimeout(0);
       accepted = accept(Buffer.from(frame).toString('latin1'), stream);
-      if (accepted === undefined) throw new MalformedInput('no such stream is served to this caller');
+      if (accepted === undefined) throw new MalformedInput('unknown method, or the caller is not authorized for it');
     },
     onClosed: (failure) => accepted?.onClosed(failure),
   };
@@ -29,7 +29,7 @@ export function acceptFramedStream(socket: Socket, { accept, maxQueuedBytes, max
     onPreface() {},
     onFrame: (frame) => stream.receive(frame),
     onEnd: () => stream.close(),
-    onStranger: () => stream.cancel(),
+    onProtocolMismatch: () => stream.cancel(),
     onTooLarge: () => stream.cancel(),
   };
   const reader = new FrameReader(events, maxReceiveBytes);

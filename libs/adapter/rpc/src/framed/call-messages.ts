@@ -5,9 +5,10 @@ import { incomingCallId } from '../incoming-call-id';
 import { incomingTrace } from '../incoming-trace';
 import { serializeBytes } from '../pass-through';
 
-// A framed stream to a unary method carries its calls, one after the other. The server begins with an empty message. Then
-// every message has a head, ASCII behind two bytes of length: a request `<call id> <traceparent>`, either of which may be
-// empty; an answer the name of Kafka's error, with its text in the place of the response, or nothing.
+// A framed stream to a unary method carries that method's calls, one at a time. The server first sends an empty
+// message. Every later message starts with a header: a two-byte length, then ASCII text. A request header is `<call id>
+// <traceparent>`, and either part may be empty. A response header is empty on success; otherwise it is the Kafka error
+// name, and the body is the error message.
 
 function withHead(head: string, body: Uint8Array): Buffer {
   const writer = new ByteWriter(2 + head.length + body.length);
@@ -22,12 +23,12 @@ function headAndBody(message: Uint8Array): readonly [string, Buffer] {
   return [reader.utf8(reader.uint16()), reader.bytes(reader.remaining)];
 }
 
-/** The message that makes a call. */
+/** Encodes a unary request as a message of a framed stream. */
 export function encodeCall(request: Uint8Array, { callId = '', trace }: CallOrigin): Buffer {
   return withHead(`${callId} ${trace?.traceparent ?? ''}`, request);
 }
 
-/** `request` lies in `message`. Throws MalformedInput. */
+/** Decodes a unary request from a framed stream. `request` is a view of `message`. Throws MalformedInput. */
 export function decodeCall(message: Uint8Array): { readonly request: Buffer; readonly origin: CallOrigin } {
   const [head, request] = headAndBody(message);
   const [id, traceparent] = head.split(' ', 2);
@@ -35,15 +36,15 @@ export function decodeCall(message: Uint8Array): { readonly request: Buffer; rea
   return { request, origin: { ...(callId !== undefined && { callId }), ...(trace && { trace }) } };
 }
 
-/** The message that answers a call. */
+/** Encodes a unary response or error as a message of a framed stream. */
 export function encodeAnswer(answer: Result<Uint8Array>): Buffer {
   return answer.ok ? withHead('', answer.value) : withHead(answer.error.code, Buffer.from(answer.error.message));
 }
 
-/** As gRPC would have told it; keeps nothing of `message`. Throws MalformedInput. */
+/** Decodes a unary response to the outcome that gRPC would have produced. Copies `bytes`. Throws MalformedInput. */
 export function decodeAnswer(bytes: Uint8Array): UnaryOutcome {
   const [code, body] = headAndBody(bytes);
   if (code === '') return { ok: true, value: Buffer.from(body) };
-  if (!isErrorName(code)) throw new MalformedInput('the answer names an error that nobody knows');
+  if (!isErrorName(code)) throw new MalformedInput('the response has an unknown error name');
   return { ok: false, error: statusOf({ code, message: body.toString() }) };
 }

@@ -1,18 +1,21 @@
 import { END, LENGTH_BYTES, PREFACE } from './framing';
 import { ReusedBuffer } from './reused-buffer';
 
-/** What comes of the bytes of a connection. Nothing follows the last three. */
+/** The events of a FrameReader. No event follows `onEnd`, `onProtocolMismatch` or `onTooLarge`. */
 export interface FrameEvents {
   onPreface(): void;
-  /** `frame` is valid during the call. */
+  /** Called for each frame. `frame` is valid only during the call. */
   onFrame(frame: Buffer): void;
   onEnd(): void;
-  /** The peer speaks another protocol. */
-  onStranger(): void;
+  /** Called if the peer does not start with the preface, and so uses another protocol. */
+  onProtocolMismatch(): void;
   onTooLarge(bytes: number): void;
 }
 
-/** Cuts frames out of the memory that a socket reads into. That grows with what has come, not with what is announced. */
+/**
+ * Parses frames in the buffer that a socket reads into. The buffer grows with the bytes received, not with the declared
+ * size.
+ */
 export class FrameReader {
   readonly #buffer = new ReusedBuffer();
   #filled = 0;
@@ -23,13 +26,13 @@ export class FrameReader {
     private readonly frameBytesMax: number,
   ) {}
 
-  /** Where the next bytes are to be read to; never empty. */
+  /** Returns the buffer into which the next bytes must be read; never empty. */
   room(): Buffer {
     this.#buffer.grow(this.#filled + 1, this.#filled);
     return this.#buffer.bytes.subarray(this.#filled);
   }
 
-  /** So many bytes were read to `room`. */
+  /** Processes `count` bytes that were read into the buffer returned by `room`. */
   filled(count: number): void {
     const { bytes } = this.#buffer;
     const end = this.#filled + count;
@@ -40,7 +43,7 @@ export class FrameReader {
     if (this.#filled === 0) this.#buffer.used(end);
   }
 
-  /** Takes bytes that were read elsewhere. */
+  /** Processes bytes that were read into another buffer. */
   push(chunk: Buffer): void {
     for (let at = 0; at < chunk.length;) {
       const count = chunk.copy(this.room(), 0, at);
@@ -49,14 +52,14 @@ export class FrameReader {
     }
   }
 
-  /** Bytes at the start of `rest` that are done with. */
+  /** Parses the next preface or frame at the start of `rest`. Returns the number of bytes consumed. */
   #take(rest: Buffer): number {
     if (this.#state === 'over') return rest.length;
     if (rest.length < LENGTH_BYTES) return 0;
     const length = rest.readUInt32BE();
     if (this.#state === 'preface') {
       this.#state = length === PREFACE.readUInt32BE() ? 'frames' : 'over';
-      if (this.#state === 'over') this.events.onStranger();
+      if (this.#state === 'over') this.events.onProtocolMismatch();
       else this.events.onPreface();
       return LENGTH_BYTES;
     }

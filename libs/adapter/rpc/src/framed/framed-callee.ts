@@ -3,10 +3,10 @@ import type { Result } from '@milena/model';
 import type { CallOrigin, ChannelStream, StreamHandlers } from '@milena/platform';
 import { decodeCall, encodeAnswer } from './call-messages';
 
-/** Carries out a call; undefined when that broke an invariant. */
+/** Handles a unary call. Resolves to undefined if the handler violated an invariant. */
 export type AnswerCall = (request: Uint8Array, origin: CallOrigin) => Promise<Result<Uint8Array> | undefined>;
 
-/** Serves the calls of one unary method that come over a framed stream, one at a time. */
+/** The server side of a framed stream that carries the calls of one unary method, one at a time. */
 export class FramedCallee implements StreamHandlers {
   #isAnswering = false;
   #isEnding = false;
@@ -20,7 +20,8 @@ export class FramedCallee implements StreamHandlers {
   }
 
   onMessage(message: Uint8Array): void {
-    if (this.#isAnswering) throw new MalformedInput('a call before the answer to the one before it');
+    if (this.#isAnswering)
+      throw new MalformedInput('received a request before the response to the previous one was sent');
     if (this.#isEnding) return;
     const { request, origin } = decodeCall(message);
     this.#isAnswering = true;
@@ -37,7 +38,7 @@ export class FramedCallee implements StreamHandlers {
     this.onGone();
   }
 
-  /** Answers the call under way, and takes no other. */
+  /** Responds to the in-flight call, accepts no further calls, and ends the stream. */
   end(): void {
     if (!this.#isEnding && !this.#isAnswering) this.stream.end();
     this.#isEnding = true;

@@ -2,16 +2,21 @@ import { MalformedInput } from '@milena/bytes';
 import type { CallOptions, ChannelFailure, ChannelStream, StreamHandlers, UnaryOutcome } from '@milena/platform';
 import { decodeAnswer, encodeCall } from './call-messages';
 
-/** A server ends its half only between calls, and looks at none afterwards. */
+/**
+ * The failure of a call when the server ends the stream. A server does that only between calls, so the call was not
+ * processed.
+ */
 const NOT_TAKEN: ChannelFailure = { reason: 'refused', message: 'the server is stopping' };
 
-/** A server that did not greet may have been starting, or be upgraded by then. */
+/**
+ * Delay before retrying a server that did not accept the stream: it may have been starting, or may be upgraded by then.
+ */
 const ASK_AGAIN_AFTER_MS = 10_000;
 
-/** Calls of one unary method over a framed stream, one at a time. */
+/** The client side of a framed stream that carries the calls of one unary method, one at a time. */
 export class FramedCaller {
   readonly #stream: ChannelStream;
-  /** `unknown`: the server has not said yet that it takes such calls; an older one never will. */
+  /** `unknown` until the server confirms that it accepts framed calls, which an older server never does. */
   #state: 'unknown' | 'open' | 'closed' = 'unknown';
   #usedUpFromMs = Infinity;
   #settle: ((outcome: UnaryOutcome) => void) | undefined;
@@ -26,17 +31,17 @@ export class FramedCaller {
     });
   }
 
-  /** Whether it takes a call now. */
+  /** Whether the stream can take a call now. */
   get isFree(): boolean {
     return this.#state === 'open' && this.#settle === undefined;
   }
 
-  /** Whether it takes no calls any more, and another is worth opening. */
+  /** Whether the stream is closed and it is time to open a new one. */
   get isUsedUp(): boolean {
     return performance.now() >= this.#usedUpFromMs;
   }
 
-  /** See Channel.unary; only while it is free. */
+  /** Makes a call, like Channel.unary. Allowed only while `isFree`. */
   call(request: Uint8Array, options: CallOptions): Promise<UnaryOutcome> {
     return new Promise((resolve) => {
       const late = setTimeout(() => this.#giveUp(options.timeoutMs), options.timeoutMs);
@@ -49,7 +54,7 @@ export class FramedCaller {
     });
   }
 
-  /** A call under way ends as cancelled. */
+  /** Closes the stream. An in-flight call fails as cancelled. */
   close(): void {
     this.#retire();
     this.#stream.cancel();
@@ -63,13 +68,13 @@ export class FramedCaller {
 
   #receive(message: Uint8Array): void {
     if (this.#state === 'unknown') this.#state = 'open';
-    else if (this.#settle === undefined) throw new MalformedInput('an answer that nobody asked for');
+    else if (this.#settle === undefined) throw new MalformedInput('received a response without a pending request');
     else this.#settle(decodeAnswer(message));
   }
 
-  /** The answer may still come, and must not be taken for that of the next call. */
+  /** Times out the call and closes the stream, so that a late response is not mistaken for that of the next call. */
   #giveUp(timeoutMs: number): void {
     this.close();
-    this.#settle?.({ ok: false, error: { reason: 'timeout', message: `no answer within ${timeoutMs} ms` } });
+    this.#settle?.({ ok: false, error: { reason: 'timeout', message: `no response within ${timeoutMs} ms` } });
   }
 }

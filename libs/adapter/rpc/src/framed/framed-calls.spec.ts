@@ -17,7 +17,7 @@ const closed = (socket: Socket) => once(socket.on('error', () => undefined).resu
 let stop = (): Promise<void> => Promise.resolve();
 afterEach(() => stop());
 
-/** A server that echoes; `fail` it refuses, and `wait` it answers when told. */
+/** Starts an echo server. It rejects the request `fail`, and responds to `wait` when the test releases it. */
 async function scene(options: Partial<GrpcServerOptions> = {}) {
   const server = createGrpcServer({ host: '127.0.0.1', port: 0, ...options });
   const [contexts, waiting] = [[] as CallContext[], [] as (() => void)[]];
@@ -32,7 +32,7 @@ async function scene(options: Partial<GrpcServerOptions> = {}) {
   const ask = (text: string, more: Partial<CallOptions> = {}) =>
     channel.unary(METHOD, Buffer.from(text), { timeoutMs: 10_000, isOneOfMany: true, ...more });
   await ask('', { isOneOfMany: false });
-  /** Whether the last call came over another connection than the first, which was gRPC's. */
+  /** Whether the last call used a different connection than the first call, which used gRPC. */
   const wasFramed = (): boolean => contexts.at(-1)?.peer !== contexts[0]?.peer;
   async function untilFramed(): Promise<void> {
     do await ask('');
@@ -41,8 +41,8 @@ async function scene(options: Partial<GrpcServerOptions> = {}) {
   return { server, endpoint, channel, contexts, waiting, ask, wasFramed, untilFramed };
 }
 
-describe('calls that are many', () => {
-  it('have the outcomes and origins outside of HTTP/2 that they have in it', async () => {
+describe('unary calls over a framed stream', () => {
+  it('have the same outcomes and origins as over HTTP/2', async () => {
     const { ask, contexts, wasFramed, untilFramed } = await scene();
     const callId = callIdInSeries({ series: 'AAAAAAAAAAAAAAAAAAAAAQ', number: 7 });
     const origin = { callId, trace: { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01` } };
@@ -54,7 +54,7 @@ describe('calls that are many', () => {
     for (const text of texts) expect(outcomes.shift()).toEqual(await ask(text, { isOneOfMany: false }));
   });
 
-  it('wait for no other, and get no answer that was late for another', async () => {
+  it('do not wait for one another, and never receive the late response of another call', async () => {
     const { ask, waiting, untilFramed } = await scene();
     await untilFramed();
     const late = ask('wait', { timeoutMs: 200 });
@@ -66,7 +66,7 @@ describe('calls that are many', () => {
     expect(await next).toEqual(success(Buffer.from('next')));
   });
 
-  it('are answered by a server that stops in good order, which waits for no more than that', async () => {
+  it('complete during a graceful shutdown, which waits for nothing else', async () => {
     const { server, ask, waiting, untilFramed } = await scene();
     await untilFramed();
     const last = ask('wait');
@@ -78,7 +78,7 @@ describe('calls that are many', () => {
     expect(await ask('')).toMatchObject({ error: { reason: 'refused' } });
   });
 
-  it.each(['reset', 'cancelled'])('end as %s when one side goes away', async (reason) => {
+  it.each(['reset', 'cancelled'])('fail as %s when one side closes', async (reason) => {
     const { server, channel, ask, waiting, untilFramed } = await scene();
     await untilFramed();
     const last = ask('wait');
@@ -87,7 +87,7 @@ describe('calls that are many', () => {
     expect(await last).toMatchObject({ error: { reason } });
   });
 
-  it('stay with gRPC, after one try, where callers log in', async () => {
+  it('fall back to gRPC after one attempt if the server authenticates callers', async () => {
     let connections = 0;
     const ipThrottleMs = () => ((connections += 1), 0);
     const outputs = { logger: silentLogger, meter: noMeter };
@@ -109,7 +109,7 @@ describe('calls that are many', () => {
     ['is not admitted', [encodeCall(Buffer.from('a'), {})], 0, false],
     ['sends no call', [Buffer.from([0xff, 0xff, 1])], 1, true],
     ['does not wait for answers', ['wait', 'a'].map((text) => encodeCall(Buffer.from(text), {})), 2, true],
-  ])('are cut off when the caller %s', async (_, messages, carriedOut, isAdmitted) => {
+  ])('are disconnected when the caller %s', async (_, messages, carriedOut, isAdmitted) => {
     const { endpoint, contexts } = await scene({ admits: () => isAdmitted });
     const socket = connect(endpoint);
     socket.write(Buffer.concat([OPENING, ...messages.map(framed)]));

@@ -11,7 +11,7 @@ import { FrameReader } from './frame-reader';
 import { END, lengthBytes, PREFACE } from './framing';
 
 const METHOD = '/milena.replica.v1.ReplicaService/Fetch';
-/** More than the system takes in one go. */
+/** More than the kernel accepts in one write. */
 const LARGE_BYTES = 12 * 1024 * 1024;
 
 let server: GrpcServer | undefined;
@@ -43,7 +43,7 @@ function call(endpoint: Endpoint, method = METHOD, channel = createGrpcConnector
   };
 }
 
-/** Whether three large answers arrive as they were sent, before the first of which has left the others are written. */
+/** Whether three large responses arrive intact if the later ones are written before the first has been sent. */
 async function arriveWhole(lend: (stream: ChannelStream) => Buffer): Promise<boolean> {
   const { endpoint } = await serve((stream) => [1, 2, 3].forEach((byte) => stream.send(lend(stream).fill(byte))));
   const { stream, messages, closed } = call(endpoint);
@@ -55,16 +55,16 @@ async function arriveWhole(lend: (stream: ChannelStream) => Buffer): Promise<boo
 }
 
 describe('a framed stream', () => {
-  it('lends no memory that is still being sent', async () => {
+  it('does not reuse a buffer that is still being sent', async () => {
     expect(await arriveWhole((stream) => stream.lend!(LARGE_BYTES))).toBe(true);
   });
 
-  it('planted: memory that is used again too early is caught by that', async () => {
+  it('planted bug: the check detects a buffer that is reused too early', async () => {
     let lent: Buffer | undefined;
     expect(await arriveWhole((stream) => (lent ??= stream.lend!(LARGE_BYTES)))).toBe(false);
   });
 
-  it('tells a server that went away from one that is not there', async () => {
+  it('distinguishes a server that closed the connection from one that is not listening', async () => {
     const { endpoint } = await serve((stream, message) => stream.send(message));
     const { stream, messages, closed } = call(endpoint);
     stream.send(Buffer.from('a'));
@@ -74,20 +74,20 @@ describe('a framed stream', () => {
     expect(await call(endpoint).closed).toMatchObject({ reason: 'refused' });
   });
 
-  it('is refused for a method that is not served, and for a host that cannot be', async () => {
+  it('fails for a method that is not served, and for a malformed host', async () => {
     const { endpoint } = await serve(() => undefined);
     expect(await call(endpoint, '/no.Such/Method').closed).toMatchObject({ reason: 'reset' });
     expect(await call({ host: 'a\0b', port: 70_000 }).closed).toMatchObject({ reason: 'reset' });
   });
 
-  it('takes a name that leads nowhere for silence, not for a death', async () => {
+  it('treats a name that does not resolve as a timeout, not as a refused connection', async () => {
     expect(await call({ host: 'no..name', port: 9 }).closed).toMatchObject({ reason: 'timeout' });
   });
 
   it.each([
     ['announces too much', lengthBytes(END - 1)],
     ['asks and never reads', Buffer.alloc(400)],
-  ])('is broken when its caller %s', async (_, bytes) => {
+  ])('is closed when its caller %s', async (_, bytes) => {
     const { endpoint, ends } = await serve((stream) => stream.send(Buffer.allocUnsafe(LARGE_BYTES)));
     const socket = connect(endpoint).on('error', () => undefined);
     socket.pause().write(Buffer.concat([PREFACE, lengthBytes(METHOD.length), Buffer.from(METHOD), bytes]));
@@ -96,7 +96,7 @@ describe('a framed stream', () => {
     socket.destroy();
   });
 
-  it('gives way to gRPC at a server that knows nothing else, also on the channel that replaces its own', async () => {
+  it('falls back to gRPC if the server supports nothing else, also on a replacement channel', async () => {
     const older = createHttp2Server().listen(0, '127.0.0.1');
     await once(older, 'listening');
     const endpoint = { host: '127.0.0.1', port: (older.address() as AddressInfo).port };
@@ -108,7 +108,7 @@ describe('a framed stream', () => {
     older.close();
   });
 
-  it('is read the same however its bytes are cut', () => {
+  it('yields the same frames however its bytes are split', () => {
     const sizes = fc.array(fc.oneof(fc.nat(8), fc.nat(70_000)), { maxLength: 40 });
     const property = fc.property(sizes, fc.integer({ min: 97, max: 90_000 }), (lengths, step) => {
       const frames = lengths.map((length, index) => Buffer.alloc(length, `${index}.`));
@@ -119,7 +119,7 @@ describe('a framed stream', () => {
       ]);
       const seen: string[] = [];
       const see = (what: string) => () => void seen.push(what);
-      const others = { onPreface: see('<'), onEnd: see('>'), onStranger: see('?'), onTooLarge: see('!') };
+      const others = { onPreface: see('<'), onEnd: see('>'), onProtocolMismatch: see('?'), onTooLarge: see('!') };
       const reader = new FrameReader({ ...others, onFrame: (frame) => see(frame.toString())() }, 70_000);
       for (let at = 0; at < all.length; at += step) reader.push(all.subarray(at, at + step));
       expect(seen).toEqual(['<', ...frames.map(String), '>']);

@@ -6,10 +6,10 @@ import { rethrowOutside } from '../pass-through';
 import { END, lengthBytes, PREFACE } from './framing';
 import { ReusedBuffer } from './reused-buffer';
 
-/** Silence after which the system probes the connection. */
+/** Idle time after which the operating system sends TCP keep-alive probes. */
 const KEEP_ALIVE_MS = 5_000;
 
-/** Either end of a framed stream. Whoever reads the socket calls `receive`, `close` and `fail`. */
+/** The client or server side of a framed stream. The code that reads the socket calls `receive`, `close` and `fail`. */
 export class FramedStream implements ChannelStream {
   readonly #buffer = new ReusedBuffer();
   #isOver = false;
@@ -21,12 +21,12 @@ export class FramedStream implements ChannelStream {
   ) {
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
     socket.on('error', (error) => this.fail(socketFailure(error)));
-    socket.on('close', () => this.fail({ reason: 'reset', message: 'the connection broke' }));
+    socket.on('close', () => this.fail({ reason: 'reset', message: 'the connection was lost' }));
     socket.write(PREFACE);
   }
 
   readonly lend = (bytes: number): Buffer => {
-    // The system has not taken all of the message before, which may lie in this very buffer.
+    // The previous message is not fully written yet and may still occupy this buffer.
     if (this.socket.writableLength > 0) return Buffer.allocUnsafe(bytes);
     this.#buffer.grow(bytes);
     return this.#buffer.bytes.subarray(0, bytes);
@@ -36,7 +36,7 @@ export class FramedStream implements ChannelStream {
     const { socket, maxQueuedBytes } = this;
     if (!socket.writable) return;
     if (socket.writableLength > 0 && socket.writableLength + message.length > maxQueuedBytes)
-      return this.fail({ reason: 'cancelled', message: `more than ${maxQueuedBytes} bytes wait to be sent` });
+      return this.fail({ reason: 'cancelled', message: `send queue exceeds ${maxQueuedBytes} bytes` });
     socket.cork();
     socket.write(lengthBytes(message.length));
     socket.write(message);
@@ -62,7 +62,7 @@ export class FramedStream implements ChannelStream {
     }
   }
 
-  /** Tells the handlers, once, that nothing more comes. */
+  /** Notifies the handlers, once, that no more messages will arrive. */
   close(failure?: ChannelFailure): void {
     if (this.#isOver) return;
     this.#isOver = true;

@@ -1,16 +1,17 @@
 /**
- * A framed stream (decision 55) has a connection to itself. Both sides begin with the preface; then come frames of four bytes of
- * length, big-endian, and as many bytes. The caller's first frame is the method, all others are messages as gRPC would carry them.
+ * The preface of a framed stream (decision 55), which has a dedicated connection. Both sides send the preface, then
+ * frames that consist of a four-byte big-endian length and that many bytes. The client's first frame is the method
+ * path; all other frames are the messages that gRPC would carry.
  */
 export const PREFACE = Buffer.from('MLN1');
 
-/** Bytes of a frame's length, and of the preface. */
+/** Size of a frame's length prefix, and of the preface, in bytes. */
 export const LENGTH_BYTES = 4;
 
-/** In place of a length: the sender has ended its half in good order. */
+/** A reserved frame length which means that the sender has cleanly ended its side of the stream. */
 export const END = 0xffff_ffff;
 
-/** A frame's length as it is sent. */
+/** Encodes the length prefix of a frame. */
 export function lengthBytes(length: number): Buffer {
   const bytes = Buffer.allocUnsafe(LENGTH_BYTES);
   bytes.writeUInt32BE(length);

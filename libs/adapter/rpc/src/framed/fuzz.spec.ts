@@ -7,12 +7,18 @@ import { PREFACE } from './framing';
 
 const BYTES_MAX = 1_000;
 
-it('frames are cut out or refused, however they are damaged', () =>
+it('corrupt frames are either parsed or rejected', () =>
   fuzzFraming({
     preface: PREFACE,
     isAllowed: (length) => length <= BYTES_MAX,
     open(onFrame, onRefused) {
-      const events = { onPreface() {}, onFrame, onEnd: onRefused, onStranger: onRefused, onTooLarge: onRefused };
+      const events = {
+        onPreface() {},
+        onFrame,
+        onEnd: onRefused,
+        onProtocolMismatch: onRefused,
+        onTooLarge: onRefused,
+      };
       const reader = new FrameReader(events, BYTES_MAX);
       return (chunk) => reader.push(chunk);
     },
@@ -21,7 +27,7 @@ it('frames are cut out or refused, however they are damaged', () =>
 it.each([
   ['calls', encodeCall(Buffer.from('request'), { callId: 'AAAAAAAAAAAAAAAAAAAAAQ' }), decodeCall],
   ['answers', encodeAnswer(failure('NOT_CONTROLLER', 'ask another')), decodeAnswer],
-])('%s are read or refused, however they are damaged', (_, sound, decode) =>
+])('corrupt %s are either decoded or rejected', (_, sound, decode) =>
   fuzz(sound, (bytes) => {
     try {
       decode(bytes);

@@ -1,10 +1,13 @@
 import { endpointText, type Endpoint } from '@milena/model';
 
-/** After this long a peer is tried again: it may have been upgraded. */
+/** How long a peer is remembered as gRPC-only. After that, framing is tried again: the peer may have been upgraded. */
 const REMEMBERED_MS = 600_000;
 const PEERS_MAX = 1_024;
 
-/** Peers that answered a framed stream in HTTP/2. All channels of a connector share it, because callers replace one that broke. */
+/**
+ * The peers that responded to a framed stream with HTTP/2. All channels of a connector share this set, because callers
+ * replace failed channels.
+ */
 export class GrpcOnlyPeers {
   readonly #untilMs = new Map<string, number>();
 

@@ -7,13 +7,15 @@ import { FrameReader, type FrameEvents } from './frame-reader';
 import { FramedStream } from './framed-stream';
 import type { GrpcOnlyPeers } from './grpc-only-peers';
 
-/** Whom to call, and within which limits. */
+/** The server, method and limits of an outgoing framed stream. */
 export interface FramedCall extends ClientStreamSettings {
   readonly endpoint: Endpoint;
   readonly tls: ClientTls | undefined;
   readonly method: string;
   readonly maxReceiveBytes: number;
-  /** Told of a server that knows gRPC only, as an older one or a proxy does; the stream ends with `reset`. */
+  /**
+   * Records a server that supports only gRPC, such as an older version or a proxy. The stream then fails with `reset`.
+   */
   readonly grpcOnly: GrpcOnlyPeers;
 }
 
@@ -22,12 +24,15 @@ function connectTo({ endpoint, method, tls }: FramedCall, onread: OnReadOpts): S
     const to = { host: endpoint.host, port: endpoint.port, onread };
     return tls === undefined ? connect(to) : connectSecurely({ endpoint, method }, tls, to);
   } catch (error) {
-    // The endpoint comes from a peer, and Node throws on one that cannot be.
+    // The endpoint comes from a peer, and Node throws if it is malformed.
     return new Socket().destroy(error as Error);
   }
 }
 
-/** The caller's end of a framed stream. Messages are handed on where the system has put them. */
+/**
+ * Opens the client side of a framed stream. Received messages are delivered without copying, as views of the read
+ * buffer.
+ */
 export function openFramedStream(call: FramedCall, handlers: StreamHandlers): ChannelStream {
   const { method, connectTimeoutMs, requests } = call;
   const events: FrameEvents = {
@@ -38,9 +43,9 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
       stream.end();
       socket.destroySoon();
     },
-    onStranger() {
+    onProtocolMismatch() {
       call.grpcOnly.add(call.endpoint);
-      stream.fail({ reason: 'reset', message: 'the server knows no framed streams' });
+      stream.fail({ reason: 'reset', message: 'the server does not support framed streams' });
     },
     onTooLarge: (bytes) => stream.fail({ reason: 'cancelled', message: `a message of ${bytes} bytes is too large` }),
   };
@@ -54,7 +59,7 @@ export function openFramedStream(call: FramedCall, handlers: StreamHandlers): Ch
   };
   const socket = connectTo(call, onread);
   const stream = new FramedStream(socket, handlers, call.maxQueuedBytes);
-  const message = `no connection within ${connectTimeoutMs} ms`;
+  const message = `failed to connect within ${connectTimeoutMs} ms`;
   const late = setTimeout(() => stream.fail({ reason: 'timeout', message }), connectTimeoutMs);
   socket.on('close', () => clearTimeout(late));
   stream.send(Buffer.from(method));

@@ -1,13 +1,16 @@
 const LEAST_BYTES = 16 * 1024;
-/** Uses in a row that need a fraction of the buffer, after which it is let go: some seconds of an idle stream. */
+/** Consecutive small messages after which a large buffer is freed. On an idle stream this takes a few seconds. */
 const SMALL_USES_MAX = 16;
 
-/** One buffer for message after message, because fresh memory costs several times what is copied into it. */
+/**
+ * A buffer that is reused for successive messages, because allocating memory costs several times as much as copying
+ * into it.
+ */
 export class ReusedBuffer {
   bytes = Buffer.allocUnsafeSlow(LEAST_BYTES);
   #smallUses = 0;
 
-  /** Makes it hold `size` bytes; the first `kept` stay as they are. */
+  /** Grows the buffer to at least `size` bytes and preserves its first `kept` bytes. */
   grow(size: number, kept = 0): void {
     if (size <= this.bytes.length) return;
     const larger = Buffer.allocUnsafeSlow(Math.max(size, 2 * this.bytes.length));
@@ -15,7 +18,7 @@ export class ReusedBuffer {
     this.bytes = larger;
   }
 
-  /** A message of that size is done with, and nothing else is in the buffer. */
+  /** Reports that a message of `size` bytes has been processed and that the buffer is now empty. */
   used(size: number): void {
     this.#smallUses = size <= LEAST_BYTES ? this.#smallUses + 1 : 0;
     if (this.#smallUses >= SMALL_USES_MAX && this.bytes.length > LEAST_BYTES)

@@ -55,7 +55,7 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     await waitUntil(() => answers.length >= count);
   }
 
-  /** Links the files of an answer as a strict client does, each behind those it imports. */
+  /** Links the files of a response as a strict client does: each file after its imports. */
   function linked(index: number) {
     const answer = answers[index];
     if (answer?.case !== 'fileDescriptorResponse') throw new Error(`answered ${answer?.case}`);
@@ -71,7 +71,7 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     return createFileRegistry(create(FileDescriptorSetSchema, { file: [...ordered] }));
   }
 
-  it('lists the services registered, health and itself', async () => {
+  it('lists the registered services, the health service and itself', async () => {
     ask({ case: 'listServices', value: '' });
     await answered(1);
     const [answer] = answers;
@@ -117,7 +117,7 @@ describe.each(REFLECTION_METHODS)('server reflection, %s', (reflectionMethod) =>
     expect(sourceCodeInfo?.location.map(({ leadingComments }) => leadingComments)).toContain(' Creates a topic.\n');
   });
 
-  it('answers what it does not know with an error of its own and goes on', async () => {
+  it('returns an error response for an unknown name and keeps the stream open', async () => {
     ask({ case: 'fileContainingSymbol', value: 'milena.admin.v1.NoService' });
     ask({ case: 'fileByFilename', value: '../../etc/passwd' });
     ask({

@@ -15,14 +15,14 @@ type Answer = MessageInitShape<typeof ServerReflectionResponseSchema>['messageRe
 
 const SERVICES = [ServerReflection, ServerReflectionAlpha];
 
-/** Method paths of the reflection service in both its versions, whose messages are the same. */
+/** Method paths of both versions of the reflection service, which have identical messages. */
 export const REFLECTION_METHODS: readonly string[] = SERVICES.map(({ method }) =>
   methodPath(method.serverReflectionInfo),
 );
 
 /**
- * Server reflection (grpc.reflection.v1 and v1alpha) for `services`, answered from the compiler's own descriptors: those
- * that other libraries build at run time break strict clients on maps and well-known types.
+ * Serves reflection (grpc.reflection.v1 and v1alpha) for `services` from the protobuf compiler's descriptors. The
+ * descriptors that other libraries build at run time break strict clients on maps and well-known types.
  */
 export function createReflection(services: readonly string[]): StreamAcceptor {
   const listed = [...services, ...SERVICES.map(({ typeName }) => typeName)].sort();
@@ -60,15 +60,15 @@ function answerTo(
         `extension ${value.extensionNumber} of ${value.containingType}`,
       );
     case 'allExtensionNumbersOfType':
-      if (!descriptors.hasMessage(value)) return refusal(status.NOT_FOUND, `${value} is not known here`);
+      if (!descriptors.hasMessage(value)) return refusal(status.NOT_FOUND, `${value} was not found`);
       return { case: 'allExtensionNumbersResponse', value: { baseTypeName: value } };
     case undefined:
-      return refusal(status.INVALID_ARGUMENT, 'the request asks for nothing that is known here');
+      return refusal(status.INVALID_ARGUMENT, 'unknown type of reflection request');
   }
 }
 
 function files(fileDescriptorProto: readonly Uint8Array[] | undefined, what: string): Answer {
-  if (fileDescriptorProto === undefined) return refusal(status.NOT_FOUND, `${what} is not known here`);
+  if (fileDescriptorProto === undefined) return refusal(status.NOT_FOUND, `${what} was not found`);
   return { case: 'fileDescriptorResponse', value: { fileDescriptorProto: [...fileDescriptorProto] } };
 }
 

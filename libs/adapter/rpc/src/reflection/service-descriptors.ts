@@ -2,25 +2,31 @@ import { createFileRegistry, fromBinary, toBinary, type DescFile, type FileRegis
 import { FileDescriptorProtoSchema, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { DESCRIPTOR_SET } from '@milena/proto/descriptor-set';
 
-/** Descriptors as the compiler made them, looked up the ways that reflection asks. Unknown names give undefined. */
+/**
+ * The compiler's file descriptors, with the lookups that reflection needs. A lookup of an unknown name returns
+ * undefined.
+ */
 export interface ServiceDescriptors {
-  /** A file and everything it imports, encoded. */
+  /** Returns the encoded descriptors of a file and all its imports. */
   fileByName(name: string): readonly Uint8Array[] | undefined;
-  /** The file that holds a message, enum, service, extension, method or field, and everything it imports. */
+  /** Returns the file that defines a message, enum, service, extension, method or field, and all its imports. */
   fileBySymbol(symbol: string): readonly Uint8Array[] | undefined;
-  /** The file that holds the extension `number` of a message, and everything it imports. */
+  /** Returns the file that defines extension `number` of a message, and all its imports. */
   fileByExtension(messageName: string, number: number): readonly Uint8Array[] | undefined;
   hasMessage(name: string): boolean;
 }
 
-/** Reads the descriptors of everything our servers offer; takes some milliseconds, so it waits until somebody asks. */
+/**
+ * Loads the descriptors of all services. This takes a few milliseconds, so call it only at the first reflection
+ * request.
+ */
 export function readServiceDescriptors(): ServiceDescriptors {
   const set = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'base64'));
   return new RegisteredFiles(createFileRegistry(set));
 }
 
 class RegisteredFiles implements ServiceDescriptors {
-  /** Encoding takes longer than everything else in an answer. */
+  /** Caches the encoded files, because encoding is the slowest part of a response. */
   readonly #encoded = new Map<DescFile, Uint8Array>();
 
   constructor(private readonly registry: FileRegistry) {}
@@ -49,11 +55,11 @@ class RegisteredFiles implements ServiceDescriptors {
     const members = parent?.kind === 'service' ? parent.methods : parent?.kind === 'message' ? parent.fields : [];
     return members.some((member) => member.name === name) ? parent?.file : undefined;
   }
-  /** The file first, each of its direct and indirect imports once. */
+  /** Returns the file, followed by each of its direct and transitive imports once. */
   #withImports(file: DescFile | undefined): readonly Uint8Array[] | undefined {
     if (file === undefined) return undefined;
     const found = new Set([file]);
-    // A set iterates over what is added on the way.
+    // Iterating over a Set also visits the elements that are added during the iteration.
     for (const each of found) for (const imported of each.dependencies) found.add(imported);
     return [...found].map((each) => this.#bytesOf(each));
   }

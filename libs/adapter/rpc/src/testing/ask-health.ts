@@ -1,9 +1,12 @@
 import { createGrpcConnector } from '../grpc-connector';
 
-/** Long enough for a machine that has other things to do. */
+/** The timeout of a health check, long enough for a busy machine. */
 const ANSWER_MS = 30_000;
 
-/** What the health service on a port of 127.0.0.1 says of the whole server, or why it says nothing: `refused`. */
+/**
+ * Checks the health of the server on a port of 127.0.0.1. Resolves to its status, or to a failure reason such as
+ * `refused`.
+ */
 export async function askHealth(port: number): Promise<string> {
   const channel = createGrpcConnector().connect({ host: '127.0.0.1', port }, 'health');
   const outcome = await channel.unary('/grpc.health.v1.Health/Check', new Uint8Array(), { timeoutMs: ANSWER_MS });

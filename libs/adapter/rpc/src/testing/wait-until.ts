@@ -1,4 +1,4 @@
-/** Waits, turn by turn of the event loop, until a condition holds; rejects when it does not in time. */
+/** Polls a condition in every iteration of the event loop until it holds. Rejects after `withinMs`. */
 export async function waitUntil(condition: () => boolean, withinMs = 5000): Promise<void> {
   const untilMs = performance.now() + withinMs;
   while (!condition()) {
