@@ -238,7 +238,10 @@ describe('a gateway process', () => {
     const client = createServiceClient(channel, TopicService);
     const overGrpc = await client.getTopic({ name: 'topics/none' }, { timeoutMs: 5_000 });
     expect(overGrpc).toMatchObject({
-      error: { status: 'NOT_FOUND', failure: { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: "no topic 'none'" } },
+      error: {
+        status: 'NOT_FOUND',
+        failure: { code: 'UNKNOWN_TOPIC_OR_PARTITION', message: "topic 'none' does not exist" },
+      },
     });
     const overHttp = await http(web, '/milena.admin.v1.TopicService/GetTopic', '{"name":"orders"}');
     expect(overHttp.status).toBe(400);
@@ -443,7 +446,7 @@ describe('a gateway process without a quorum', () => {
     const first = createGatewayProcess({ config: configOf(folder, ports), outputs, onFatal });
     await first.start();
     const second = createGatewayProcess({ config: configOf(join(folder, '2'), ports), outputs, onFatal });
-    await expect(second.start()).rejects.toThrow(`port 127.0.0.1:${ports.grpc} is taken by another process`);
+    await expect(second.start()).rejects.toThrow(`127.0.0.1:${ports.grpc}: the port is already in use`);
     await second.stop();
     await first.stop();
     rmSync(folder, { recursive: true });

@@ -7,18 +7,18 @@ import type { AdminCall } from './admin-method';
 import { callFailure, decodedAnswer } from './call-failure';
 import { brokerName } from './resource-name';
 
-/** How long a broker may take to answer. */
+/** Timeout of a request to a broker. */
 const TIMEOUT_MS = 3_000;
 const CONNECTIONS_MAX = 256;
 
-/** What calls to brokers are made from. */
+/** Options of `BrokerCalls`. */
 export interface BrokerCallsOptions {
   readonly connector: Connector;
-  /** Listener on which brokers talk to their peers (`inter.broker.listener.name`). */
+  /** Name of the inter-broker listener (`inter.broker.listener.name`). */
   readonly peerListenerName: string;
 }
 
-/** Calls to brokers on the listener they have for their peers. */
+/** Sends requests to brokers on their inter-broker listener. */
 export class BrokerCalls {
   readonly #channels: ChannelCache;
 
@@ -31,8 +31,8 @@ export class BrokerCalls {
   }
 
   /**
-   * Asks the broker at the address it is registered with. BROKER_ID_NOT_REGISTERED when there is none; BROKER_NOT_AVAILABLE
-   * or REQUEST_TIMED_OUT when it does not answer; else what it answers.
+   * Sends a request to a broker at its registered address. Fails with BROKER_ID_NOT_REGISTERED if the broker is not
+   * registered, with BROKER_NOT_AVAILABLE or REQUEST_TIMED_OUT if it does not respond, or with the broker's own error.
    */
   async ask<Request, Response>(
     { image, brokerId }: { readonly image: MetadataImage; readonly brokerId: number },
@@ -43,7 +43,7 @@ export class BrokerCalls {
     const broker = image.broker(brokerId);
     const about = { broker: brokerName(brokerId) };
     if (broker === undefined)
-      return failure('BROKER_ID_NOT_REGISTERED', `no broker ${brokerId} is registered`, { about });
+      return failure('BROKER_ID_NOT_REGISTERED', `broker ${brokerId} is not registered`, { about });
     const endpoint = this.#peerListener(broker);
     if (endpoint === undefined) {
       const message = `broker ${brokerId} has no listener ${this.options.peerListenerName} (inter.broker.listener.name)`;

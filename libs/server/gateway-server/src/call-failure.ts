@@ -4,8 +4,8 @@ import { failure, success, type ErrorName, type Failure, type Result } from '@mi
 import type { ChannelFailure } from '@milena/platform';
 
 /**
- * The Kafka error of a call that did not succeed: what the peer answered, REQUEST_TIMED_OUT when it is unknown whether the
- * peer did what it was asked, `unreachable` when it certainly did not.
+ * Converts a failed call to a Kafka error: the peer's own error if it sent one, REQUEST_TIMED_OUT if it is unknown
+ * whether the peer executed the request, or `unreachable` if it certainly did not.
  */
 export function callFailure(
   { reason, status, failure: told, message }: ChannelFailure,
@@ -14,13 +14,15 @@ export function callFailure(
 ): Failure {
   if (told !== undefined) return told;
   if (reason === 'timeout' || reason === 'reset' || status === 'DEADLINE_EXCEEDED') {
-    return failure('REQUEST_TIMED_OUT', `${peer} did not answer in time: ${message}`).error;
+    return failure('REQUEST_TIMED_OUT', `${peer} did not respond in time: ${message}`).error;
   }
-  if (status === 'UNIMPLEMENTED') return failure('UNSUPPORTED_VERSION', `${peer} is too old: ${message}`).error;
+  if (status === 'UNIMPLEMENTED')
+    return failure('UNSUPPORTED_VERSION', `${peer} runs a version that does not support this request: ${message}`)
+      .error;
   return failure(unreachable, `${peer} cannot be reached: ${message}`).error;
 }
 
-/** The answer in `bytes`; UNKNOWN_SERVER_ERROR when they are none. */
+/** Decodes the response in `bytes`. Fails with UNKNOWN_SERVER_ERROR if it is malformed. */
 export function decodedAnswer<Request, Response>(
   rpc: Rpc<Request, Response>,
   bytes: Uint8Array,
@@ -30,6 +32,6 @@ export function decodedAnswer<Request, Response>(
     return success(rpc.decodeResponse(bytes));
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
-    return failure('UNKNOWN_SERVER_ERROR', `the answer of ${peer} cannot be read: ${error.message}`);
+    return failure('UNKNOWN_SERVER_ERROR', `failed to decode the response from ${peer}: ${error.message}`);
   }
 }

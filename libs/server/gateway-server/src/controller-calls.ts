@@ -6,21 +6,21 @@ import type { AdminCall } from './admin-method';
 import { callFailure, decodedAnswer } from './call-failure';
 import type { ChangeRequest, MetadataChange } from './gateway-context';
 
-/** How long a change may take altogether: the controller's part and the wait for the own image. */
+/** Total timeout of a write: the controller's processing plus the wait until the gateway's image has the change. */
 const TIMEOUT_MS = 15_000;
 
-/** What changes are made with. */
+/** The dependencies of `callController`. */
 export interface ControllerCallsOptions {
   readonly clock: Clock;
   readonly channel: ActiveControllerChannel;
-  /** Resolves to whether the own image contains the offset within the time. */
+  /** Waits until the gateway's image includes `offset`. Resolves to false on timeout. */
   readonly waitFor: (offset: number, timeoutMs: number) => Promise<boolean>;
 }
 
 /**
- * Has the active controller make a change and waits until the own image shows it, so that a read after the write sees it.
- * When only that wait is cut short the answer stands. NOT_CONTROLLER when nobody leads, REQUEST_TIMED_OUT when it is
- * unknown whether the change was made.
+ * Sends a write to the active controller, then waits until the gateway's image has the change (read-your-writes). If
+ * only that wait times out, the controller's response is still returned. Fails with NOT_CONTROLLER if there is no
+ * active controller, and with REQUEST_TIMED_OUT if it is unknown whether the change was made.
  */
 export async function callController<Request extends ChangeRequest, Response extends MetadataChange>(
   { clock, channel, waitFor }: ControllerCallsOptions,
@@ -29,7 +29,7 @@ export async function callController<Request extends ChangeRequest, Response ext
   { principal, trace }: AdminCall,
 ): Promise<Result<Response>> {
   const deadline = clock.monotonicMs() + TIMEOUT_MS;
-  // Adding back what was left out makes it whole again; the compiler cannot follow that through a generic Omit.
+  // Adding the omitted fields completes the request, but the compiler cannot prove that through a generic Omit.
   const whole = { ...request, principal, timeoutMs: TIMEOUT_MS } as unknown as Request;
   const outcome = await channel.unary(rpc.method, rpc.encodeRequest(whole), TIMEOUT_MS, trace);
   const peer = 'the active controller';

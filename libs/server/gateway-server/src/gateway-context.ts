@@ -8,45 +8,48 @@ import type { AppliedMetadata } from './applied-metadata';
 import type { ReadFields } from './read-metadata';
 import type { MutationQuota } from './topics/mutation-quota';
 
-/** What a change asks for besides itself; `timeoutMs` is filled in. */
+/** The fields that the gateway adds to every write request to the controller. */
 export interface ChangeRequest {
   readonly principal: string;
   readonly timeoutMs: number;
 }
 
-/** What every answer to a change tells: the last offset it wrote, negative when it wrote nothing. */
+/** The field that every response to a write has: the last metadata offset written, negative if nothing was written. */
 export interface MetadataChange {
   readonly metadataOffset: number;
 }
 
-/** What a gateway hands to its handlers. */
+/** The services that a gateway provides to the handlers of the admin API. */
 export interface GatewayContext {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
-  /** The gateway's own configuration, for what the image does not say. */
+  /** The gateway's own configuration, for settings that are not in the metadata image. */
   readonly server: ServerConfig;
-  /** What this gateway has applied, be it stale; BROKER_NOT_AVAILABLE until it has caught up with a quorum once. */
+  /**
+   * Returns the gateway's metadata, which may be stale. Fails with BROKER_NOT_AVAILABLE until the gateway has first
+   * caught up.
+   */
   metadata(): Result<AppliedMetadata>;
-  /** The metadata as fresh as a read asks for (read-metadata.ts). */
+  /** Returns the metadata at the consistency level that a read requests (see read-metadata.ts). */
   read(fields: ReadFields, call: AdminCall): Promise<Result<AppliedMetadata>>;
-  /** Who leads the metadata log, as far as this gateway knows. */
+  /** Returns the leader of the metadata log, as known to this gateway. */
   leader(): LeaderInfo;
-  /** Whether the leader answered lately. */
+  /** Whether the leader of the metadata log has responded recently. */
   hasLiveLeader(): boolean;
-  /** Has the active controller make a change and waits, within bounds, until `metadata` shows it. */
+  /** Sends a write to the active controller and waits, with a timeout, until `metadata` reflects it. */
   change<Request extends ChangeRequest, Response extends MetadataChange>(
     rpc: Rpc<Request, Response>,
     request: Omit<Request, keyof ChangeRequest>,
     call: AdminCall,
   ): Promise<Result<Response>>;
-  /** Must admit every change that creates or deletes partitions. */
+  /** The controller mutation quota. Every write that creates or deletes partitions must be checked against it. */
   readonly mutationQuota: MutationQuota;
-  /** Asks a broker, within bounds. */
+  /** Sends a request to a broker, with a timeout. */
   askBroker<Request, Response>(
     brokerId: number,
     rpc: Rpc<Request, Response>,
     request: Request,
     call: AdminCall,
   ): Promise<Result<Response>>;
-  /** Calls to the leader of the metadata log. */
+  /** The channel to the leader of the metadata log. */
   readonly quorum: QuorumLeaderChannel;
 }

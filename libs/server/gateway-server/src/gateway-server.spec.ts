@@ -2,7 +2,7 @@ import { ReadConsistency } from '@milena/proto';
 import { broker, GatewayScene, topic } from './testing/gateway-scene';
 
 describe('a gateway', () => {
-  it('answers no read before it has caught up with a quorum', async () => {
+  it('serves no read before it has caught up with a quorum', async () => {
     const scene = new GatewayScene();
     scene.log.isLive = false;
     scene.log.commit(topic('orders', 1, [1]));
@@ -14,7 +14,7 @@ describe('a gateway', () => {
     expect((await scene.call('TopicService/GetTopic', { name: 'topics/orders' })).failure).toBeUndefined();
   });
 
-  it('is not ready while its image is behind what was committed before', async () => {
+  it('is not ready while its image is behind the committed records', async () => {
     const scene = new GatewayScene();
     scene.log.commit([broker(1), ...topic('orders', 1, [1])], { isTold: false });
     expect(await scene.look(3)).toBe(false);
@@ -31,7 +31,7 @@ describe('a gateway', () => {
     expect(await scene.look(2)).toBe(true);
   });
 
-  it('goes on answering reads that may be stale when the quorum is lost, but is not ready', async () => {
+  it('keeps serving stale reads when the quorum is lost, but is not ready', async () => {
     const scene = await GatewayScene.with(topic('orders', 1, [1]));
     expect(await scene.look()).toBe(true);
     scene.log.isLive = false;

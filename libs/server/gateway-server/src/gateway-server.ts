@@ -28,7 +28,7 @@ import { guarded } from './security/permissions';
 import { createMutationQuota } from './topics/mutation-quota';
 import { topicService } from './topics/topic-service';
 
-/** Everything a gateway is made from. */
+/** Options of `createGatewayServer`. */
 export interface GatewayServerOptions {
   readonly platform: Platform;
   /** The process's configuration. */
@@ -36,7 +36,7 @@ export interface GatewayServerOptions {
   readonly metadataLog: Pick<RaftDriver, 'subscribe' | 'createSnapshot' | 'leader' | 'health' | 'leaderHighWatermark'>;
   readonly connector: Connector;
   readonly controllerChannel: ActiveControllerChannel;
-  /** Controllers to ask while the metadata log knows no leader. */
+  /** The controllers to contact while the leader of the metadata log is unknown. */
   readonly bootstrap: readonly Endpoint[];
   readonly audit?: Audit;
   readonly admitChange?: AdmitChange;
@@ -44,23 +44,23 @@ export interface GatewayServerOptions {
   readonly clusterId: () => Promise<string>;
 }
 
-/** An admin gateway minus its sockets. */
+/** The logic of an admin gateway, without its listeners. */
 export interface GatewayServer {
   /** Every method of the admin API with its handler. */
   readonly methods: readonly AdminMethod<AdminCaller>[];
-  /** As far as it has been read. */
+  /** Returns the metadata image that the gateway has applied so far. */
   image(): MetadataImage;
   /** Whether `image` has caught up with the quorum once since the start. */
   hasCaughtUp(): boolean;
-  /** Starts to follow the metadata log; call once, before or after the log itself starts. */
+  /** Starts following the metadata log. Call it once, before or after the log itself starts. */
   start(): void;
-  /** Looks whether the image follows a live quorum; wants to be asked several times a second. */
+  /** Checks whether the image is following a live quorum. Call it several times per second. */
   isReady(): boolean;
-  /** Ends all waits and calls. */
+  /** Cancels all pending waits and calls. */
   stop(): void;
 }
 
-/** Makes a gateway. */
+/** Creates the logic of an admin gateway. */
 export function createGatewayServer(options: GatewayServerOptions): GatewayServer {
   return new Gateway(options);
 }

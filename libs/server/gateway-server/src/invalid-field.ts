@@ -1,6 +1,6 @@
 import { failure, type ErrorName, type Failure } from '@milena/model';
 
-/** The refusal of a request because of one of its fields; INVALID_REQUEST unless Kafka has a better name. */
+/** Returns the error for an invalid request field. `code` is INVALID_REQUEST unless Kafka has a more specific error. */
 export function invalidField(
   field: string,
   description: string,

@@ -13,7 +13,7 @@ function page(fields: Partial<PageFields>, listing = 'topics') {
   );
 }
 
-/** Walks a list page by page. */
+/** Reads a list page by page. */
 function walk(pageSize: number): string[][] {
   const pages: string[][] = [];
   let pageToken = '';
@@ -27,13 +27,13 @@ function walk(pageSize: number): string[][] {
 }
 
 describe('paging', () => {
-  it('walks the whole list, and the last page has no token', () => {
+  it('returns the entire list, and no token on the last page', () => {
     expect(walk(2)).toEqual([['item0', 'item1'], ['item2', 'item3'], ['item4']]);
     expect(walk(5)).toEqual([items]);
     expect(walk(0)).toEqual([items]);
   });
 
-  it('takes a size of 0 for the default, and counts too large ones as the largest', () => {
+  it('uses the default for a page size of 0, and caps larger sizes at the maximum', () => {
     const sizeOf = (pageSize: number) => {
       const requested = requestedPage({ pageSize, pageToken: '' }, 'topics');
       return requested.ok ? requested.value.size : requested.error.violations?.[0]?.field;
@@ -41,7 +41,7 @@ describe('paging', () => {
     expect([0, 1, 1000, 5000, -1].map(sizeOf)).toEqual([100, 1, 1000, 1000, 'page_size']);
   });
 
-  it('refuses a token of another list, one that was changed, and one that never was', () => {
+  it('rejects a token of another list, a modified token, and an arbitrary string', () => {
     const first = page({ pageSize: 2 });
     const token = 'items' in first ? first.nextPageToken : '';
     const bytes = Buffer.from(token, 'base64url');
@@ -52,7 +52,7 @@ describe('paging', () => {
     }
   });
 
-  it('lets the size change between pages', () => {
+  it('allows the page size to change between pages', () => {
     const first = page({ pageSize: 1 });
     const pageToken = 'items' in first ? first.nextPageToken : '';
     expect(page({ pageSize: 3, pageToken })).toMatchObject({ items: ['item1', 'item2', 'item3'] });

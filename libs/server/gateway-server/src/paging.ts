@@ -7,26 +7,26 @@ const MAX_SIZE = 1000;
 const TOKEN_CHARACTERS_MAX = 8192;
 const CHECKSUM_BYTES = 4;
 
-/** The fields of a list's request that page it (AIP-158). */
+/** The pagination fields of a list request (AIP-158). */
 export interface PageFields {
   readonly pageSize: number;
   readonly pageToken: string;
 }
 
-/** The page that was asked for. */
+/** The validated page size and position of a list request. */
 export interface PageRequest {
-  /** Most items on it. */
+  /** Maximum number of items on the page. */
   readonly size: number;
-  /** Key of the last item of the page before; undefined for the first page. */
+  /** Key of the last item of the previous page; undefined for the first page. */
   readonly after: string | undefined;
-  /** Token that leads behind an item. */
+  /** Returns the token of the page that starts after the item with this key. */
   tokenAfter(key: string): string;
 }
 
 /**
- * Reads the fields that page a list. `listing` names the list together with everything that filters it: a token is only
- * good for the listing it came from. Its checksum finds mistakes; whoever makes one up can make that up too, so `isKey`
- * says what may be in it.
+ * Validates the pagination fields of a request. `listing` identifies the list and all its filters; a token is valid
+ * only for the listing that issued it. The token's checksum detects mistakes but can be forged, so `isKey` validates
+ * the key in the token.
  */
 export function requestedPage(
   { pageSize, pageToken }: PageFields,
@@ -37,17 +37,19 @@ export function requestedPage(
   const size = pageSize === 0 ? DEFAULT_SIZE : Math.min(pageSize, MAX_SIZE);
   const after = pageToken === '' ? undefined : keyIn(pageToken, listing);
   if (pageToken !== '' && (after === undefined || !isKey(after))) {
-    return invalidField('page_token', 'is not a token from the same list');
+    return invalidField('page_token', 'was not returned by this list request with the same filters');
   }
   return success({ size, after, tokenAfter: (key) => tokenOf(key, listing) });
 }
 
-/** Whether a key in a token is a number of a broker or partition. */
+/** Whether the key in a page token is a broker id or partition index. */
 export function isNumberKey(key: string): boolean {
   return /^\d{1,10}$/.test(key);
 }
 
-/** One page of `items`, which begin behind `page.after`: its items and the token of the next page, empty on the last. */
+/**
+ * Returns one page of `items`, which must start after `page.after`, and the next page's token (empty on the last page).
+ */
 export function pageOf<T>(
   items: Iterable<T>,
   page: PageRequest,
@@ -72,7 +74,7 @@ function tokenOf(key: string, listing: string): string {
   return token.toString('base64url');
 }
 
-/** The key in a token; undefined when the token is no such thing. */
+/** Extracts the key from a page token; undefined if the token is invalid. */
 function keyIn(text: string, listing: string): string | undefined {
   if (text.length > TOKEN_CHARACTERS_MAX) return undefined;
   const token = Buffer.from(text, 'base64url');

@@ -5,12 +5,12 @@ export function partitionKey({ topic, partition }: TopicPartition): string {
   return `${topic}/${partition}`;
 }
 
-/** Whether text is a key of a partition. */
+/** Whether `text` is a valid partition key of a page token. */
 export function isPartitionKey(text: string): boolean {
   return /\/\d{1,9}$/.test(text);
 }
 
-/** The partition that a key names. */
+/** Parses the partition key of a page token. */
 export function parsePartitionKey(key: string): TopicPartition {
   const slash = key.lastIndexOf('/');
   return { topic: key.slice(0, slash), partition: Number(key.slice(slash + 1)) };

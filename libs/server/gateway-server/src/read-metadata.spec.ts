@@ -6,7 +6,7 @@ import { broker, GatewayScene, served, topic } from './testing/gateway-scene';
 const { STALE, LINEARIZABLE } = ReadConsistency;
 const ORDERS = { name: 'topics/orders' };
 
-/** A gateway that has not been told of the topic that the quorum has committed. */
+/** Creates a gateway that has not yet applied a topic that the quorum has committed. */
 async function lagging(): Promise<GatewayScene> {
   const scene = await GatewayScene.with([broker(1)]);
   scene.log.commit(topic('orders', 1, [1]), { isTold: false });
@@ -14,7 +14,7 @@ async function lagging(): Promise<GatewayScene> {
 }
 
 describe('a read', () => {
-  it('sees what was committed when it came, although this gateway learns of it later', async () => {
+  it('sees everything committed before it arrived, even if the gateway applies that later', async () => {
     const scene = await lagging();
     scene.time.timers.after(800, () => scene.log.catchUp());
     const fromMs = scene.time.clock.monotonicMs();
@@ -22,7 +22,7 @@ describe('a read', () => {
     expect(scene.time.clock.monotonicMs() - fromMs).toBeLessThan(1_000);
   });
 
-  it('does not wait for more than that: records that only the image has yet to hold may be of any kind', async () => {
+  it('does not time out if the last committed record is a control record', async () => {
     const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
     scene.log.beginEpoch(102, 4);
     expect(await scene.call('TopicService/GetTopic', { ...ORDERS, readConsistency: LINEARIZABLE })).toMatchObject({
@@ -30,13 +30,13 @@ describe('a read', () => {
     });
   });
 
-  it('that may be stale asks nobody and is answered at once', async () => {
+  it('that may be stale is served immediately, without contacting a controller', async () => {
     const scene = await lagging();
     const stale = await scene.call('TopicService/GetTopic', { ...ORDERS, readConsistency: STALE });
     expect(stale.failure?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it('fails when this gateway does not get there in time', async () => {
+  it('fails if the gateway does not catch up in time', async () => {
     const scene = await lagging();
     const fromMs = scene.time.clock.monotonicMs();
     const { failure } = await scene.call('TopicService/GetTopic', ORDERS);
@@ -44,7 +44,7 @@ describe('a read', () => {
     expect(scene.time.clock.monotonicMs() - fromMs).toBeLessThanOrEqual(5_100);
   });
 
-  it('waits for a leader, and not for ever', async () => {
+  it('waits for a leader until its timeout', async () => {
     const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
     scene.log.isLive = false;
     scene.time.timers.after(2_000, () => (scene.log.isLive = true));
@@ -54,13 +54,13 @@ describe('a read', () => {
     expect(failure).toMatchObject({ code: 'LEADER_NOT_AVAILABLE', message: expect.stringContaining('STALE') });
   });
 
-  it('is refused when it asks for what there is not', async () => {
+  it('is rejected if its consistency level is unknown', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     const { failure } = await scene.call('ClusterService/GetCluster', { readConsistency: 7 });
     expect(failure).toMatchObject({ code: 'INVALID_REQUEST', violations: [{ field: 'read_consistency' }] });
   });
 
-  it('of configuration has the broker wait, too, unless it may be stale', async () => {
+  it('of configs also makes the broker catch up, unless it may be stale', async () => {
     const scene = await GatewayScene.with([broker(1), ...topic('orders', 1, [1])]);
     const asked: number[] = [];
     const handler = served(listTopicConfigsRpc, ({ metadataEnd }) => {

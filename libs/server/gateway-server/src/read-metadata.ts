@@ -7,30 +7,34 @@ import type { AdminCall } from './admin-method';
 import type { AppliedMetadata } from './applied-metadata';
 import { invalidField } from './invalid-field';
 
-/** How long a read may take altogether: finding a leader that is sure to lead, and the wait for the own image. */
+/** Total timeout of a linearizable read: getting the read index plus waiting until the gateway's image reaches it. */
 const TIMEOUT_MS = 5_000;
-/** How long one leader may take to make sure; then another one is asked, for there may be one. */
+/**
+ * How long one leader may take to confirm its leadership. After that the gateway retries, because there may be a new
+ * leader.
+ */
 const LEADER_TIMEOUT_MS = 1_000;
 
-/** The field of a read's request that says how fresh its answer must be. */
+/** The field of a read request that selects its consistency level. */
 export interface ReadFields {
   readonly readConsistency: ReadConsistency;
 }
 
-/** What reads are made with. */
+/** The dependencies of `readMetadata`. */
 export interface ReadMetadataOptions {
   readonly clock: Clock;
   readonly quorum: QuorumLeaderChannel;
-  /** What this gateway has applied. */
+  /** Returns the metadata that this gateway has applied. */
   readonly applied: () => Result<AppliedMetadata>;
-  /** Resolves to whether the own image tells everything before `end` within the time. */
+  /** Waits until the gateway's image includes all records below `end`. Resolves to false on timeout. */
   readonly waitForEnd: (end: number, timeoutMs: number) => Promise<boolean>;
 }
 
 /**
- * The metadata for a read. Linearizable unless said: the leader of the metadata log tells how far it was committed when the
- * read came (read index, Raft dissertation 6.4), and the own image is waited for. LEADER_NOT_AVAILABLE when no controller can
- * tell in time, BROKER_NOT_AVAILABLE when the own image does not get there. Stale reads ask nobody.
+ * Returns the metadata for a read. A linearizable read, the default, gets the read index from the leader of the
+ * metadata log (Raft dissertation, section 6.4) and waits until the gateway's image reaches it. It fails with
+ * LEADER_NOT_AVAILABLE if no controller provides the read index in time, and with BROKER_NOT_AVAILABLE if the image
+ * does not catch up. A stale read contacts no controller.
  */
 export async function readMetadata(
   { clock, quorum, applied, waitForEnd }: ReadMetadataOptions,
@@ -58,6 +62,6 @@ function isLinearizable(consistency: ReadConsistency): boolean {
 }
 
 function withAdvice(problem: Failure): { ok: false; error: Failure } {
-  const message = `${problem.message}; reads with read_consistency STALE are answered without the controllers`;
+  const message = `${problem.message}; set read_consistency to STALE to read without the controllers`;
   return { ok: false, error: { ...problem, message } };
 }

@@ -3,7 +3,9 @@ import { invalidField } from './invalid-field';
 
 /** Largest admin request, as protobuf or as JSON. Decoding takes time for every element, and an element can be two bytes. */
 export const REQUEST_BYTES_MAX = 128 * 1024;
-/** Most elements of a repeated field of a request: as many partitions as the controller changes in one request. */
+/**
+ * Maximum number of elements in a repeated request field: as many partitions as the controller changes in one request.
+ */
 const ELEMENTS_MAX = 10_000;
 
 /** Returns the error for a request with too many elements in a repeated field; undefined for any other request. */

@@ -1,7 +1,7 @@
 import { parseBrokerName, parseGroupName, parseTopicConfigName, parseTopicName } from './resource-name';
 
 describe('resource names', () => {
-  it('name things by their kind', () => {
+  it('are parsed by resource type', () => {
     expect(parseTopicName('topics/a.b-c', 'name')).toMatchObject({ value: 'a.b-c' });
     expect(parseBrokerName('brokers/12', 'name')).toMatchObject({ value: 12 });
     expect(parseGroupName('groups/a/b c', 'name')).toMatchObject({ value: 'a/b c' });
@@ -22,7 +22,7 @@ describe('resource names', () => {
     [parseTopicConfigName, 'topics/t/configs/'],
     [parseTopicConfigName, 'topics/t/configs/a/b'],
     [parseTopicConfigName, 'topics/t'],
-  ])('%p refuses %p and says which field', (parse, text) => {
+  ])('%p rejects %p and names the field', (parse, text) => {
     expect(parse(text, 'parent')).toMatchObject({
       ok: false,
       error: { code: 'INVALID_REQUEST', violations: [{ field: 'parent' }] },

@@ -1,7 +1,7 @@
 import { success, type Result, type TopicPartition } from '@milena/model';
 import { invalidField } from './invalid-field';
 
-/** Longest name that is looked at; Kafka's ids are far shorter. */
+/** Maximum length of a resource name. Kafka's names and ids are far shorter. */
 const NAME_CHARACTERS_MAX = 4096;
 const BROKER_ID_MAX = 2 ** 31 - 1;
 
@@ -35,21 +35,21 @@ export function featureName(feature: string): string {
   return `features/${feature}`;
 }
 
-/** The feature that `field` names as `features/<feature>`. */
+/** Parses the resource name `features/<feature>` in the request field `field`. */
 export function parseFeatureName(text: string, field: string): Result<string> {
   const feature = idIn(text, 'features/');
   if (feature === undefined || feature.includes('/')) return invalidField(field, 'must be features/<feature>');
   return success(feature);
 }
 
-/** The topic that `field` names as `topics/<topic>`. */
+/** Parses the resource name `topics/<topic>` in the request field `field`. */
 export function parseTopicName(text: string, field: string): Result<string> {
   const topic = idIn(text, 'topics/');
   if (topic === undefined || topic.includes('/')) return invalidField(field, 'must be topics/<topic>');
   return success(topic);
 }
 
-/** The topic and key that `field` names as `topics/<topic>/configs/<key>`. */
+/** Parses the resource name `topics/<topic>/configs/<key>` in the request field `field`. */
 export function parseTopicConfigName(text: string, field: string): Result<{ topic: string; key: string }> {
   const [topics, topic, configs, key, ...rest] = text.slice(0, NAME_CHARACTERS_MAX).split('/');
   const isName = topics === 'topics' && configs === 'configs' && rest.length === 0;
@@ -57,7 +57,7 @@ export function parseTopicConfigName(text: string, field: string): Result<{ topi
   return success({ topic, key });
 }
 
-/** The broker that `field` names as `brokers/<id>`. */
+/** Parses the resource name `brokers/<id>` in the request field `field`. */
 export function parseBrokerName(text: string, field: string): Result<number> {
   const id = idIn(text, 'brokers/');
   if (id === undefined || !/^\d{1,10}$/.test(id) || Number(id) > BROKER_ID_MAX) {
@@ -66,7 +66,7 @@ export function parseBrokerName(text: string, field: string): Result<number> {
   return success(Number(id));
 }
 
-/** The group that `field` names as `groups/<id>`; the id is everything behind the slash. */
+/** Parses the resource name `groups/<id>` in the request field `field`. The id is everything after the first slash. */
 export function parseGroupName(text: string, field: string): Result<string> {
   const groupId = idIn(text, 'groups/');
   return groupId === undefined ? invalidField(field, 'must be groups/<id>') : success(groupId);

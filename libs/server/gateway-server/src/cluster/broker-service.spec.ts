@@ -4,7 +4,7 @@ import { requestedPage } from '../paging';
 import { broker, GatewayScene, served, testUuid, topic } from '../testing/gateway-scene';
 
 describe('BrokerService', () => {
-  it('lists the registered brokers by id, fenced ones too', async () => {
+  it('lists the registered brokers by id, including fenced ones', async () => {
     const scene = await GatewayScene.with([broker(10), broker(2, { fenced: true }), ...topic('t', 1, [1, 2])]);
     const first = await scene.call('BrokerService/ListBrokers', { pageSize: 1 });
     expect(first['brokers']).toMatchObject([
@@ -28,7 +28,7 @@ describe('BrokerService', () => {
     });
   });
 
-  it('says which broker it does not know', async () => {
+  it('names the broker that is not registered', async () => {
     const scene = await GatewayScene.with();
     for (const [path, request] of [
       ['BrokerService/GetBroker', { name: 'brokers/7' }],
@@ -39,7 +39,7 @@ describe('BrokerService', () => {
     }
   });
 
-  it('asks a broker for its logs, page by page', async () => {
+  it('queries a broker for its replica logs, page by page', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     const asked: unknown[] = [];
     const log = (partition: number) => ({
@@ -73,7 +73,7 @@ describe('BrokerService', () => {
     expect(asked).toEqual([{ limit: 2 }, { after: { topic: 'orders', partition: 0 }, limit: 2 }]);
   });
 
-  it('refuses a token that somebody made up, with a checksum that is right', async () => {
+  it('rejects a forged page token that has a valid checksum', async () => {
     const scene = await GatewayScene.with([broker(1), ...topic('t', 1, [1])]);
     const lists = [
       ['BrokerService/ListBrokers', {}, 'brokers'],
@@ -91,7 +91,7 @@ describe('BrokerService', () => {
     }
   });
 
-  it('says when a broker does not answer, within bounded time', async () => {
+  it('fails within a bounded time if a broker does not respond', async () => {
     const scene = await GatewayScene.with([broker(1), broker(2)]);
     scene.network.join('broker1');
     const gone = await scene.call('BrokerService/ListReplicaLogs', { parent: 'brokers/1' });
@@ -118,7 +118,7 @@ describe('QuorumService', () => {
     lastCaughtUpTimestamp: NO_TIMESTAMP,
   });
 
-  it('shows what the leader sees, with lags, times and the version of each node', async () => {
+  it('describes the quorum as the leader sees it, with the lag, fetch times and version of each node', async () => {
     const scene = await GatewayScene.with();
     const answer = served(describeQuorumRpc, () =>
       success({
@@ -151,7 +151,7 @@ describe('QuorumService', () => {
     });
   });
 
-  it('follows the hint of a controller that does not lead', async () => {
+  it('follows the leader hint of a controller that is not the leader', async () => {
     const scene = await GatewayScene.with();
     const empty = { voters: [], observers: [] };
     const hint = { leaderId: 102, leaderEndpoint: { host: 'other', port: 9093 } };
@@ -164,7 +164,7 @@ describe('QuorumService', () => {
     expect(await scene.call('QuorumService/GetQuorum')).toMatchObject({ quorum: { leaderId: 102 } });
   });
 
-  it('says that nobody leads when nobody does', async () => {
+  it('reports that the quorum has no leader', async () => {
     const scene = await GatewayScene.with();
     const refused = served(describeQuorumRpc, () => failure('BROKER_NOT_AVAILABLE', 'stopping'));
     scene.server('controller', 9093, refused);

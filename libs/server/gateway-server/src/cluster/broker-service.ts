@@ -18,7 +18,10 @@ import { brokerName, parseBrokerName } from '../resource-name';
 
 type BrokerMessage = MessageInitShape<typeof AdminBrokerSchema>;
 
-/** BrokerService: registrations from the gateway's image, once it is as fresh as asked for; logs from the brokers themselves. */
+/**
+ * The handlers of BrokerService. Registrations are read from the gateway's image; replica logs are queried from the
+ * brokers.
+ */
 export function brokerService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(BrokerService, {
     listBrokers: (request, call) => listBrokers(context, request, call),
@@ -60,7 +63,7 @@ async function getBroker(
 }
 
 function unknownBroker(id: number) {
-  return failure('BROKER_ID_NOT_REGISTERED', `no broker ${id} is registered`, { about: { broker: brokerName(id) } });
+  return failure('BROKER_ID_NOT_REGISTERED', `broker ${id} is not registered`, { about: { broker: brokerName(id) } });
 }
 
 async function unregisterBroker(

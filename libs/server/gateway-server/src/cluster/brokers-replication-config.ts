@@ -4,10 +4,10 @@ import { isActiveBroker, type MetadataImage } from '@milena/metadata';
 import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 
-/** Brokers that are queried at once, so that one that hangs does not delay cluster health. */
+/** Maximum number of brokers that are queried in parallel, so that one that hangs does not delay the health report. */
 const BROKERS_QUERIED_MAX = 3;
 
-/** The replication settings of the first active broker that responds; the gateway's own when no broker does. */
+/** Returns the replication settings of the first active broker that responds, or the gateway's own if none does. */
 export function brokersReplicationConfig(
   context: GatewayContext,
   image: MetadataImage,

@@ -16,14 +16,17 @@ import { internalTopicFindings } from './internal-topic-findings';
 const AFFECTED_MAX = 100;
 const MIN_ISR = 'min.insync.replicas';
 
-/** What health is told by besides the image. */
+/** The inputs of the health report other than the metadata image. */
 export interface ClusterHealthOptions {
   readonly hasController: boolean;
-  /** The brokers' own configuration. Its min.insync.replicas applies where neither the topic nor the cluster has one. */
+  /**
+   * The brokers' static configuration. Its min.insync.replicas applies if neither the topic nor the cluster overrides
+   * it.
+   */
   readonly config: ReplicationConfig;
 }
 
-/** What an image says of the cluster's health. */
+/** Computes the cluster's health report from a metadata image. */
 export function clusterHealth(
   image: MetadataImage,
   { hasController, config }: ClusterHealthOptions,
@@ -32,7 +35,7 @@ export function clusterHealth(
   const found = partitionTroubles(image, config);
   const { leaderless, underReplicated, underMinIsr } = found.counts;
   const reasons = [
-    ...(hasController ? [] : ['no active controller answers']),
+    ...(hasController ? [] : ['no active controller is reachable']),
     ...counted(leaderless, 'without a leader'),
     ...[...offlinePartitionsByAwaitedBroker(image)].flatMap(([id, count]) =>
       counted(count, `waiting for broker ${id} to return with its log`),
@@ -40,7 +43,9 @@ export function clusterHealth(
     ...(leaderless === 0 ? [] : [UNCLEAN_ELECTION_HINT]),
     ...counted(underMinIsr, `with fewer replicas in sync than ${MIN_ISR}`),
     ...counted(underReplicated, 'with replicas that are not in sync'),
-    ...(inactive.length === 0 ? [] : [`${inactive.length} of ${image.brokers().length} brokers are fenced or leaving`]),
+    ...(inactive.length === 0
+      ? []
+      : [`${inactive.length} of ${image.brokers().length} brokers are fenced or shutting down`]),
     ...internalTopicFindings(image, config),
   ];
   const isBroken = !hasController || leaderless > 0;

@@ -23,7 +23,7 @@ describe('ClusterService', () => {
     });
   });
 
-  it('lists features with what every registered broker supports', async () => {
+  it('lists features with the levels that every registered broker supports', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     const pages: unknown[] = [];
     let pageToken: unknown = '';
@@ -32,7 +32,7 @@ describe('ClusterService', () => {
       pages.push(...(page['features'] as unknown[]));
       pageToken = page['nextPageToken'];
     } while (pageToken !== undefined);
-    // The broker of the scene does not support the others.
+    // The fixture's broker does not support the other features.
     expect(pages).toEqual([
       { name: 'features/acl.version' },
       { name: 'features/eligible.leader.replicas.version' },
@@ -46,15 +46,15 @@ describe('ClusterService', () => {
     ]);
   });
 
-  describe('on health', () => {
+  describe('cluster health', () => {
     const health = async (scene: GatewayScene) => (await scene.call('ClusterService/GetClusterHealth'))['health'];
 
-    it('finds nothing wrong with a cluster whose replicas are all in sync', async () => {
+    it('is healthy if all replicas are in sync', async () => {
       const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, 2])]);
       expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
     });
 
-    it('is degraded by an internal topic with too few replicas, once there are brokers for more', async () => {
+    it('is degraded by an internal topic with too few replicas, once there are enough brokers', async () => {
       const records = [broker(1), broker(2), ...topic('__consumer_offsets', 1, [1]), ...topic('orders', 2, [1])];
       const scene = await GatewayScene.with(records);
       expect(await health(scene)).toEqual({ status: 'STATUS_HEALTHY' });
@@ -102,7 +102,7 @@ describe('ClusterService', () => {
         reasons: [
           '1 partition with fewer replicas in sync than min.insync.replicas',
           '1 partition with replicas that are not in sync',
-          '1 of 2 brokers are fenced or leaving',
+          '1 of 2 brokers are fenced or shutting down',
         ],
         inactiveBrokers: ['brokers/2'],
         underReplicatedPartitionCount: 1,
@@ -115,7 +115,7 @@ describe('ClusterService', () => {
       ['the ISR', { isr: [2], elr: [], lastKnownElr: [1] }],
       ['the ELR', { isr: [], elr: [2], lastKnownElr: [1] }],
       ['any replica', { isr: [], elr: [], lastKnownElr: [1] }],
-    ])('names the broker that an offline partition waits for, and the override: %s', async (_name, sets) => {
+    ])('names the broker that an offline partition is waiting for, and the override: %s', async (_name, sets) => {
       const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true }), ...topic('orders', 1, [1])]);
       const id = (await topicId(scene)) as never;
       scene.log.commit([{ type: 'PartitionChangeRecord', topicId: id, partitionId: 0, leader: -1, ...sets }]);
@@ -127,14 +127,14 @@ describe('ClusterService', () => {
       ]);
     });
 
-    it('is unavailable without a leader of a partition, or without an active controller', async () => {
+    it('is unavailable if a partition has no leader or there is no active controller', async () => {
       const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, -1])]);
       expect(await health(scene)).toMatchObject({ status: 'STATUS_UNAVAILABLE', leaderlessPartitionCount: 1 });
       const headless = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1])]);
       headless.log.isLive = false;
       expect(await health(headless)).toEqual({
         status: 'STATUS_UNAVAILABLE',
-        reasons: ['no active controller answers'],
+        reasons: ['no active controller is reachable'],
       });
     });
   });

@@ -9,7 +9,9 @@ import type { GatewayContext } from '../gateway-context';
 import type { ReadFields } from '../read-metadata';
 import { timestampMessage } from '../timestamp';
 
-/** ClusterService: the cluster as a whole. Health is told from what the gateway has applied, whoever answers. */
+/**
+ * The handlers of ClusterService. Health is computed from the gateway's own image, even if no controller is reachable.
+ */
 export function clusterService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(ClusterService, {
     getCluster: (request, call) => getCluster(context, request, call),

@@ -5,7 +5,7 @@ import { broker, GatewayScene } from '../testing/gateway-scene';
 const name = 'features/kraft.version';
 
 describe('ClusterService, features', () => {
-  it('changes a level and shows it', async () => {
+  it('changes a feature level and returns the new level', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     scene.controller(updateFeaturesRpc, ({ updates, validateOnly }) => {
       expect([updates, validateOnly]).toEqual([[{ name: 'kraft.version', level: 1, upgradeType: 'UPGRADE' }], false]);
@@ -22,7 +22,7 @@ describe('ClusterService, features', () => {
     expect(unknown).toMatchObject({ code: 'RESOURCE_NOT_FOUND', about: { feature: 'features/none' } });
   });
 
-  it('says why a level is refused, and which field is wrong', async () => {
+  it('reports why a level is rejected, and which field is invalid', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     scene.controller(updateFeaturesRpc, () =>
       success({ result: failure('FEATURE_UPDATE_FAILED', 'no such level'), metadataOffset: NO_OFFSET }),
@@ -35,7 +35,7 @@ describe('ClusterService, features', () => {
 });
 
 describe('BrokerService, unregistering', () => {
-  it('forgets a broker', async () => {
+  it('unregisters a broker', async () => {
     const scene = await GatewayScene.with([broker(1), broker(2, { fenced: true })]);
     scene.controller(unregisterBrokerRpc, ({ brokerId }) => {
       expect(brokerId).toBe(2);

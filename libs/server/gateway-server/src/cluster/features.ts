@@ -17,7 +17,7 @@ interface FeatureMessage {
   readonly supported?: { readonly minLevel: number; readonly maxLevel: number };
 }
 
-/** Lists the features by name. */
+/** Lists the features, sorted by name. */
 export async function listFeatures(
   context: GatewayContext,
   request: PageFields & ReadFields,
@@ -48,10 +48,10 @@ export async function getFeature(
 
 function featureIn(image: MetadataImage, name: string): Result<{ feature: FeatureMessage }> {
   if (knownFeatures(image).includes(name)) return success({ feature: featureMessage(image, name) });
-  return failure('RESOURCE_NOT_FOUND', `no feature '${name}'`, { about: { feature: featureName(name) } });
+  return failure('RESOURCE_NOT_FOUND', `feature '${name}' does not exist`, { about: { feature: featureName(name) } });
 }
 
-/** Changes the level of a feature. */
+/** Changes the finalized level of a feature. */
 export async function updateFeature(
   context: GatewayContext,
   { name, level, direction, validateOnly }: MessageShape<(typeof ClusterService.method)['updateFeature']['input']>,
@@ -89,7 +89,10 @@ function knownFeatures(image: MetadataImage): readonly string[] {
   return [...new Set(names)].sort();
 }
 
-/** What every registered broker supports; what this program does while none is registered. */
+/**
+ * Builds a Feature message with the levels that all registered brokers support, or this gateway's if none is
+ * registered.
+ */
 function featureMessage(image: MetadataImage, name: string): FeatureMessage {
   const registered = image.brokers().map(({ features }) => features);
   const everybody = registered.length === 0 ? [SUPPORTED_FEATURES] : registered;

@@ -1,29 +1,33 @@
 import type { RaftDriver } from '@milena/raft-driver';
 
-/** What readiness is told by. */
+/** Options of `QuorumReadiness`. */
 export interface QuorumReadinessOptions {
   readonly metadataLog: Pick<RaftDriver, 'health' | 'leader' | 'leaderHighWatermark'>;
-  /** Offset before which everything was taken in, control records included. */
+  /** Returns the offset below which all records, including control records, have been applied. */
   readonly appliedEnd: () => number;
 }
 
-/** Whether an image follows a live quorum. `look` wants to be called now and then. */
+/** Tracks whether the metadata image is following a live quorum. Call `look` periodically. */
 export class QuorumReadiness {
   #hasCaughtUp = false;
 
   constructor(private readonly options: QuorumReadinessOptions) {}
 
-  /** Whether the image has contained everything committed at one time since the start: reads are never older than that. */
+  /**
+   * Whether the image has reached the leader's high watermark at least once since startup. Reads are never older than
+   * that.
+   */
   get hasCaughtUp(): boolean {
     return this.#hasCaughtUp;
   }
 
-  /** Looks again; true while the image follows a live quorum. */
+  /** Updates the state. Returns true if the image has caught up and the quorum is live. */
   look(): boolean {
     const { metadataLog, appliedEnd } = this.options;
     const isLive = metadataLog.health() && metadataLog.leader().leaderId !== undefined;
     const committed = metadataLog.leaderHighWatermark();
-    // The leader's word, not our own log's: a long log comes in many fetches, and each of them is committed as far as it goes.
+    // Use the leader's high watermark, not the local one: a long log takes many fetches, and the local one advances
+    // with each.
     if (isLive && committed !== undefined) this.#hasCaughtUp ||= appliedEnd() >= committed;
     return isLive && this.#hasCaughtUp;
   }

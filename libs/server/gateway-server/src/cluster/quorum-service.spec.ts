@@ -6,8 +6,8 @@ import { GatewayScene, served, testUuid } from '../testing/gateway-scene';
 const facts = { error: 'NONE', epoch: 3, leaderId: 101 } as const;
 const newcomer = { nodeId: 104, directoryId: testUuid(4), host: 'new', port: 9093, timeoutMs: 900 };
 
-describe('changes of voters', () => {
-  it('has the leader add a voter', async () => {
+describe('voter changes', () => {
+  it('forwards AddVoter to the leader', async () => {
     const scene = await GatewayScene.with();
     let asked: AddVoterRequest | undefined;
     const answer = served(addVoterRpc, (request) => {
@@ -25,7 +25,7 @@ describe('changes of voters', () => {
     });
   });
 
-  it("gives the leader's refusal", async () => {
+  it("returns the leader's error", async () => {
     const scene = await GatewayScene.with();
     const refusal = { type: 'removeVoter', ...facts, error: 'VOTER_NOT_FOUND', message: 'no such voter' } as const;
     scene.server(
@@ -45,7 +45,7 @@ describe('changes of voters', () => {
     ['host', { ...newcomer, host: '' }],
     ['port', { ...newcomer, port: 70_000 }],
     ['timeout_ms', { ...newcomer, timeoutMs: -1 }],
-  ])('refuses a request with a bad %s before it asks anybody', async (field, request) => {
+  ])('rejects a request with an invalid %s without contacting the leader', async (field, request) => {
     const scene = await GatewayScene.with();
     expect((await scene.call('QuorumService/AddVoter', request)).failure?.violations).toMatchObject([{ field }]);
   });

@@ -10,10 +10,10 @@ import { timestampMessage } from '../timestamp';
 
 const QUESTION_TIMEOUT_MS = 5_000;
 const CHANGE_TIMEOUT_MS = { default: 30_000, max: 60_000 };
-/** The leader answers within the time of the request; this is for the way there and back. */
+/** Allowance for the network round trip, added to the request timeout that the leader enforces. */
 const GRACE_MS = 2_000;
 
-/** QuorumService: the replicas of the metadata log, as their leader sees them, and changes of those that vote. */
+/** The handlers of QuorumService, which describes the quorum as its leader sees it and adds and removes voters. */
 export function quorumService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(QuorumService, {
     async getQuorum(_request, call) {

@@ -7,10 +7,10 @@ import type { AdminCall } from '../admin-method';
 import type { GatewayContext } from '../gateway-context';
 import { groupName } from '../resource-name';
 
-/** How long a coordinator that moves or loads is waited for. */
-const PATIENCE_MS = 3_000;
+/** How long to retry while a group coordinator is moving or loading. */
+const RETRY_TIMEOUT_MS = 3_000;
 const PAUSE_MS = 100;
-/** What passes by itself when a coordinator moves. */
+/** The errors that are transient while a group coordinator moves. */
 const PASSING: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_COORDINATOR',
   'COORDINATOR_NOT_AVAILABLE',
@@ -18,15 +18,15 @@ const PASSING: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'BROKER_NOT_AVAILABLE',
 ]);
 
-/** An answer, and the broker that gave it. */
+/** A response, with the id of the group coordinator that sent it. */
 export interface CoordinatorAnswer<Response> {
   readonly coordinatorId: number;
   readonly response: Response;
 }
 
 /**
- * Asks the broker that coordinates a group, and once more when the coordinator moves meanwhile. GROUP_ID_NOT_FOUND while
- * the cluster has never had a group.
+ * Sends a request to a group's coordinator, and retries while the coordinator is moving or loading. Fails with
+ * GROUP_ID_NOT_FOUND if `__consumer_offsets` does not exist yet.
  */
 export async function askCoordinator<Request, Response>(
   context: GatewayContext,
@@ -36,7 +36,7 @@ export async function askCoordinator<Request, Response>(
   call: AdminCall,
 ): Promise<Result<CoordinatorAnswer<Response>>> {
   const { clock, timers } = context.platform;
-  const deadline = clock.monotonicMs() + PATIENCE_MS;
+  const deadline = clock.monotonicMs() + RETRY_TIMEOUT_MS;
   const askBroker = async (coordinatorId: number): Promise<Result<CoordinatorAnswer<Response>>> => {
     const answer = await context.askBroker(coordinatorId, rpc, request, call);
     return answer.ok ? success({ coordinatorId, response: answer.value }) : answer;
@@ -52,10 +52,10 @@ export async function askCoordinator<Request, Response>(
   }
 }
 
-/** The broker that coordinates a group, by the partition of `__consumer_offsets` that holds it. */
+/** Returns the coordinator of a group: the leader of the group's `__consumer_offsets` partition. */
 function coordinatorOf(image: MetadataImage, groupId: string): Result<number> {
   const topic = image.topicByName(OFFSETS_TOPIC);
-  if (topic === undefined) return failure('GROUP_ID_NOT_FOUND', `no group '${groupId}'`);
+  if (topic === undefined) return failure('GROUP_ID_NOT_FOUND', `group '${groupId}' does not exist`);
   const partition = groupPartition(groupId, topic.partitionCount);
   const leader = topic.partition(partition)?.leader ?? NO_NODE;
   if (leader !== NO_NODE) return success(leader);

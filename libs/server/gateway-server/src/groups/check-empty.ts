@@ -5,7 +5,7 @@ import type { GatewayContext } from '../gateway-context';
 import { groupName } from '../resource-name';
 import { askCoordinator } from './ask-coordinator';
 
-/** What a change that needs a group without members would meet: NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. */
+/** Checks that a group exists and has no members. Fails with GROUP_ID_NOT_FOUND or NON_EMPTY_GROUP. */
 export async function checkEmpty(context: GatewayContext, groupId: string, call: AdminCall): Promise<Result<object>> {
   const answer = await askCoordinator(context, groupId, describeGroupRpc, { groupId }, call);
   if (!answer.ok) return answer;

@@ -5,10 +5,13 @@ import { consumerAssignment, consumerSubscription } from '@milena/kafka-protocol
 import type { GroupMemberSchema } from '@milena/proto';
 import type { Access } from '@milena/security';
 
-/** Protocol types of groups whose members read topics: only their bytes can be read. */
+/** The protocol types whose member metadata and assignments are in the consumer protocol format. */
 const READERS: readonly string[] = ['consumer', 'streams'];
 
-/** A member as the API shows it. What is not a reader's, or cannot be read, is left out, as are topics that the caller may not describe. */
+/**
+ * Converts a group member to an admin API message. Omits subscriptions and assignments that are not in the consumer
+ * protocol format, and topics that the caller may not describe.
+ */
 export function groupMemberMessage(
   member: BrokerGroupMember,
   protocolType: string,
@@ -34,7 +37,7 @@ export function groupMemberMessage(
   };
 }
 
-/** Clients make these bytes among themselves, so they may be anything. */
+/** Decodes bytes that a client encoded; undefined if they are malformed. The broker does not validate them. */
 function decodedOrUndefined<Decoded>(
   codec: { decode(bytes: Buffer): Decoded },
   bytes: Uint8Array,

@@ -10,13 +10,13 @@ import { isPartitionKey, parsePartitionKey, partitionKey } from '../partition-ke
 import { groupName, parseGroupName } from '../resource-name';
 import { leaderLogs } from '../topics/topic-partitions';
 
-/** The most offsets that a broker returns in one response. */
+/** Maximum number of offsets that a broker returns in one response. */
 const OFFSETS_PER_REQUEST = 1_001;
-/** Requests to the coordinator for one page. */
+/** Maximum number of requests to the coordinator for one page. */
 const REQUESTS_MAX = 100;
 const LAST_PARTITION = 2 ** 31 - 1;
 
-/** Lists what a group committed, and how far it is behind what the leaders of the partitions have. */
+/** Lists a group's committed offsets, with their lag behind the partitions' high watermarks. */
 export async function listGroupOffsets(
   context: GatewayContext,
   { parent, ...fields }: PageFields & { readonly parent: string },
@@ -47,8 +47,8 @@ export async function listGroupOffsets(
 }
 
 /**
- * At least `limit` offsets of topics that the caller may describe, or all of them. They are filtered before they are paged,
- * because a page token contains the name of a topic.
+ * Returns at least `limit` offsets of topics that the caller may describe, or all if there are fewer. Offsets are
+ * filtered before pagination, because a page token contains a topic name.
  */
 async function visibleOffsets(
   context: GatewayContext,

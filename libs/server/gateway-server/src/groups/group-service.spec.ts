@@ -16,7 +16,7 @@ import { broker, GatewayScene, served, testUuid, topic } from '../testing/gatewa
 
 /** Two brokers; partitions 0 and 1 of `__consumer_offsets` are led by brokers 1 and 2. */
 const cluster = [broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2]), ...topic('orders', 1, [1, 2])];
-/** Group ids whose coordinators are brokers 1 and 2. */
+/** Group ids whose coordinators are brokers 1 and 2, respectively. */
 const [atOne, atTwo] = [0, 1].map((wanted) => {
   const index = Array.from({ length: 100 }, (_, each) => each).find((each) => groupPartition(`g${each}`, 2) === wanted);
   return `g${index}`;
@@ -53,7 +53,7 @@ describe('GroupService', () => {
     expect(second).not.toHaveProperty('nextPageToken');
   });
 
-  it('hands on which states are wanted, and refuses numbers that are none', async () => {
+  it('forwards the state filter, and rejects unknown states', async () => {
     const scene = await GatewayScene.with(cluster);
     const asked: unknown[] = [];
     const handler = served(listGroupsRpc, ({ states }) => {
@@ -71,7 +71,7 @@ describe('GroupService', () => {
     expect(failed?.violations).toMatchObject([{ field: 'states[0]' }]);
   });
 
-  it('says whose groups are missing: silent brokers, loading ones, and partitions without a leader', async () => {
+  it('reports missing groups: unresponsive brokers, loading brokers, and partitions without a leader', async () => {
     const scene = await GatewayScene.with([broker(1), broker(2), ...topic('__consumer_offsets', 9, [1, 2, -1])]);
     scene.network.join('broker1');
     const loading = served(listGroupsRpc, () => success({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: [] }));
@@ -81,14 +81,14 @@ describe('GroupService', () => {
     });
   });
 
-  it('knows no groups in a cluster that never had one', async () => {
+  it('lists no groups in a cluster that has never had one', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     expect(await scene.call('GroupService/ListGroups')).toEqual({});
     const { failure: failed } = await scene.call('GroupService/GetGroup', { name: 'groups/a' });
     expect(failed).toMatchObject({ code: 'GROUP_ID_NOT_FOUND', about: { group: 'groups/a' } });
   });
 
-  it('describes a group with what its consumers subscribed to and were assigned', async () => {
+  it("describes a group with its members' subscriptions and assignments", async () => {
     const scene = await GatewayScene.with(cluster);
     scene.server(
       'broker2',
@@ -117,7 +117,7 @@ describe('GroupService', () => {
     });
   });
 
-  it('shows members whose bytes nobody can read without what they say', async () => {
+  it('omits member metadata and assignments that cannot be decoded', async () => {
     const scene = await GatewayScene.with(cluster);
     const garbage = {
       ...member,
@@ -135,7 +135,7 @@ describe('GroupService', () => {
     ]);
   });
 
-  it('follows a coordinator that moves, and gives up in bounded time', async () => {
+  it('follows a coordinator that moves, and times out if it keeps moving', async () => {
     const scene = await GatewayScene.with(cluster);
     const moved = served(describeGroupRpc, () => failure('NOT_COORDINATOR', 'moved'));
     scene.server('broker1', 9094, moved);
@@ -159,7 +159,7 @@ describe('GroupService', () => {
     expect(stuck.time.nowMs() - startedMs).toBeLessThan(4_000);
   });
 
-  it('deletes a group, or only checks whether it could be', async () => {
+  it('deletes a group, or only validates the deletion', async () => {
     const scene = await GatewayScene.with(cluster);
     const deleted: string[] = [];
     scene.server(
@@ -179,7 +179,7 @@ describe('GroupService', () => {
     expect(deleted).toEqual([atOne]);
   });
 
-  it('lists offsets with the lag behind what the leaders have', async () => {
+  it('lists offsets with their lag behind the high watermark', async () => {
     const scene = await GatewayScene.with(cluster);
     const committed = (partition: number, next: number, leaderEpoch: number) => ({
       topicPartition: { topic: 'orders', partition },
@@ -220,7 +220,7 @@ describe('GroupService', () => {
 describe('the offsets of a group', () => {
   const request = { name: `groups/${atOne}`, topic: 'topics/orders' };
 
-  /** Partitions hold the offsets from 10 to before 20, and 15 is the one of every time. */
+  /** Starts a fixture whose partitions hold offsets 10 to 19, and in which every timestamp resolves to offset 15. */
   async function start() {
     const scene = await GatewayScene.with(cluster);
     const changes: unknown[] = [];
@@ -260,7 +260,7 @@ describe('the offsets of a group', () => {
     ['offset', 0n, 10],
     ['offset', 2n ** 62n, 20],
     ['time', { seconds: 5n }, 15],
-  ])('are reset by %s (%#), within what the log has', async (kind, value, at) => {
+  ])('are reset by %s (%#), within the range of the log', async (kind, value, at) => {
     const { scene, changes } = await start();
     const answer = await scene.call('GroupService/ResetGroupOffsets', { ...request, target: { case: kind, value } });
     expect(answer['offsets']).toMatchObject([{ committedOffset: `${at}` }, { partition: 1, committedOffset: `${at}` }]);
@@ -279,13 +279,13 @@ describe('the offsets of a group', () => {
     [{ target, topic: 'topics/none' }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     [{ target, partitionIndexes: [0, 2] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
     [{ target, partitionIndexes: [-1] }, 'UNKNOWN_TOPIC_OR_PARTITION'],
-  ])('stay as they are when a reset is only checked, or refused (%#)', async (fields, code) => {
+  ])('are unchanged if a reset is only validated or is rejected (%#)', async (fields, code) => {
     const { scene, changes } = await start();
     expect((await scene.call('GroupService/ResetGroupOffsets', { ...request, ...fields })).failure?.code).toBe(code);
     expect(changes).toEqual([]);
   });
 
-  it('are not reset in part while a leader is away', async () => {
+  it('are not reset at all while one partition has no leader', async () => {
     const { scene, changes } = await start();
     scene.log.commit(topic('wide', 2, [1, -1]));
     for (const to of [target, { case: 'time', value: {} }]) {
@@ -299,7 +299,7 @@ describe('the offsets of a group', () => {
     expect(changes).toEqual([]);
   });
 
-  it('are deleted in the partitions that are named', async () => {
+  it('are deleted for the given partitions', async () => {
     const { scene, changes } = await start();
     expect(await scene.call('GroupService/DeleteGroupOffsets', { ...request, partitionIndexes: [1, 1] })).toEqual({});
     expect(changes).toEqual([{ groupId: atOne, topic: 'orders', partitions: [1] }]);

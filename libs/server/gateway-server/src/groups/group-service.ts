@@ -12,7 +12,7 @@ import { listGroups } from './list-groups';
 import { deleteGroupOffsets, resetGroupOffsets } from './offset-changes';
 import { brokerName, groupName, parseGroupName } from '../resource-name';
 
-/** GroupService: each group from the broker that coordinates it. */
+/** The handlers of GroupService, which forward each request to the group coordinator. */
 export function groupService(context: GatewayContext): readonly AdminMethod[] {
   return adminMethods(GroupService, {
     listGroups: (request, call) => listGroups(context, request, call),

@@ -12,12 +12,12 @@ const STATES: ReadonlyMap<string, GroupState> = new Map([
 ]);
 const NAMES: ReadonlyMap<GroupState, string> = new Map([...STATES].map(([name, state]) => [state, name]));
 
-/** The state of Kafka's name; UNSPECIFIED for a name that is none. */
+/** Converts Kafka's name of a group state to the admin API enum; UNSPECIFIED for an unknown name. */
 export function groupStateMessage(name: string): GroupState {
   return STATES.get(name) ?? GroupState.UNSPECIFIED;
 }
 
-/** Kafka's name of a state; undefined for UNSPECIFIED and numbers that are none. */
+/** Returns Kafka's name of a group state; undefined for UNSPECIFIED and for unknown values. */
 export function groupStateName(state: GroupState): string | undefined {
   return NAMES.get(state);
 }

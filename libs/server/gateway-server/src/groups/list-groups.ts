@@ -12,14 +12,14 @@ import { brokerName, groupName, partitionName } from '../resource-name';
 
 type GroupMessage = MessageInitShape<typeof GroupSchema>;
 
-/** One page of groups and what could not be asked. */
+/** One page of groups, with the brokers and partitions whose groups could not be listed. */
 export interface ListedGroups {
   readonly groups: GroupMessage[];
   readonly nextPageToken: string;
   readonly unreachable: string[];
 }
 
-/** Lists groups by id: every coordinator is asked at the same time for its first ones behind the page before. */
+/** Lists groups, sorted by id. Queries all coordinators in parallel for their first groups after the previous page. */
 export async function listGroups(
   context: GatewayContext,
   { states, ...fields }: PageFields & { readonly states: readonly GroupState[] },
@@ -27,7 +27,7 @@ export async function listGroups(
 ): Promise<Result<ListedGroups>> {
   const names = states.map(groupStateName);
   const unknown = names.indexOf(undefined);
-  if (unknown >= 0) return invalidField(`states[${unknown}]`, 'must be a state');
+  if (unknown >= 0) return invalidField(`states[${unknown}]`, 'must be a known group state');
   const wanted = names.filter((name) => name !== undefined).sort();
   const page = requestedPage(fields, `groups?states=${wanted.join(',')}`);
   if (!page.ok) return page;
@@ -48,7 +48,7 @@ export async function listGroups(
   return success({ groups: items.map(groupMessage), nextPageToken, unreachable });
 }
 
-/** Who leads a partition of `__consumer_offsets`, and which of them nobody leads. */
+/** Returns the brokers that lead `__consumer_offsets` partitions, and the partitions that have no leader. */
 function coordinatorsOf(image: MetadataImage): { coordinators: readonly number[]; leaderless: readonly string[] } {
   const leaders = new Set<number>();
   const leaderless: string[] = [];

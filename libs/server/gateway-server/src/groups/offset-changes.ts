@@ -13,7 +13,7 @@ import { targetOffsets } from './target-offsets';
 
 type Service = typeof GroupService;
 
-/** The offsets that a request is about. */
+/** The group, topic and partitions whose offsets a request changes. */
 interface Meant {
   readonly groupId: string;
   readonly topic: string;
@@ -48,7 +48,7 @@ async function meantBy(
   return success({ groupId: groupId.value, topic: topic.value, partitions });
 }
 
-/** Says where a group without members goes on, as `kafka-consumer-groups --reset-offsets` does (KIP-122). */
+/** Resets the committed offsets of a group without members, like `kafka-consumer-groups --reset-offsets` (KIP-122). */
 export async function resetGroupOffsets(
   context: GatewayContext,
   request: AdminRequest<Service, 'resetGroupOffsets'>,
@@ -69,7 +69,7 @@ export async function resetGroupOffsets(
   });
 }
 
-/** Forgets what a group committed in a topic (KIP-496). */
+/** Deletes a group's committed offsets for a topic (KIP-496). */
 export async function deleteGroupOffsets(
   context: GatewayContext,
   request: AdminRequest<Service, 'deleteGroupOffsets'>,

@@ -12,7 +12,9 @@ import { leaderLogs, type LedPartition } from '../topics/topic-partitions';
 type Target = AdminRequest<typeof GroupService, 'resetGroupOffsets'>['target'];
 type Found = Promise<Result<readonly PartitionOffset[]>>;
 
-/** The offsets that a target means in partitions of one topic, as their leaders say; fails when one of those does not. */
+/**
+ * Resolves the target of an offset reset to an offset per partition. Fails if a partition's leader does not respond.
+ */
 export async function targetOffsets(
   context: GatewayContext,
   partitions: readonly LedPartition[],
@@ -67,5 +69,5 @@ async function atTime(
 }
 
 function noLeader(topicPartition: TopicPartition): Result<never> {
-  return failure('LEADER_NOT_AVAILABLE', `no leader of ${partitionName(topicPartition)} answers`);
+  return failure('LEADER_NOT_AVAILABLE', `the leader of ${partitionName(topicPartition)} is not available`);
 }

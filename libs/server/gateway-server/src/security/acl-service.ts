@@ -22,7 +22,7 @@ function wanted(given: Readonly<Record<keyof Acl, string>> | undefined, { access
   return acl.ok ? acl : invalidField('acl', acl.error.message);
 }
 
-/** AclService. */
+/** The handlers of AclService. */
 export function aclService(context: GatewayContext): readonly AdminMethod[] {
   async function alter(
     call: AdminCall,
@@ -51,7 +51,7 @@ export function aclService(context: GatewayContext): readonly AdminMethod[] {
       const acl = wanted(request.acl, call);
       const deleted = acl.ok ? await alter(call, { deletions: [acl.value] }) : acl;
       if (!deleted.ok) return deleted;
-      return deleted.value.length > 0 ? success({}) : failure('RESOURCE_NOT_FOUND', 'there is no such ACL');
+      return deleted.value.length > 0 ? success({}) : failure('RESOURCE_NOT_FOUND', 'the ACL does not exist');
     },
   });
 }

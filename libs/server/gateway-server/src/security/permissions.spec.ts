@@ -11,7 +11,7 @@ const acl = {
   host: '*',
 } as const;
 
-it('refuses every method to a caller without ACLs, but for the features and an empty list of topics', async () => {
+it('denies every method to a caller without ACLs, except for the features and an empty list of topics', async () => {
   const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
   scene.log.commit(topic('orders', 1, [1]));
   await scene.look(2);
@@ -24,7 +24,7 @@ it('refuses every method to a caller without ACLs, but for the features and an e
   expect(await scene.call('TopicService/ListTopics')).not.toHaveProperty('topics');
 });
 
-it('tells no configuration to who may change it and is forbidden to see it', async () => {
+it('returns no configs to a caller who may alter but not describe them', async () => {
   const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
   const metadataOffset = scene.log.commit([
     ...topic('orders', 1, [1]),
@@ -42,7 +42,7 @@ it('tells no configuration to who may change it and is forbidden to see it', asy
   expect(await scene.call('TopicService/UpdateTopicConfigs', request)).not.toHaveProperty('configs');
 });
 
-it.each(['Reset', 'Delete'])('wants READ of the topic too for %sGroupOffsets', async (verb) => {
+it.each(['Reset', 'Delete'])('also requires READ on the topic for %sGroupOffsets', async (verb) => {
   const scene = new GatewayScene({ 'authorizer.class.name': 'any' });
   scene.log.commit([
     ...topic('orders', 1, [1]),

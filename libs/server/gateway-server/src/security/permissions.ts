@@ -12,7 +12,9 @@ import {
 import type { AdminCaller, AdminMethod } from '../admin-method';
 import type { AppliedMetadata } from '../applied-metadata';
 
-/** Asked with the name of the resource that a request is about. One that is malformed is refused by the handler in any case. */
+/**
+ * Authorizes a request, given the name of its resource. A malformed name needs no check here: the handler rejects it.
+ */
 type Permission = (access: Access, name: string) => Denial | undefined;
 
 const topicOf = (name: string): string => name.split('/')[1] ?? '';
@@ -28,16 +30,16 @@ const group =
   (operation: Operation): Permission =>
   (access, name) =>
     access.denial(operation, 'GROUP', name.slice('groups/'.length));
-/** What Kafka tells every client, and lists whose handlers show what the caller may see. */
+/** Allows every caller. For data that Kafka shows to all clients, and for lists that their handlers filter by ACL. */
 const anybody: Permission = () => undefined;
 
 const all = (methods: string, permission: Permission) => methods.split(' ').map((name) => [name, permission] as const);
 
-/** What each method needs: the same as the request of Kafka's that does the same. */
+/** The permission that each method requires. It equals that of the corresponding Kafka request. */
 const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('ListFeatures GetFeature ListTopics', anybody),
   ...all('GetCluster GetClusterHealth GetQuorum ListBrokers GetBroker', cluster('DESCRIBE')),
-  // The token of a page tells the name that it ends with, so groups cannot be listed for who may see only some.
+  // A page token reveals the last name of its page, so a caller who may see only some groups cannot list groups.
   ...all('ListGroups ListReplicaLogs ListReassignments ListAcls', cluster('DESCRIBE')),
   ...all('UpdateFeature AddVoter RemoveVoter UnregisterBroker CreateAcl DeleteAcl', cluster('ALTER')),
   ...all('ReassignPartitions CancelReassignments ElectLeaders', cluster('ALTER')),
@@ -48,7 +50,7 @@ const PERMISSIONS: ReadonlyMap<string, Permission> = new Map([
   ...all('GetTopicConfig ListTopicConfigs', topic('DESCRIBE_CONFIGS')),
   ...all('UpdateTopicConfigs', topic('ALTER_CONFIGS')),
   ...all('GetGroup ListGroupOffsets', group('DESCRIBE')),
-  // The handlers of offsets ask for READ of the topic too.
+  // The offset handlers also require READ on the topic.
   ...all('DeleteGroup DeleteGroupOffsets', group('DELETE')),
   ...all('ResetGroupOffsets', group('READ')),
 ]);
@@ -60,7 +62,7 @@ interface Named {
   readonly topics?: readonly Named[];
 }
 
-/** A topic is told with its configuration, which needs more than to see it. */
+/** Removes topic configs from a response unless the caller has DESCRIBE_CONFIGS on the topic. */
 function withoutForbiddenConfigs(answer: Named, request: Named, access: Access): Named {
   const shown = (one: Named, { name = '' } = one) =>
     access.may('DESCRIBE_CONFIGS', 'TOPIC', topicOf(name)) ? one : { ...one, configs: {} };
@@ -71,7 +73,7 @@ function withoutForbiddenConfigs(answer: Named, request: Named, access: Access):
   };
 }
 
-/** What a guard decides by. */
+/** The dependencies of `guarded`. */
 export interface Guarding {
   readonly authorizer: Authorizer;
   readonly audit: Audit;
@@ -79,23 +81,26 @@ export interface Guarding {
   readonly metadata: () => Result<AppliedMetadata>;
 }
 
-/** A method that is carried out only for those who may, and audited if it changes something. No gateway starts with one that has no line. */
+/**
+ * Wraps a method so that it is authorized and, if it is a write, audited. The gateway fails to start if the method is
+ * not in `PERMISSIONS`.
+ */
 export function guarded(
   { method, answer }: AdminMethod,
   { authorizer, audit, admitChange, metadata }: Guarding,
 ): AdminMethod<AdminCaller> {
   const permission = PERMISSIONS.get(method.name);
-  invariant(permission !== undefined, 'every method says what it needs', { method: method.name });
+  invariant(permission !== undefined, 'every admin method has a permission', { method: method.name });
   return {
     method,
     async answer(request, caller) {
       const applied = metadata();
       const access = authorizer.access(applied.ok ? applied.value.image : emptyImage, caller, method.name);
-      // ACLs that have not all been read may lack the one that denies.
+      // Do not authorize before the gateway has caught up: a DENY ACL might still be missing.
       if (access.isChecked && !applied.ok) return applied;
       const { name, parent, topic: made } = request as Named;
       const denial = permission(access, name ?? parent ?? made?.name ?? '');
-      if (denial !== undefined) return failure(denial, `${caller.principal} is not allowed this ${method.name}`);
+      if (denial !== undefined) return failure(denial, `${caller.principal} is not authorized to call ${method.name}`);
       const { principal, remoteAddress } = caller;
       const change = /^(Get|List)/.test(method.name)
         ? undefined

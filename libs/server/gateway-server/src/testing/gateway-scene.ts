@@ -20,19 +20,21 @@ import { ScriptedLog } from './scripted-log';
 type Json = Record<string, unknown>;
 type Handler = (bytes: Uint8Array, trace: TraceContext | undefined) => Result<Uint8Array>;
 
-/** A uuid that ends in `last`. */
+/** Returns a UUID whose last byte is `last`. */
 export function testUuid(last: number): Uuid {
   return uuidFromBytes(Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, last]));
 }
 
-/** A gateway on virtual time, a scripted log, a memory network of brokers and a scripted controller. */
+/**
+ * A fixture: a gateway on virtual time, with a scripted metadata log, a scripted controller and an in-memory network.
+ */
 export class GatewayScene {
   readonly time = createVirtualTime();
   readonly log = new ScriptedLog();
   readonly gateway: GatewayServer;
   readonly network = createMemoryNetwork(this.time);
   readonly #controller = new Map<string, Handler>();
-  /** Whether anybody listens where the controller is to be found. */
+  /** Whether a server listens at the controller's address. */
   isControllerUp = true;
   #hasController = false;
 
@@ -66,7 +68,7 @@ export class GatewayScene {
     this.gateway.start();
   }
 
-  /** A scene whose gateway has caught up with `records`. */
+  /** Creates a fixture whose gateway has caught up with `records`. */
   static async with(records: readonly MetadataRecord[] = []): Promise<GatewayScene> {
     const scene = new GatewayScene();
     if (records.length > 0) scene.log.commit(records);
@@ -74,7 +76,7 @@ export class GatewayScene {
     return scene;
   }
 
-  /** Has the gateway look at the quorum as its process does. */
+  /** Advances time and checks the gateway's readiness, as its process does. */
   async look(times = 1): Promise<boolean> {
     let isReady = false;
     for (let count = 0; count < times; count++) {
@@ -84,7 +86,7 @@ export class GatewayScene {
     return isReady;
   }
 
-  /** Says what the active controller answers; handlers commit to the log themselves. */
+  /** Sets the active controller's handler for an RPC. The handler must commit its own records to the log. */
   controller<Request, Response>(
     rpc: Rpc<Request, Response>,
     handle: (request: Request, trace: TraceContext | undefined) => Result<Response>,
@@ -95,7 +97,10 @@ export class GatewayScene {
     });
   }
 
-  /** Starts the peer listener of a broker, or another server, with what it answers; `controller` answers readers, too. */
+  /**
+   * Starts a broker's inter-broker listener, or another server, with these handlers. The host `controller` also serves
+   * ReadIndex.
+   */
   server(host: string, port: number, ...handlers: readonly ServedRpc[]): void {
     const server = this.network.join(host).server(port);
     if (host === 'controller') {
@@ -107,7 +112,7 @@ export class GatewayScene {
     server.start();
   }
 
-  /** Calls `Service/Method`; the answer as JSON, or the failure. */
+  /** Calls `Service/Method`. Resolves to the response as JSON, or to the failure. */
   async call(path: string, request: Json = {}, trace?: TraceContext): Promise<Json & { failure?: Failure }> {
     const found = this.gateway.methods.find(({ method }) => `${method.parent.name}/${method.name}` === path);
     if (found === undefined) throw new Error(`no method ${path}`);
@@ -132,13 +137,13 @@ export class GatewayScene {
   }
 }
 
-/** An RPC with what a spec has it answer. */
+/** An RPC with the handler that a spec provides. */
 export interface ServedRpc {
   readonly method: string;
   readonly answer: (bytes: Uint8Array) => Result<Uint8Array>;
 }
 
-/** Says what an RPC answers. */
+/** Pairs an RPC with a handler. */
 export function served<Request, Response>(
   rpc: Rpc<Request, Response>,
   handle: (request: Request) => Result<Response>,
@@ -152,7 +157,7 @@ export function served<Request, Response>(
   };
 }
 
-/** A registered broker with a peer listener at `broker<id>:9094`. */
+/** The registration record of a broker whose inter-broker listener is `broker<id>:9094`. */
 export function broker(brokerId: number, { fenced = false } = {}): MetadataRecord {
   const host = `broker${brokerId}`;
   return {
@@ -170,7 +175,9 @@ export function broker(brokerId: number, { fenced = false } = {}): MetadataRecor
   };
 }
 
-/** A topic whose partitions have replicas on brokers 1 and 2 and the leaders given; -1 for none. */
+/**
+ * The records of a topic whose partitions have replicas on brokers 1 and 2 and the given leaders; -1 means no leader.
+ */
 export function topic(name: string, id: number, leaders: readonly number[]): MetadataRecord[] {
   return [
     { type: 'TopicRecord', name, topicId: testUuid(id) },
@@ -191,7 +198,7 @@ export function topic(name: string, id: number, leaders: readonly number[]): Met
   ];
 }
 
-/** A config key of a topic. */
+/** The record that sets a topic config. */
 export function topicConfig(resourceName: string, name: string, value: string): MetadataRecord {
   return { type: 'ConfigRecord', resourceType: 'TOPIC', resourceName, name, value };
 }

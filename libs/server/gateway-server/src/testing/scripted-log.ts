@@ -4,7 +4,7 @@ import { failure, NO_NODE, offset, success, timestampMs, type Offset, type Resul
 import type { LeaderInfo, MetadataLogListener } from '@milena/raft-driver';
 import type { GatewayServerOptions } from '../gateway-server';
 
-/** A metadata log of which a spec says what is committed, who leads and whether the quorum lives. */
+/** A metadata log whose committed records, leader and quorum health a spec controls. */
 export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
   isLive = true;
   leaderInfo: LeaderInfo = { leaderId: 101, epoch: 3, endpoint: { host: 'controller', port: 9093 } };
@@ -19,7 +19,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
     leaderHighWatermark: () => (this.isLive ? offset(this.#end) : undefined),
   };
 
-  /** What the leader answers readers: how far the log is, and nothing while the quorum is lost. */
+  /** The leader's ReadIndex handler. Returns the log end offset, or an error while the quorum is down. */
   readonly readIndex = {
     method: readIndexRpc.method,
     answer: (): Result<Uint8Array> => {
@@ -38,7 +38,10 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
     return offset(this.#end);
   }
 
-  /** Commits one batch, and tells the listeners unless they are to lag; gives the offset of its last record. */
+  /**
+   * Commits one batch and returns the offset of its last record. With `isTold` false, listeners are notified only by
+   * `catchUp`.
+   */
   commit(records: readonly MetadataRecord[], { timeMs = 1_700_000_000_123, isTold = true } = {}): Offset {
     const baseOffset = offset(this.#end);
     this.#end += records.length;
@@ -60,7 +63,7 @@ export class ScriptedLog implements Pick<GatewayServerOptions, 'metadataLog'> {
     for (const listener of this.#listeners) listener.onCommittedLeaderChange?.(change);
   }
 
-  /** Tells what was held back. */
+  /** Notifies the listeners of the batches that were held back. */
   catchUp(): void {
     for (const tell of this.#late.splice(0)) tell();
   }

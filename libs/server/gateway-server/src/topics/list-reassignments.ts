@@ -10,13 +10,13 @@ import type { ReadFields } from '../read-metadata';
 import { partitionName } from '../resource-name';
 import { findTopic } from './topic-message';
 
-/** A reassignment as the API shows it. */
+/** The fields of the admin API's Reassignment message. */
 export type ReassignmentMessage = MessageInitShape<typeof ReassignmentSchema>;
 
 /** Resource name that stands for all topics (AIP-159). */
 const ALL_TOPICS = 'topics/-';
 
-/** Lists the partitions of a topic, or of all, that are on the move: by topic and index. */
+/** Lists the reassignments in progress for one topic or all topics, sorted by topic and partition. */
 export async function listReassignments(
   context: GatewayContext,
   { parent, ...fields }: PageFields & ReadFields & { readonly parent: string },
@@ -62,7 +62,7 @@ function* moving(topics: readonly TopicImage[], after: TopicPartition | undefine
   }
 }
 
-/** A partition on the move as the API shows it. */
+/** Converts a partition that is being reassigned to an admin API message. */
 export function reassignmentMessage(topicPartition: TopicPartition, state: PartitionState): ReassignmentMessage {
   return {
     partition: partitionName(topicPartition),

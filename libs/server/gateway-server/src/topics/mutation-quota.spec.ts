@@ -2,7 +2,9 @@ import { GatewayScene, topic } from '../testing/gateway-scene';
 
 const PARTITIONS = 20;
 
-/** Each changes `PARTITIONS` partitions, which is more than the 11 that a rate of 1 allows in the quota window. */
+/**
+ * Each request changes `PARTITIONS` partitions, which is more than the 11 that a rate of 1 allows in the quota window.
+ */
 const MUTATIONS = {
   CreateTopic: { topic: { name: 'topics/new', partitionCount: PARTITIONS } },
   AddPartitions: { name: 'topics/orders', partitionCount: 2 * PARTITIONS },

@@ -4,7 +4,10 @@ import { failure, success, type Result } from '@milena/model';
 import type { Clock } from '@milena/platform';
 import { clientLimit, quotaBudgets } from '@milena/security';
 
-/** Counts the partitions that a principal creates or deletes. THROTTLING_QUOTA_EXCEEDED if its quota was exceeded before. */
+/**
+ * Charges the partitions that a principal creates or deletes to its quota. Fails with THROTTLING_QUOTA_EXCEEDED if the
+ * quota is already exceeded.
+ */
 export type MutationQuota = (principal: string, partitions: number) => Result<void>;
 
 /**

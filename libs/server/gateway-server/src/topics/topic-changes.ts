@@ -32,7 +32,7 @@ export async function createTopic(
   if (!metadata.ok) return metadata;
   const isManual = assignments.length > 0;
   if (isManual && (wanted.partitionCount !== 0 || wanted.replicationFactor !== 0)) {
-    return invalidField('assignments', 'go without topic.partition_count and topic.replication_factor');
+    return invalidField('assignments', 'cannot be combined with topic.partition_count or topic.replication_factor');
   }
   if (wanted.partitionCount < 0) {
     return invalidField('topic.partition_count', 'must not be negative', 'INVALID_PARTITIONS');
@@ -59,7 +59,10 @@ export async function createTopic(
   return success({ topic: message, ...offset });
 }
 
-/** The topic as the image shows it; as it was answered when it is only validated, or the image is late or already has another. */
+/**
+ * Builds the created topic from the image. Falls back to the controller's response if the request was only validated,
+ * the image lags, or the name already belongs to another topic.
+ */
 function createdMessage(
   context: GatewayContext,
   name: string,
@@ -72,7 +75,7 @@ function createdMessage(
   return { name: topicName(name), uid: topicId ?? '', partitionCount: partitions, replicationFactor, configs };
 }
 
-/** Kafka's errors of a new topic say which field is to blame. */
+/** Adds to a CreateTopics error the request field that caused it. */
 function withViolation(failed: Failure, wanted: { readonly name: string }): { ok: false; error: Failure } {
   const field = FIELD_OF_ERROR[failed.code];
   const violations = field === undefined ? {} : { violations: [{ field, description: failed.message }] };
@@ -188,7 +191,7 @@ const OPERATION_NAMES: ReadonlyMap<ConfigOperation, ConfigChange['operation']> =
   [ConfigOperation.SUBTRACT, 'SUBTRACT'],
 ]);
 
-/** Outcome of the one topic that a change was about, with the offset at which it holds. */
+/** Extracts the result for the single topic of a write, with the metadata offset at which the change took effect. */
 function onlyOutcome<Response extends MetadataChange, T>(
   answer: Result<Response>,
   topic: string,
@@ -197,7 +200,11 @@ function onlyOutcome<Response extends MetadataChange, T>(
   if (!answer.ok) return ofTopic(answer.error, topic);
   const result = resultIn(answer.value);
   if (result === undefined) {
-    return failure('UNKNOWN_SERVER_ERROR', `the active controller did not answer for '${topic}'`, aboutTopic(topic));
+    return failure(
+      'UNKNOWN_SERVER_ERROR',
+      `the active controller returned no result for topic '${topic}'`,
+      aboutTopic(topic),
+    );
   }
   if (!result.ok) return ofTopic(result.error, topic);
   const { metadataOffset } = answer.value;

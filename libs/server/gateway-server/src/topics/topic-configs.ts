@@ -13,9 +13,9 @@ import { aboutTopic, findTopic } from './topic-message';
 
 type ConfigMessage = MessageInitShape<typeof AdminTopicConfigSchema>;
 
-/** Brokers that are asked before giving up: their configurations are the same as a rule. */
+/** Maximum number of brokers to try. Any broker will do, because their configurations are usually identical. */
 const BROKERS_ASKED_MAX = 3;
-/** Kafka's numbers of config sources (DescribeConfigs); all others are a broker's. */
+/** Kafka's config source ids (DescribeConfigs). All other ids are broker-level sources. */
 const SOURCE_TOPIC = 1;
 const SOURCE_DEFAULT = 5;
 
@@ -33,7 +33,7 @@ export async function getTopicConfig(
   const configs = await topicConfigs(context, { name: topicName(topic), field: 'name', ...fields }, call);
   if (!configs.ok) return configs;
   const config = configs.value.find((each) => each.key === key);
-  if (config === undefined) return failure('INVALID_CONFIG', `topics have no key ${key}`, aboutTopic(topic));
+  if (config === undefined) return failure('INVALID_CONFIG', `unknown topic config ${key}`, aboutTopic(topic));
   return success({ config: configMessage(topic, config) });
 }
 
@@ -55,8 +55,8 @@ export async function listTopicConfigs(
 }
 
 /**
- * Every key with its value, by key, from the first broker that answers: a leader of the topic before all others. Unless the
- * read may be stale, the broker answers when it has applied what this gateway has.
+ * Returns all configs of a topic, sorted by key, from the first broker that responds. The leader of partition 0 is
+ * tried first. Unless the read may be stale, the broker first catches up with this gateway's metadata.
  */
 async function topicConfigs(
   context: GatewayContext,

@@ -4,10 +4,10 @@ import { failure, success, type Failure, type Result } from '@milena/model';
 import type { TopicSchema } from '@milena/proto';
 import { parseTopicName, topicName } from '../resource-name';
 
-/** A topic as the API shows it. */
+/** The fields of the admin API's Topic message. */
 export type TopicMessage = MessageInitShape<typeof TopicSchema>;
 
-/** A topic of an image as the API shows it. */
+/** Converts a topic of a metadata image to an admin API message. */
 export function topicMessage(image: MetadataImage, topic: TopicImage): TopicMessage {
   const { id, name, partitionCount } = topic;
   return {
@@ -20,21 +20,21 @@ export function topicMessage(image: MetadataImage, topic: TopicImage): TopicMess
   };
 }
 
-/** The topic that `field` of a request names. */
+/** Looks up the topic with the resource name `name`, which came from the request field `field`. */
 export function findTopic(image: MetadataImage, name: string, field: string): Result<TopicImage> {
   const parsed = parseTopicName(name, field);
   if (!parsed.ok) return parsed;
   const topic = image.topicByName(parsed.value);
   if (topic !== undefined) return success(topic);
-  return failure('UNKNOWN_TOPIC_OR_PARTITION', `no topic '${parsed.value}'`, aboutTopic(parsed.value));
+  return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${parsed.value}' does not exist`, aboutTopic(parsed.value));
 }
 
-/** What a failure that concerns a topic is about. */
+/** Returns the `about` metadata of a failure that concerns a topic. */
 export function aboutTopic(topic: string): { readonly about: Readonly<Record<string, string>> } {
   return { about: { topic: topicName(topic) } };
 }
 
-/** A failure with the topic it concerns. */
+/** Adds the affected topic to a failure. */
 export function ofTopic(failed: Failure, topic: string): { readonly ok: false; readonly error: Failure } {
   return { ok: false, error: { ...failed, about: { ...aboutTopic(topic).about, ...failed.about } } };
 }

@@ -11,13 +11,13 @@ import type { ReadFields } from '../read-metadata';
 import { brokerName, partitionName } from '../resource-name';
 import { findTopic } from './topic-message';
 
-/** What a list of partitions is asked with. */
+/** The fields of a ListPartitions request. */
 export interface ListPartitionsFields extends PageFields, ReadFields {
   readonly parent: string;
   readonly includeLogs: boolean;
 }
 
-/** Lists the partitions of a topic; with logs, what their leaders say of them. */
+/** Lists the partitions of a topic. With `includeLogs`, also queries their leaders for offsets and sizes. */
 export async function listPartitions(
   context: GatewayContext,
   { parent, includeLogs, ...fields }: ListPartitionsFields,
@@ -51,14 +51,14 @@ function* statesFrom(topic: TopicImage, first: number): Iterable<{ index: number
   }
 }
 
-/** A partition whose leader is to be asked. */
+/** A partition with its leader. */
 export interface LedPartition {
   readonly topicPartition: TopicPartition;
-  /** NO_NODE while there is no leader; then nobody is asked. */
+  /** The leader's broker id; NO_NODE if there is no leader, in which case no broker is queried. */
   readonly leaderId: number;
 }
 
-/** What the leaders of partitions say of their logs, and who did not answer. All are asked at the same time. */
+/** Queries the partitions' leaders in parallel for their logs. Also returns the brokers that did not respond. */
 export async function leaderLogs(
   context: GatewayContext,
   partitions: readonly LedPartition[],
@@ -82,7 +82,7 @@ export async function leaderLogs(
   );
   for (const { leaderId, answer } of answers) {
     if (!answer.ok) unreachable.push(brokerName(leaderId));
-    // A broker that has just lost the leadership knows less than whoever has it now.
+    // Ignore a broker that has just lost leadership: its offsets may be behind the new leader's.
     else for (const log of answer.value.logs) if (log.isLeader) logs.set(partitionKey(log.topicPartition), log);
   }
   return { logs, unreachable };

@@ -16,8 +16,8 @@ const orders = [broker(1), broker(2), broker(3), ...topic('orders', 1, [1, 2, 1]
 const name = 'topics/orders';
 const partition = (index: number) => `topics/orders/partitions/${index}`;
 
-describe('TopicService, placing', () => {
-  it('reassigns partitions, and says which are on the move now and which stay', async () => {
+describe('TopicService, reassignments and elections', () => {
+  it('reassigns partitions, and reports which reassignments started and which failed', async () => {
     const scene = await GatewayScene.with(orders);
     scene.controller(alterPartitionReassignmentsRpc, (request) => {
       expect(request).toMatchObject({
@@ -69,7 +69,7 @@ describe('TopicService, placing', () => {
     expect(none.failure?.violations).toMatchObject([{ field: 'placements' }]);
   });
 
-  it('fails with the first error when nothing could be done', async () => {
+  it('fails with the first error if no partition succeeded', async () => {
     const scene = await GatewayScene.with(orders);
     scene.controller(alterPartitionReassignmentsRpc, () => {
       const partitions = [
@@ -94,7 +94,7 @@ describe('TopicService, placing', () => {
     });
   });
 
-  it('cancels what is on the move in a topic, and nothing when nothing is', async () => {
+  it("cancels a topic's reassignments in progress, and does nothing if there are none", async () => {
     const scene = await GatewayScene.with(orders);
     expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({});
     scene.log.commit([moving(2, [3], [])]);
@@ -107,7 +107,7 @@ describe('TopicService, placing', () => {
     expect(await scene.call('TopicService/CancelReassignments', { name })).toEqual({ partitions: [partition(2)] });
   });
 
-  it('lists what is on the move, of one topic or of all, page by page', async () => {
+  it('lists the reassignments of one topic or of all topics, page by page', async () => {
     const scene = await GatewayScene.with([...orders, moving(0, [3], []), moving(2, [3], [2])]);
     const first = await scene.call('TopicService/ListReassignments', { parent: 'topics/-', pageSize: 1 });
     expect(first['reassignments']).toMatchObject([{ partition: partition(0) }]);
@@ -121,7 +121,7 @@ describe('TopicService, placing', () => {
     expect(failed?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it('has leaders elected: of a whole topic only those are mentioned that needed it', async () => {
+  it('elects leaders and, for an entire topic, reports only the partitions that needed an election', async () => {
     const scene = await GatewayScene.with(orders);
     scene.controller(electLeadersRpc, ({ electionType, topics }) => {
       expect([electionType, topics]).toEqual(['PREFERRED', [{ name: 'orders', partitions: [0, 1, 2] }]]);

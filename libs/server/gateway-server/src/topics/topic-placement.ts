@@ -13,10 +13,10 @@ import { findTopic, ofTopic } from './topic-message';
 
 type Request<Name extends keyof typeof TopicService.method> = AdminRequest<typeof TopicService, Name>;
 
-/** The topic id that stands for all topics (AIP-159). */
+/** The wildcard that stands for all topics in a resource name (AIP-159). */
 const ALL_TOPICS = '-';
 
-/** Moves replicas of a topic. */
+/** Starts reassignments of a topic's partitions. */
 export async function reassignPartitions(
   context: GatewayContext,
   { name, placements, keepReplicationFactor, validateOnly }: Request<'reassignPartitions'>,
@@ -28,11 +28,11 @@ export async function reassignPartitions(
   const outcome = await alter(context, name, wanted, call);
   if (!outcome.ok) return outcome;
   const { done, failures, offset } = outcome.value;
-  const reassignments = validateOnly ? [] : underWay(context, done);
+  const reassignments = validateOnly ? [] : reassignmentsInProgress(context, done);
   return success({ reassignments, failures, ...offset });
 }
 
-/** Takes reassignments of a topic back. */
+/** Cancels the reassignments of a topic that are in progress. */
 export async function cancelReassignments(
   context: GatewayContext,
   { name, partitionIndexes, validateOnly }: Request<'cancelReassignments'>,
@@ -51,7 +51,7 @@ export async function cancelReassignments(
   return success({ partitions: done.map(partitionName), failures, ...offset });
 }
 
-/** Elects leaders. */
+/** Triggers preferred or unclean leader elections. */
 export async function electLeaders(
   context: GatewayContext,
   { name, partitionIndexes, electionType: asked, validateOnly }: Request<'electLeaders'>,
@@ -62,13 +62,14 @@ export async function electLeaders(
   const electionType = ELECTION_TYPES.get(asked);
   if (electionType === undefined) return invalidField('election_type', 'must be PREFERRED or UNCLEAN');
   const isAll = parsed.value === ALL_TOPICS;
-  if (isAll && partitionIndexes.length > 0) return invalidField('partition_indexes', 'go with one topic');
+  if (isAll && partitionIndexes.length > 0)
+    return invalidField('partition_indexes', 'must be empty when the request is for all topics');
   const topics = isAll ? undefined : await electionTopics(context, { name, partitionIndexes }, call);
   if (topics?.ok === false) return topics;
   const request = { electionType, topics: topics?.value, validateOnly };
   const answer = await context.change(electLeadersRpc, request, call);
   if (!answer.ok) return isAll ? answer : ofTopic(answer.error, parsed.value);
-  // Of a whole topic only those are worth a word that needed an election.
+  // If the request names no partitions, omit those that did not need an election.
   const isWorthAWord = ({ code }: Failure): boolean => partitionIndexes.length > 0 || code !== 'ELECTION_NOT_NEEDED';
   const outcome = outcomesOf(answer.value, isWorthAWord);
   if (!outcome.ok) return outcome;
@@ -113,14 +114,17 @@ async function alter(
   return answer.ok ? outcomesOf(answer.value) : ofTopic(answer.error, parsed.value);
 }
 
-/** What became of the partitions of a request. */
+/** The partitions for which a request succeeded and failed. */
 interface Outcomes {
   readonly done: readonly { readonly topic: string; readonly partition: number }[];
   readonly failures: MessageInitShape<typeof PartitionFailureSchema>[];
   readonly offset: { readonly metadataOffset?: bigint };
 }
 
-/** The outcomes; the first failure, when nothing went well and something failed. */
+/**
+ * Collects the per-partition results. Returns the first error instead if no partition succeeded and at least one
+ * failed.
+ */
 function outcomesOf(
   { topics, metadataOffset }: PartitionOutcomes,
   isWorthAWord: (error: Failure) => boolean = () => true,
@@ -150,8 +154,8 @@ function isMoving({ addingReplicas, removingReplicas }: PartitionState): boolean
   return addingReplicas.length > 0 || removingReplicas.length > 0;
 }
 
-/** Those of the partitions that are on the move, as this gateway's image has them. */
-function underWay(context: GatewayContext, partitions: Outcomes['done']): ReassignmentMessage[] {
+/** Returns the reassignments in progress among these partitions, according to this gateway's image. */
+function reassignmentsInProgress(context: GatewayContext, partitions: Outcomes['done']): ReassignmentMessage[] {
   const metadata = context.metadata();
   if (!metadata.ok) return [];
   const { image } = metadata.value;

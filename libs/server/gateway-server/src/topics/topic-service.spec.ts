@@ -11,8 +11,8 @@ import { broker, GatewayScene, served, testUuid, topic, topicConfig } from '../t
 
 const orders = { name: 'topics/orders', uid: testUuid(1), partitionCount: 2, replicationFactor: 2 };
 
-describe('TopicService, reading', () => {
-  it('describes a topic with its own configs', async () => {
+describe('TopicService, reads', () => {
+  it('describes a topic with its config overrides', async () => {
     const scene = await GatewayScene.with([...topic('orders', 1, [1, 2]), topicConfig('orders', 'retention.ms', '5')]);
     expect(await scene.call('TopicService/GetTopic', { name: 'topics/orders' })).toEqual({
       topic: { ...orders, configs: { 'retention.ms': '5' } },
@@ -21,7 +21,7 @@ describe('TopicService, reading', () => {
     expect(failed).toMatchObject({ code: 'UNKNOWN_TOPIC_OR_PARTITION', about: { topic: 'topics/none' } });
   });
 
-  it('lists topics by name, internal ones only when asked', async () => {
+  it('lists topics by name, and internal topics only on request', async () => {
     const scene = await GatewayScene.with([
       ...topic('b', 1, [1]),
       ...topic('a', 2, [1]),
@@ -39,7 +39,7 @@ describe('TopicService, reading', () => {
     expect(other.failure?.violations).toMatchObject([{ field: 'page_token' }]);
   });
 
-  it('lists partitions with what their leaders say, and names the leaders that did not answer', async () => {
+  it("lists partitions with their leaders' logs, and names the leaders that did not respond", async () => {
     const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [1, 2, -1])]);
     const log = { logStartOffset: offset(0), logEndOffset: offset(9), highWatermark: offset(8), sizeInBytes: 77 };
     const handler = served(describeReplicaLogsRpc, ({ partitions }) =>
@@ -67,7 +67,7 @@ describe('TopicService, reading', () => {
     expect(partitions).toHaveLength(2);
   });
 
-  it('asks the next broker for the configuration when one does not answer', async () => {
+  it('queries the next broker for the configs if one does not respond', async () => {
     const scene = await GatewayScene.with([broker(1), broker(2), ...topic('orders', 1, [2])]);
     scene.network.join('broker2');
     const configs = [
@@ -93,8 +93,8 @@ describe('TopicService, reading', () => {
   });
 });
 
-describe('TopicService, changing', () => {
-  it('refuses a negative count, though in Kafka -1 is the default', async () => {
+describe('TopicService, writes', () => {
+  it('rejects a negative count, although -1 means the default in Kafka', async () => {
     const scene = await GatewayScene.with();
     for (const [counts, code] of [
       [{ partitionCount: -1 }, 'INVALID_PARTITIONS'],
@@ -109,7 +109,7 @@ describe('TopicService, changing', () => {
 
   const created = success({ topicId: testUuid(1), partitions: 2, replicationFactor: 2, configs: [] });
 
-  it('creates a topic, and the answer comes when reads see it', async () => {
+  it('creates a topic, and responds once reads can see it', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     const trace = { traceparent: '00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01' };
     const asked: unknown[] = [];
@@ -145,7 +145,7 @@ describe('TopicService, changing', () => {
     ]);
   });
 
-  it('answers in the end although its image does not follow', async () => {
+  it('responds after a timeout even if its image does not catch up', async () => {
     const scene = await GatewayScene.with([broker(1)]);
     scene.controller(createTopicsRpc, () =>
       success({ topics: [{ name: 'orders', result: created }], metadataOffset: offset(100) }),
@@ -154,7 +154,7 @@ describe('TopicService, changing', () => {
     expect(answer).toMatchObject({ topic: orders, metadataOffset: '100' });
   });
 
-  it('names the topic that was created, although its name has gone to another one since', async () => {
+  it('returns the created topic even if its name has since been reused', async () => {
     const scene = await GatewayScene.with();
     scene.controller(createTopicsRpc, () => {
       const metadataOffset = scene.log.commit(topic('orders', 7, [1]));
@@ -167,7 +167,7 @@ describe('TopicService, changing', () => {
     expect(answer).toMatchObject({ topic: { uid: testUuid(7) } });
   });
 
-  it('only checks when asked to', async () => {
+  it('only validates with validate_only', async () => {
     const scene = await GatewayScene.with([broker(1), ...topic('old', 9, [1])]);
     const checked = success({ topicId: undefined, partitions: 3, replicationFactor: 1, configs: [] });
     scene.controller(createTopicsRpc, ({ validateOnly }) =>
@@ -184,7 +184,7 @@ describe('TopicService, changing', () => {
     expect((await check('topics/none')).failure?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it("says which field the controller's refusal is about", async () => {
+  it("names the field that caused the controller's error", async () => {
     const scene = await GatewayScene.with([broker(1)]);
     scene.controller(createTopicsRpc, () => {
       const result = failure('INVALID_REPLICATION_FACTOR', 'only 1 broker');
@@ -213,7 +213,7 @@ describe('TopicService, changing', () => {
     ['UpdateTopicConfigs', { name: 'topics/orders' }, 'alterations'],
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ operation: 1 }] }, 'alterations[0].key'],
     ['UpdateTopicConfigs', { name: 'topics/orders', alterations: [{ key: 'a' }] }, 'alterations[0].operation'],
-  ])('%s refuses %j itself', async (method, request, field) => {
+  ])('%s rejects %j without contacting the controller', async (method, request, field) => {
     const scene = await GatewayScene.with(topic('orders', 1, [1]));
     const { failure: failed } = await scene.call(`TopicService/${method}`, request);
     expect(failed?.violations).toMatchObject([{ field }]);
@@ -230,7 +230,7 @@ describe('TopicService, changing', () => {
     expect(failed?.code).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it('adds partitions where the caller wants them', async () => {
+  it('adds partitions with a manual replica assignment', async () => {
     const scene = await GatewayScene.with(topic('orders', 1, [1]));
     const asked: unknown[] = [];
     scene.controller(createPartitionsRpc, ({ topics }) => {
@@ -247,7 +247,7 @@ describe('TopicService, changing', () => {
     expect(asked).toEqual([[{ name: 'orders', count: 2, assignments: [[2, 1]] }]]);
   });
 
-  it('changes single config keys', async () => {
+  it('changes individual configs', async () => {
     const scene = await GatewayScene.with([...topic('orders', 1, [1]), topicConfig('orders', 'retention.ms', '5')]);
     const asked: unknown[] = [];
     scene.controller(incrementalAlterConfigsRpc, ({ resources }) => {
@@ -276,7 +276,7 @@ describe('TopicService, changing', () => {
     ]);
   });
 
-  it('says that nobody can make the change', async () => {
+  it('fails if there is no active controller', async () => {
     const scene = await GatewayScene.with(topic('orders', 1, [1]));
     const { failure: failed } = await scene.call('TopicService/DeleteTopic', { name: 'topics/orders' });
     expect(failed).toMatchObject({ code: 'NOT_CONTROLLER', about: { topic: 'topics/orders' } });

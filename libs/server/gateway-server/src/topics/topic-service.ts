@@ -13,7 +13,7 @@ import { findTopic, topicMessage, type TopicMessage } from './topic-message';
 import { listPartitions } from './topic-partitions';
 import { cancelReassignments, electLeaders, reassignPartitions } from './topic-placement';
 
-/** TopicService: reads from the gateway's image, once it is as fresh as they ask for; changes by the active controller. */
+/** The handlers of TopicService. Reads are served from the gateway's image; writes go to the active controller. */
 export function topicService(context: GatewayContext): readonly AdminMethod[] {
   const sortedTopics = createTopicSorter();
   return adminMethods(TopicService, {
@@ -63,7 +63,10 @@ function listTopics(
   return success({ topics: items.map((topic) => topicMessage(image, topic)), nextPageToken });
 }
 
-/** The topics of an image by name. Those of the last image are kept, because lists are read page by page. */
+/**
+ * Creates a function that sorts an image's topics by name. It caches the last result, because lists are read page by
+ * page.
+ */
 function createTopicSorter(): (image: MetadataImage) => readonly TopicImage[] {
   let last: { readonly image: MetadataImage; readonly sorted: readonly TopicImage[] } | undefined;
   return (image) => {
