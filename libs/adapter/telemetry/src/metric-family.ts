@@ -1,24 +1,24 @@
 import type { MetricLabels, MetricSample, ReadMetric } from '@milena/platform';
 
-/** How Prometheus reads a metric. */
+/** A Prometheus metric type. */
 export type MetricType = 'counter' | 'gauge' | 'histogram' | 'summary';
 
-/** A line of a scrape: a value of one series. */
+/** One line of a scrape: a sample of one series. */
 export interface ScrapedValue extends MetricSample {
-  /** Set where it is not the family's: `_count` and `_sum` of quantiles, `_bucket` of histograms. */
+  /** The sample's name if it differs from the family's, as with the suffixes `_count`, `_sum` and `_bucket`. */
   readonly metricName?: string;
 }
 
-/** A series that is kept up to date between scrapes. */
+/** A series that accumulates values between scrapes, as opposed to one that is read by a callback. */
 export interface KeptSeries {
-  /** What it says now. */
+  /** Returns the current samples. */
   scrape(name: string, labels: MetricLabels): readonly ScrapedValue[];
 }
 
-/** Series of one metric; more are not recorded. */
+/** Maximum number of series per metric. Further series are not exported. */
 const SERIES_MAX = 50_000;
 
-/** All series of one name. */
+/** All series that have the same metric name. */
 export class MetricFamily {
   readonly #kept = new Map<string, { readonly labels: MetricLabels; readonly series: KeptSeries }>();
   readonly #asked: ReadMetric[] = [];
@@ -29,7 +29,9 @@ export class MetricFamily {
     readonly type: MetricType,
   ) {}
 
-  /** The series with these labels, made by `create` the first time. Beyond the limit it belongs to no scrape. */
+  /**
+   * Returns the series with these labels, created by `create` on first use. Series above the limit are not exported.
+   */
   series<Series extends KeptSeries>(labels: MetricLabels, create: () => Series): Series {
     const key = keyOf(labels);
     const found = this.#kept.get(key);
@@ -39,12 +41,12 @@ export class MetricFamily {
     return series;
   }
 
-  /** Asks `read` at each scrape. */
+  /** Registers `read` to be called at each scrape. */
   ask(read: ReadMetric): void {
     this.#asked.push(read);
   }
 
-  /** Every series once: where two have the same labels, the one registered last. */
+  /** Returns the samples of all series. If two callbacks return the same labels, the one registered last wins. */
   scrape(): readonly ScrapedValue[] {
     const kept = [...this.#kept.values()].flatMap(({ labels, series }) => series.scrape(this.name, labels));
     if (this.#asked.length === 0) return kept;

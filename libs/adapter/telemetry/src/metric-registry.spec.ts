@@ -14,7 +14,7 @@ describe('MetricRegistry', () => {
     return text.split('\n').filter((line) => line.startsWith(name) || line.includes(` ${name} `));
   }
 
-  it('gives the same series for the same name and labels', async () => {
+  it('returns the same series for the same name and labels', async () => {
     registry.counter('requests_total', 'Requests.', { request: 'Produce' }).add(2);
     registry.counter('requests_total', 'Requests.', { request: 'Produce' }).add(3);
     registry.counter('requests_total', 'Requests.', { request: 'Fetch "all"' }).add(1);
@@ -26,7 +26,7 @@ describe('MetricRegistry', () => {
     ]);
   });
 
-  it('asks gauges at each scrape and shows no series twice', async () => {
+  it('reads gauges at each scrape and exports no series twice', async () => {
     let size = 1;
     registry.gauge('log_size', 'Bytes.', () => [
       { labels: { topic: 'a' }, value: size },
@@ -38,7 +38,7 @@ describe('MetricRegistry', () => {
     expect(await scraped('log_size{topic="a"}')).toEqual(['log_size{topic="a"} 2']);
   });
 
-  it('counts durations into buckets that add up', async () => {
+  it('counts durations in cumulative buckets', async () => {
     const histogram = registry.histogram('call_seconds', 'Seconds.');
     for (const seconds of [0.0004, 0.003, 0.003, 60]) histogram.record(seconds);
     const lines = await scraped('call_seconds');
@@ -53,7 +53,7 @@ describe('MetricRegistry', () => {
     );
   });
 
-  it('shows quantiles of the last minutes, near enough, and forgets what is older', async () => {
+  it('exports approximate quantiles of the last few minutes, and drops older values', async () => {
     const times = registry.quantiles('time_ms', 'Milliseconds.');
     for (let ms = 1; ms <= 1000; ms++) times.record(ms);
     const quantile = async (which: string) =>
@@ -70,7 +70,7 @@ describe('MetricRegistry', () => {
     expect(await scraped('time_ms_count')).toEqual(['time_ms_count 1001']);
   });
 
-  it('shows nothing but what was asked for by name', async () => {
+  it('exports only the metrics requested by name', async () => {
     registry.counter('read_total', 'Reads.').add(1);
     registry.counter('written_total', 'Writes.').add(2);
     registry.gauge('expensive', 'Not asked for.', () => {
@@ -80,7 +80,7 @@ describe('MetricRegistry', () => {
     expect(text.split('\n').filter((line) => /^[^#]/.test(line))).toEqual(['written_total 2', 'read_total 1']);
   });
 
-  it('tells of the process too', async () => {
+  it('includes the process metrics', async () => {
     const { text, contentType } = await createMetricsPage(registry)();
     expect(contentType).toBe('text/plain; version=0.0.4; charset=utf-8');
     expect(text).toMatch(/^process_open_fds \d+$/m);

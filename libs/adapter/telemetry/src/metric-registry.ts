@@ -6,7 +6,7 @@ import { RecentQuantiles } from './recent-quantiles';
 
 const NO_LABELS: MetricLabels = {};
 
-/** The metrics of one node. They cost an addition each until somebody scrapes them. */
+/** The metrics of one node. Recording a value costs one addition; all other work happens at scrape time. */
 export class MetricRegistry implements Meter {
   readonly #families = new Map<string, MetricFamily>();
 

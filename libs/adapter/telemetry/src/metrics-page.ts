@@ -2,21 +2,21 @@ import type { Metric, Registry } from 'prom-client';
 import type { MetricFamily } from './metric-family';
 import type { MetricRegistry } from './metric-registry';
 
-/** What a scrape gets. */
+/** The response body of a scrape, with its content type. */
 export interface MetricsPage {
   readonly contentType: string;
   readonly text: string;
 }
 
-/** Renders the metrics of those names, whoever is not known left out; all when there is no name. */
+/** Renders the metrics with the given names, ignoring unknown names. Without names, renders all metrics. */
 export type RenderMetrics = (names?: readonly string[]) => Promise<MetricsPage>;
 
-/** How finely the delay of the event loop is watched; each step wakes the process. */
+/** Sampling interval of the event loop delay. Each sample wakes the process. */
 const EVENT_LOOP_PRECISION_MS = 20;
 
 /**
- * Renders the metrics of a registry, and those of the process (`process_*`, `nodejs_*`), in Prometheus' text format.
- * Everything that is needed for it is loaded at the first scrape, and what the process itself tells begins there too.
+ * Creates a function that renders a registry's metrics and the process metrics (`process_*`, `nodejs_*`) in the
+ * Prometheus text format. prom-client is loaded, and starts to collect process metrics, at the first scrape.
  */
 export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
   let loading: Promise<Registry> | undefined;
@@ -44,7 +44,7 @@ export function createMetricsPage(registry: MetricRegistry): RenderMetrics {
   };
 }
 
-/** What the registry of prom-client asks of a metric; its own kinds cost a hash of the labels per addition. */
+/** Adapts a metric family to prom-client's registry. prom-client's own metric types hash the labels on every update. */
 function scrapedBy(family: MetricFamily): Metric {
   const { name, help, type } = family;
   return { name, help, type, get: () => Promise.resolve({ name, help, type, values: family.scrape() }) } as never;

@@ -2,24 +2,30 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { RenderMetrics } from './metrics-page';
 import type { Service } from './run-service';
 
-/** Answers a request for one of the monitor's paths, and says whether it was one; others it does not touch. */
+/**
+ * Handles a request for `/metrics`, `/healthz` or `/readyz` and returns true. Ignores any other request and returns
+ * false.
+ */
 export type MonitorHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** What the monitor's pages show. */
+/** The sources of the metrics and the readiness status. */
 export interface MonitorHandlerOptions {
   readonly metricsPage: RenderMetrics;
   readonly service: Pick<Service, 'isReady' | 'whyNotReady'>;
 }
 
 const TEXT = 'text/plain; charset=utf-8';
-/** Scrapes under way at one time. Pages are large, and whoever does not read one keeps it in memory. */
+/** Maximum number of concurrent scrapes. A response is large and stays in memory while its client does not read it. */
 const SCRAPES_MAX = 32;
 const SCRAPE_WITHIN_MS = 10_000;
 const PATHS: readonly string[] = ['/metrics', '/healthz', '/readyz'];
 
 /**
- * The pages that every process shows: `/metrics` for Prometheus (`?name[]=` for single metrics, as its other exporters have it), `/healthz` 200 while the process lives, `/readyz` 200
- * when it can do its job, else 503 with one line that says why not. Only GET and HEAD. Scrapes are bounded in number and time.
+ * Creates the handler of the monitoring endpoints that every process serves:
+ * - `/metrics`: Prometheus metrics; `?name[]=` selects individual metrics, as in other exporters.
+ * - `/healthz`: 200 while the process is alive.
+ * - `/readyz`: 200 if the service is ready, otherwise 503 with a one-line reason.
+ * Only GET and HEAD are allowed. The number and the duration of scrapes are limited.
  */
 export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOptions): MonitorHandler {
   let scrapes = 0;
@@ -30,7 +36,7 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
   }
 
   async function metrics({ socket }: IncomingMessage, response: ServerResponse, query: string): Promise<void> {
-    if (scrapes >= SCRAPES_MAX) return end(response, 503, 'too many scrapes at one time\n');
+    if (scrapes >= SCRAPES_MAX) return end(response, 503, 'too many concurrent scrapes\n');
     scrapes += 1;
     const deadline = setTimeout(() => socket.destroy(), SCRAPE_WITHIN_MS).unref();
     const over = (): void => {
@@ -40,7 +46,7 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
       socket.off('close', over);
     };
     response.on('close', over);
-    // A response behind another one on the same connection does not learn that it was closed.
+    // A pipelined response that is queued behind another one gets no 'close' event when the connection closes.
     socket.on('close', over);
     try {
       const { contentType, text } = await metricsPage(new URLSearchParams(query).getAll('name[]'));
@@ -55,7 +61,7 @@ export function createMonitorHandler({ metricsPage, service }: MonitorHandlerOpt
     if (!PATHS.includes(path)) return false;
     if (request.method !== 'GET' && request.method !== 'HEAD') {
       response.setHeader('allow', 'GET, HEAD');
-      end(response, 405, 'only GET and HEAD\n');
+      end(response, 405, 'only GET and HEAD are allowed\n');
     } else if (path === '/metrics') void metrics(request, response, query);
     else if (path === '/readyz') readiness(response);
     else end(response, 200, 'alive\n');

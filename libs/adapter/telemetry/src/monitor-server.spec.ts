@@ -25,7 +25,7 @@ describe('the monitor endpoint', () => {
     return [response.status, await response.text()];
   }
 
-  /** What comes back for raw bytes until the connection ends. */
+  /** Sends raw bytes and resolves to everything received until the connection closes. */
   function send(text: string): Promise<string> {
     return new Promise((resolve) => {
       let received = '';
@@ -36,7 +36,7 @@ describe('the monitor endpoint', () => {
     });
   }
 
-  it('answers its three paths and nothing else', async () => {
+  it('serves its three paths and nothing else', async () => {
     expect(await get('/metrics')).toEqual([200, 'up 1\n']);
     expect(await get('/metrics?name[]=up&name%5B%5D=down')).toEqual([200, 'up 1\nup,down']);
     expect(await get('/healthz')).toEqual([200, 'alive\n']);
@@ -46,23 +46,23 @@ describe('the monitor endpoint', () => {
     expect(await get('/metrics/../etc')).toEqual([404, '']);
   });
 
-  it('says in one line why a service is not ready, while it is alive', async () => {
+  it('reports in one line why a live service is not ready', async () => {
     waitsFor = 'the quorum has no leader\nin epoch 3';
     expect(await get('/readyz')).toEqual([503, 'the quorum has no leader in epoch 3\n']);
     expect(await get('/healthz')).toEqual([200, 'alive\n']);
   });
 
-  it('lets nobody write, and reads no bodies', async () => {
+  it('rejects methods other than GET and HEAD, and reads no bodies', async () => {
     expect((await get('/metrics', 'DELETE'))[0]).toBe(405);
     const head = 'POST /metrics HTTP/1.1\r\nHost: a\r\nContent-Length: 1000000000\r\n\r\n';
     expect(await send(head)).toMatch(/^HTTP\/1.1 405 [\s\S]*connection: close/i);
   });
 
-  it('refuses headers without end', async () => {
+  it('rejects oversized headers', async () => {
     expect(await send(`GET /metrics HTTP/1.1\r\nX: ${'y'.repeat(20_000)}\r\n\r\n`)).toMatch(/^HTTP\/1.1 431/);
   });
 
-  it('keeps few pages for readers who do not read, and answers probes all the same', async () => {
+  it('limits the scrapes of clients that do not read, and still responds to probes', async () => {
     page = 'x'.repeat(5 * 1024 * 1024);
     const slow = await Promise.all(
       Array.from({ length: 40 }, async () => {
@@ -88,7 +88,7 @@ describe('the monitor endpoint', () => {
     expect(scraped).toEqual([200, 'up 1\n']);
   });
 
-  it('does not listen when it was stopped before', async () => {
+  it('does not listen if it is stopped while starting', async () => {
     const other = createMonitorServer({ host: '127.0.0.1', port: 0 }, () => false);
     const starting = other.start();
     await other.stop();

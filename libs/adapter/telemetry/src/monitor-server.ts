@@ -6,9 +6,9 @@ import type { Handshake } from '@milena/tls';
 import type { MonitorHandler } from './monitor-handler';
 import { limitPipelining } from './pipelining-limit';
 
-/** No connection counts as authenticated here, so a new scrape or probe is always admitted. */
+/** Connection limit. No monitoring connection counts as authenticated, so a new scrape or probe is always admitted. */
 const CONNECTIONS_MAX = 1_000;
-/** Requests of one connection that wait for their answers; scrapers send one at a time. */
+/** Maximum number of pending requests per connection. Scrapers send one request at a time. */
 const UNANSWERED_MAX = 8;
 const HEADERS_MAX = 50;
 const HEADER_BYTES_MAX = 8 * 1024;
@@ -16,23 +16,29 @@ const HEADERS_WITHIN_MS = 5_000;
 const REQUEST_WITHIN_MS = 10_000;
 const IDLE_MS = 65_000;
 
-/** An HTTP server for the monitor's pages. */
+/** An HTTP server for the monitoring endpoints. */
 export interface MonitorServer {
-  /** Starts to listen; where, undefined when it was stopped before. Rejects with the error of the socket. */
+  /**
+   * Starts listening. Resolves to the bound endpoint, or to undefined if stopped first. Rejects with the socket's
+   * error.
+   */
   start(): Promise<Endpoint | undefined>;
-  /** Cuts connections and stops listening. */
+  /** Closes all connections and stops listening. */
   stop(): Promise<void>;
 }
 
 /** Optional parts of a monitor server. */
 interface MonitorServerOptions {
-  /** The server uses plaintext when this is left out. */
+  /** The TLS handshake. Without it, the server uses plaintext. */
   readonly handshake?: Handshake | undefined;
   readonly logger?: Logger;
   readonly meter?: Meter;
 }
 
-/** Makes a server of the monitor's pages and nothing else: bodies are refused, everything is bounded. */
+/**
+ * Creates a server for the monitoring endpoints only. It reads no request bodies and limits connections, headers and
+ * time.
+ */
 export function createMonitorServer(
   { host, port }: Endpoint,
   handler: MonitorHandler,
@@ -50,7 +56,7 @@ export function createMonitorServer(
   const limits = { ...DEFAULT_ADMISSION_LIMITS, connectionsMax: CONNECTIONS_MAX };
   admitHttp(server, new ConnectionAdmission({ listener: 'MONITOR', limits, logger, meter }), handshake);
   server.on('request', (request, response) => {
-    // Whoever sends a body loses the connection with the answer, so that none of it is read.
+    // Close the connection after the response if the request has a body, so that the body is never read.
     if (Number(request.headers['content-length'] ?? 0) > 0 || request.headers['transfer-encoding'] !== undefined) {
       response.setHeader('connection', 'close');
     }

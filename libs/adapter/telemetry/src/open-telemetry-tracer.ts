@@ -1,12 +1,15 @@
 import type { Span, TraceContext, Tracer } from '@milena/platform';
 import type * as OpenTelemetry from '@opentelemetry/api';
 
-/** The package @opentelemetry/api, which is loaded only where somebody traces. */
+/** The package @opentelemetry/api, which is loaded only if tracing is enabled. */
 export type OpenTelemetryApi = typeof OpenTelemetry;
 
 const TRACEPARENT = /^[\da-f]{2}-([\da-f]{32})-([\da-f]{16})-([\da-f]{2})$/;
 
-/** The `Tracer` port on a tracer of OpenTelemetry. Nothing is put into its ambient context: parents are handed on. */
+/**
+ * Implements the `Tracer` port on an OpenTelemetry tracer. Parents are passed explicitly, never through the ambient
+ * context.
+ */
 export function tracerOn(api: OpenTelemetryApi, tracer: OpenTelemetry.Tracer): Tracer {
   const kinds = { server: api.SpanKind.SERVER, client: api.SpanKind.CLIENT, internal: api.SpanKind.INTERNAL };
   return {

@@ -9,9 +9,9 @@ describe('otelVariables', () => {
     ['no exporter is wanted', { ...ENDPOINT, OTEL_TRACES_EXPORTER: 'none' }],
     ['the SDK is disabled', { ...ENDPOINT, OTEL_SDK_DISABLED: 'true' }],
     ['only other things are set', { OTEL_SERVICE_NAME: 'broker', OTEL_TRACES_SAMPLER: 'always_on' }],
-  ])('wants no traces when %s', (_, environment) => expect(otelVariables(environment)).toBeUndefined());
+  ])('disables tracing when %s', (_, environment) => expect(otelVariables(environment)).toBeUndefined());
 
-  it("takes the specification's defaults", () => {
+  it("uses the specification's defaults", () => {
     expect(otelVariables(ENDPOINT)).toEqual({
       protocol: 'http/protobuf',
       sampling: { followsParent: true, ratio: 1 },
@@ -21,7 +21,7 @@ describe('otelVariables', () => {
     expect(otelVariables({ OTEL_TRACES_EXPORTER: 'otlp' })).toBeDefined();
   });
 
-  it('prefers what is said of traces', () => {
+  it('prefers the variables that are specific to traces', () => {
     const environment = { ...ENDPOINT, OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' };
     expect(otelVariables(environment)?.protocol).toBe('http/json');
     expect(otelVariables({ ...environment, OTEL_EXPORTER_OTLP_TRACES_PROTOCOL: 'grpc' })?.protocol).toBe('grpc');
@@ -37,7 +37,7 @@ describe('otelVariables', () => {
     expect(otelVariables(environment)?.sampling).toEqual(expected);
   });
 
-  it('names what it does not understand and goes on without it', () => {
+  it('warns about invalid values and ignores them', () => {
     const found = otelVariables({
       ...ENDPOINT,
       OTEL_TRACES_EXPORTER: 'zipkin',
@@ -47,8 +47,8 @@ describe('otelVariables', () => {
       OTEL_BSP_MAX_QUEUE_SIZE: '100',
     });
     expect(found?.problems).toEqual([
-      'OTEL_TRACES_EXPORTER: zipkin is not supported; traces go out as otlp',
-      'OTEL_EXPORTER_OTLP_PROTOCOL: smoke is none of grpc, http/protobuf, http/json',
+      'OTEL_TRACES_EXPORTER: zipkin is not supported; traces are exported with otlp',
+      'OTEL_EXPORTER_OTLP_PROTOCOL: smoke is not one of grpc, http/protobuf, http/json',
       'OTEL_TRACES_SAMPLER: jaeger_remote is not supported; every trace is recorded',
       'OTEL_BSP_SCHEDULE_DELAY: soon is not a positive integer',
     ]);

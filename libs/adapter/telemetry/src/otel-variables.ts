@@ -1,26 +1,31 @@
-/** How spans travel to the collector. */
+/** The protocol with which spans are sent to the collector. */
 export type OtlpProtocol = 'grpc' | 'http/protobuf' | 'http/json';
 
 /** Which traces are recorded. */
 export interface OtelSampling {
-  /** Whether a parent's decision counts more than our own. */
+  /** Whether the parent span's sampling decision takes precedence over `ratio`. */
   readonly followsParent: boolean;
-  /** Share of the other traces that is recorded, 0 to 1. */
+  /** Fraction of traces that is sampled when no parent decides, from 0 to 1. */
   readonly ratio: number;
 }
 
-/** What OTEL_* asks for; endpoints, headers, timeouts and certificates are read by the exporters themselves. */
+/**
+ * The tracing settings from the OTEL_* variables. The exporters read endpoints, headers, timeouts and certificates
+ * themselves.
+ */
 export interface OtelVariables {
   readonly protocol: OtlpProtocol;
   readonly sampling: OtelSampling;
-  /** Milliseconds between two exports, and limits of the queue; undefined for the SDK's own. */
+  /**
+   * Export interval, export timeout and queue limits of the batch span processor. Unset values use the SDK's defaults.
+   */
   readonly batching: {
     readonly scheduledDelayMillis?: number;
     readonly maxQueueSize?: number;
     readonly maxExportBatchSize?: number;
     readonly exportTimeoutMillis?: number;
   };
-  /** What could not be understood; it has no effect. */
+  /** Warnings about invalid or unsupported values, which are ignored. */
   readonly problems: readonly string[];
 }
 
@@ -35,8 +40,8 @@ const BATCHING = {
 } as const;
 
 /**
- * The variables that the OpenTelemetry specification defines, read as it says; undefined when none of them asks for
- * traces, or one switches them off.
+ * Reads the environment variables of the OpenTelemetry specification. Returns undefined if none of them enables
+ * tracing, or if one disables it.
  */
 export function otelVariables(environment: Environment): OtelVariables | undefined {
   const read = (name: string): string | undefined => {
@@ -51,10 +56,10 @@ export function otelVariables(environment: Environment): OtelVariables | undefin
   if (exporters?.includes('none') === true) return undefined;
   const problems = (exporters ?? [])
     .filter((name) => name !== 'otlp')
-    .map((name) => `OTEL_TRACES_EXPORTER: ${name} is not supported; traces go out as otlp`);
+    .map((name) => `OTEL_TRACES_EXPORTER: ${name} is not supported; traces are exported with otlp`);
   const protocol = read('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') ?? read('OTEL_EXPORTER_OTLP_PROTOCOL') ?? 'http/protobuf';
   const isKnown = PROTOCOLS.includes(protocol);
-  if (!isKnown) problems.push(`OTEL_EXPORTER_OTLP_PROTOCOL: ${protocol} is none of ${PROTOCOLS.join(', ')}`);
+  if (!isKnown) problems.push(`OTEL_EXPORTER_OTLP_PROTOCOL: ${protocol} is not one of ${PROTOCOLS.join(', ')}`);
   return {
     protocol: isKnown ? (protocol as OtlpProtocol) : 'http/protobuf',
     sampling: sampling(read('OTEL_TRACES_SAMPLER'), read('OTEL_TRACES_SAMPLER_ARG'), problems),

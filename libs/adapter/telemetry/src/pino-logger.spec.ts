@@ -22,7 +22,7 @@ const program = buildSync({
 }).outputFiles[0]?.text;
 
 describe('createLogger', () => {
-  it('writes JSON lines to stderr that survive the death of the process', () => {
+  it('writes JSON lines to stderr that are not lost when the process crashes', () => {
     const cwd = join(__dirname, '..', '..', '..', '..');
     const { stderr, stdout } = spawnSync(process.execPath, ['-e', program ?? ''], { cwd, encoding: 'utf8' });
     const lines = stderr

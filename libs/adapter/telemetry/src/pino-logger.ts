@@ -2,12 +2,12 @@ import type { Logger } from '@milena/platform';
 import { destination, pino, stdSerializers, type Logger as PinoLogger } from 'pino';
 import { prettyLine } from './pretty-line';
 
-/** How loud a log is, from everything to errors only. */
+/** A log level, from the most verbose to errors only. */
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
 const LEVELS: readonly string[] = ['debug', 'info', 'warn', 'error'] satisfies LogLevel[];
 
-/** The level a text names, `info` when it names none. */
+/** Parses a log level. Returns `info` if the text is missing or not a level. */
 export function logLevel(text: string | undefined): LogLevel {
   return text !== undefined && LEVELS.includes(text) ? (text as LogLevel) : 'info';
 }
@@ -18,13 +18,13 @@ export interface LoggerOptions {
   readonly service: string;
   readonly nodeId?: number;
   readonly level: LogLevel;
-  /** Lines for people instead of JSON; on a terminal they are anyway. */
+  /** Whether to write human-readable lines instead of JSON. On a terminal, lines are always human-readable. */
   readonly pretty: boolean;
 }
 
 /**
- * A log on stderr: one JSON object per line (time, level, service, node_id, msg, then the facts), or lines for people.
- * Writes are synchronous, so that the last line before a crash is there.
+ * Creates a logger that writes to stderr: one JSON object per line (time, level, service, node_id, msg, then the
+ * fields), or human-readable lines. Writes are synchronous, so the last line before a crash is not lost.
  */
 export function createLogger({ service, nodeId, level, pretty }: LoggerOptions): Logger {
   const stderr = destination({ fd: 2, sync: true });

@@ -23,7 +23,7 @@ describe('a limit on pipelined requests', () => {
   });
   afterEach(() => new Promise((resolve) => server.close(resolve)));
 
-  /** What comes back for some bytes until the connection ends. */
+  /** Sends raw bytes and resolves to everything received until the connection closes. */
   async function send(...pieces: readonly string[]): Promise<string> {
     const socket = connect(port, '127.0.0.1');
     let received = '';
@@ -38,12 +38,12 @@ describe('a limit on pipelined requests', () => {
     return received;
   }
 
-  it('hands nothing on beyond it, and ends the connection', async () => {
+  it('handles no request above the limit, and closes the connection', async () => {
     await send(ONE.repeat(1000));
     expect(requests).toBe(4);
   });
 
-  it('counts what waits, not what was answered', async () => {
+  it('counts pending requests, not completed ones', async () => {
     const answers = await send(...Array.from({ length: 20 }, () => ONE), LAST);
     expect(answers.match(/well/g)).toHaveLength(21);
     expect((await send(ONE.repeat(3) + LAST)).match(/200 OK/g)).toHaveLength(4);

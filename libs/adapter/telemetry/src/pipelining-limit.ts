@@ -1,19 +1,22 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 
-/** What Node keeps of a connection while it reads requests from it; not documented, as of Node 24. */
+/** A socket with the HTTP parser that Node attaches to it. This is undocumented API, as of Node 24. */
 interface Parsed extends Socket {
   readonly parser?: { onIncoming?: (request: IncomingMessage, keepsAlive: boolean) => number | undefined } | null;
 }
 
-/** Answered by `onIncoming`, it ends the parsing as bytes that are no request do: 400, and the connection is closed. */
+/**
+ * The `onIncoming` result that aborts parsing like a malformed request: Node responds 400 and closes the connection.
+ */
 const REFUSED = -1;
 
 /**
- * Bounds the requests of each connection that wait for their answers. A flood of pipelined requests costs little to send: all
- * that fit into a read are parsed before the first answer is out, and when their sender goes away Node makes an Error with a
- * stack for each. `maxRequestsPerSocket` does not help, as it answers what it refuses; so this reaches into the parser, which
- * alone can leave the rest of a read alone. Where Node has no such field any more, nothing is bounded.
+ * Limits the number of pending requests per HTTP connection. A flood of pipelined requests is cheap to send and
+ * expensive to receive: Node parses all requests of one read before it sends the first response, and creates an Error
+ * with a stack trace for each when the client disconnects. `maxRequestsPerSocket` does not help, because it responds to
+ * the requests that it rejects. Only the parser can skip the rest of a read, so this uses its private API. If a Node
+ * version lacks that API, there is no limit.
  */
 export function limitPipelining(server: Server, unansweredMax: number): void {
   const unanswered = new WeakMap<Socket, number>();

@@ -1,7 +1,7 @@
 import { prettyLine } from './pretty-line';
 
 describe('prettyLine', () => {
-  it('puts the facts behind the message', () => {
+  it('prints the fields after the message', () => {
     const line = JSON.stringify({
       level: 'info',
       time: '2026-11-22T01:02:03.004Z',

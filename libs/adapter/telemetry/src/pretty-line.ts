@@ -2,7 +2,7 @@ import { styleText } from 'node:util';
 
 const COLOURS = { debug: 'gray', info: 'green', warn: 'yellow', error: 'red' } as const;
 
-/** A JSON log line as people read it: `12:00:00.000 info  broker-1 became leader epoch=3`, ending in a newline. */
+/** Formats a JSON log line for humans, with a trailing newline: `12:00:00.000 info  broker-1 became leader epoch=3`. */
 export function prettyLine(line: string, coloured: boolean): string {
   const { time, level, service, node_id: nodeId, msg, ...facts } = JSON.parse(line) as Record<string, unknown>;
   const clock = String(time).slice(11, 23);

@@ -3,16 +3,17 @@ import type { KeptSeries, ScrapedValue } from './metric-family';
 
 /** The percentiles that Kafka's histograms show over JMX. */
 const QUANTILES = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const;
-/** Buckets are powers of the square root of two from 2^-10 on: about 1 us to 12 days, off by at most a fifth. */
+/** Bucket bounds are powers of sqrt(2), starting at 2^-10 ms: about 1 us to 12 days, with an error of at most 20 %. */
 const STEPS_PER_DOUBLING = 2;
 const SMALLEST_LOG2 = -10;
 const BUCKETS = 82;
-/** How long a recorded value counts at least; twice that at most. */
+/** Length of a window. A recorded value counts for at least one window and at most two. */
 const WINDOW_MS = 150_000;
 
 /**
- * Quantiles of the last minutes, milliseconds. Values are counted in buckets of growing width, in two windows that take
- * turns; the turn is taken at a scrape, so that recording needs no clock. Nobody scraping: everything since the start.
+ * Quantiles of the durations, in milliseconds, of the last few minutes. Values are counted in exponential buckets, in
+ * two alternating windows. The windows rotate during a scrape, so recording needs no clock. Without scrapes, the
+ * quantiles cover everything since the start.
  */
 export class RecentQuantiles implements Distribution, KeptSeries {
   #current = new Float64Array(BUCKETS);
@@ -60,7 +61,7 @@ function bucketOf(value: number): number {
   return step < BUCKETS ? step : BUCKETS - 1;
 }
 
-/** The middle, by ratio, of the bucket that holds the value at this rank. */
+/** Returns the geometric midpoint of the bucket that contains the value with this rank. */
 function valueAt(counts: Float64Array, rank: number): number {
   let seen = 0;
   let bucket = 0;

@@ -37,44 +37,44 @@ async function started(service: string): Promise<{ child: ChildProcess; ended: P
 }
 
 describe('runService', () => {
-  it('stops on SIGTERM with code 0, even while the start still waits', async () => {
+  it('stops on SIGTERM with exit code 0, even while the start is pending', async () => {
     const { child, ended } = await started('{ start: () => new Promise(() => {}), stop: async () => {} }');
     child.kill('SIGTERM');
     expect(await ended).toEqual([0, '']);
   });
 
-  it('stops when the parent that spawned it is gone', async () => {
+  it('stops when its parent process exits', async () => {
     const { child, ended } = await started('{ start: async () => {}, stop: async () => {} }');
     child.disconnect();
     expect(await ended).toEqual([0, '']);
   });
 
-  it('ends with code 1 when stopping takes too long', async () => {
+  it('exits with code 1 when stopping takes too long', async () => {
     const { child, ended } = await started('{ start: async () => {}, stop: () => new Promise(() => {}) }');
     child.kill('SIGINT');
     expect(await ended).toEqual([1, 'test: did not stop within 300 ms\n']);
   });
 
-  it('says in one line why it could not start', async () => {
+  it('prints in one line why the service failed to start', async () => {
     const { ended } = await started(
       '{ start: async () => { throw new Error("id 1 is taken"); }, stop: async () => {} }',
     );
     expect(await ended).toEqual([1, 'test: id 1 is taken\n']);
   });
 
-  it('says in one line why it could not be made', async () => {
+  it('prints in one line why the service could not be created', async () => {
     const { ended } = await started('(() => { throw new Error("not formatted"); })()');
     expect(await ended).toEqual([1, 'test: not formatted\n']);
   });
 
-  it('ends when the service reports a fatal error', async () => {
+  it('exits when the service reports a fatal error', async () => {
     const { ended } = await started(
       '{ start: async () => { await null; onFatal(new Error("disk")); }, stop: async () => {} }',
     );
     expect(await ended).toEqual([1, 'test: fatal error: disk\n']);
   });
 
-  it('ends when an exception was caught by nobody', async () => {
+  it('exits on an uncaught exception', async () => {
     const service =
       '{ start: async () => { process.nextTick(() => { throw new Error("bug"); }); }, stop: async () => {} }';
     const { ended } = await started(service);

@@ -1,35 +1,35 @@
 import type { Logger } from '@milena/platform';
 
-/** Something a process runs until it is told to stop. */
+/** A service that a process runs until it is asked to stop. */
 export interface Service {
-  /** Resolves when the service serves; may take as long as its peers do. Rejects when it cannot run at all. */
+  /** Resolves once the service is serving, which may depend on its peers. Rejects if the service cannot run. */
   start(): Promise<void>;
-  /** Ends it in good order, also while `start` is still under way. */
+  /** Shuts the service down cleanly. May be called while `start` is still pending. */
   stop(): Promise<void>;
-  /** Whether it can do its job right now; asked at every probe, at any time. */
+  /** Whether the service is ready. Called for every readiness probe, at any time. */
   isReady(): boolean;
-  /** One line for people: what it waits for while it is not ready. */
+  /** Returns a human-readable line about what the service is waiting for while it is not ready. */
   whyNotReady?(): string | undefined;
 }
 
-/** How a service's process behaves. */
+/** Options of `runService`. */
 export interface RunServiceOptions {
-  /** Name in the one line that says why the process ends. */
+  /** Prefix of the line on stderr that explains why the process exits. */
   readonly name: string;
   readonly logger: Logger;
-  /** Longest time `stop` may take before the process ends anyway, with code 1. */
+  /** If `stop` takes longer than this, the process exits with code 1. */
   readonly stopWithinMs: number;
 }
 
 const SIGNALS = ['SIGTERM', 'SIGINT', 'SIGHUP'] as const;
-/** A terminal's Ctrl-C reaches a process through its parents too: copies of one signal come this close together. */
+/** Signals within this time count as one, because a terminal's Ctrl-C also reaches the process through its parents. */
 const SAME_SIGNAL_MS = 500;
 
 /**
- * Runs a service for the life of the process. SIGTERM, SIGINT, SIGHUP and the end of a parent that spawned us with an IPC
- * channel stop it: exit code 0 when that went well. A second signal ends the process at once. A start that fails ends it
- * with one line and code 1, or the `exitCode` its error carries; so does a fatal error, reported or caught by nobody, because
- * the state can no longer be trusted.
+ * Runs a service for the lifetime of the process. SIGTERM, SIGINT, SIGHUP, or the exit of a parent with an IPC channel
+ * stops the service; the exit code is 0 after a clean shutdown. A second signal exits immediately. A failed start
+ * prints one line and exits with the error's `exitCode`, or with 1. A fatal error, whether reported or uncaught, exits
+ * with 1, because the state can no longer be trusted.
  */
 export function runService(
   create: (onFatal: (error: unknown) => void) => Pick<Service, 'start' | 'stop'>,
@@ -53,7 +53,7 @@ export function runService(
   function stop(cause: string): void {
     const now = performance.now();
     if (stoppingSince !== undefined) {
-      if (now - stoppingSince > SAME_SIGNAL_MS) end(1, `${cause} while stopping, ended at once`);
+      if (now - stoppingSince > SAME_SIGNAL_MS) end(1, `${cause} during shutdown; exiting immediately`);
       return;
     }
     stoppingSince = now;
@@ -65,7 +65,7 @@ export function runService(
         logger.info('stopped', { ms: Math.round(performance.now() - now) });
         end(0);
       },
-      (error: unknown) => end(1, `stopping failed: ${errorText(error)}`),
+      (error: unknown) => end(1, `failed to stop: ${errorText(error)}`),
     );
   }
 
@@ -76,7 +76,7 @@ export function runService(
 
   const service = created();
   for (const signal of SIGNALS) process.on(signal, () => stop(signal));
-  process.on('disconnect', () => stop('end of the parent process'));
+  process.on('disconnect', () => stop('parent process exited'));
   process.channel?.unref();
   process.on('uncaughtException', fatal);
   process.on('unhandledRejection', fatal);

@@ -6,28 +6,28 @@ import { createTracing } from './tracing';
 import { createLogger, logLevel } from './pino-logger';
 import type { Service } from './run-service';
 
-/** Who speaks, and what the environment wants of it. */
+/** The identity of a node and the environment that configures its telemetry. */
 export interface ServiceTelemetryOptions {
-  /** `broker`, `controller-quorum`, `admin-gateway`, `zookeeper-shim`, `milena`. */
+  /** Service name: `broker`, `controller-quorum`, `admin-gateway`, `zookeeper-shim` or `milena`. */
   readonly service: string;
   readonly nodeId: number;
-  /** Log lines for people. */
+  /** Whether to write human-readable log lines instead of JSON. */
   readonly pretty: boolean;
-  /** Read for MILENA_LOG_LEVEL and OTEL_*. */
+  /** The environment variables; MILENA_LOG_LEVEL and OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** What one node tells the outside. */
+/** The logs, traces and metrics of one node. */
 export interface ServiceTelemetry {
-  /** The ports of `Platform` that a process is made with. */
+  /** The logger, tracer and meter ports of the process's `Platform`. */
   readonly outputs: { readonly logger: Logger; readonly tracer: Tracer; readonly meter: Meter };
-  /** The monitor's pages over these metrics and a service. */
+  /** Creates the handler of the monitoring endpoints for this node's metrics and the readiness of `service`. */
   monitor(service: Pick<Service, 'isReady' | 'whyNotReady'>): MonitorHandler;
-  /** Sends what is not sent yet; bounded, never rejects. */
+  /** Flushes the remaining spans, with a timeout. Never rejects. */
   stop(): Promise<void>;
 }
 
-/** Log, metrics and traces of one node. */
+/** Creates the logger, metrics and tracer of one node. */
 export function createServiceTelemetry(options: ServiceTelemetryOptions): ServiceTelemetry {
   const { service, nodeId, pretty, environment } = options;
   const logger = createLogger({ service, nodeId, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });

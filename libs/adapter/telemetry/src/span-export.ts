@@ -8,7 +8,7 @@ import type * as Resources from '@opentelemetry/resources';
 import type * as Sdk from '@opentelemetry/sdk-trace';
 import type { OtelSampling, OtelVariables, OtlpProtocol } from './otel-variables';
 
-/** Whose spans they are, and where they go. */
+/** The node whose spans are exported, and the exporter's settings. */
 export interface SpanExportOptions {
   readonly service: string;
   readonly nodeId: number;
@@ -16,10 +16,10 @@ export interface SpanExportOptions {
   readonly logger: Logger;
 }
 
-/** An SDK of our own, not shared with anybody in the process. */
+/** A private instance of the OpenTelemetry SDK, not shared with other code in the process. */
 export interface SpanExport {
   readonly tracer: OpenTelemetry.Tracer;
-  /** Sends what is left; takes as long as the collector lets it. */
+  /** Flushes the remaining spans. The duration depends on the collector. */
   shutdown(): Promise<void>;
 }
 
@@ -31,7 +31,7 @@ export function startSpanExport({ service, nodeId, variables, logger }: SpanExpo
   const exporter = reported(createExporter(load, variables.protocol), logger);
   const name = service === 'milena' ? service : `milena-${service}`;
   const provider = new sdk.TracerProvider({
-    // The later one wins: what the environment says of service and instance is the operator's word.
+    // Later attributes win, so the operator can override the service name and instance id in the environment.
     resource: resources
       .defaultResource()
       .merge(resources.resourceFromAttributes({ 'service.name': name, 'service.instance.id': `${nodeId}` }))
@@ -58,15 +58,15 @@ function createSampler(sdk: typeof Sdk, { followsParent, ratio }: OtelSampling):
   return followsParent ? new sdk.ParentBasedSampler({ root }) : root;
 }
 
-/** Says once that the collector cannot be reached, and once that it can again. */
+/** Wraps an exporter so that it logs once when exports start to fail, and once when they recover. */
 function reported(exporter: Sdk.SpanExporter, logger: Logger): Sdk.SpanExporter {
   let isFailing = false;
   return {
     export: (spans, done) =>
       exporter.export(spans, (result) => {
         const hasFailed = result.code !== 0;
-        if (hasFailed && !isFailing) logger.warn('traces cannot be exported', { error: result.error?.message });
-        if (!hasFailed && isFailing) logger.info('traces are exported again');
+        if (hasFailed && !isFailing) logger.warn('failed to export traces', { error: result.error?.message });
+        if (!hasFailed && isFailing) logger.info('trace export recovered');
         isFailing = hasFailed;
         done(result);
       }),

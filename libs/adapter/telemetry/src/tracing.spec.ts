@@ -33,12 +33,12 @@ const options = (environment: TracingOptions['environment'] = {}): TracingOption
 describe('createTracing', () => {
   afterEach(() => trace.disable());
 
-  it('is off while no SDK was loaded and nothing asks for one', () => {
+  it('is off if no SDK is preloaded and no variable enables it', () => {
     expect(createTracing(options()).tracer).toBe(noTracer);
     expect(createTracing(options({ OTEL_SERVICE_NAME: 'only a name' })).tracer).toBe(noTracer);
   });
 
-  it('starts spans under the parent that travelled with a request', () => {
+  it('starts spans under the parent context of a request', () => {
     const started: Started[] = [];
     registerSdk(started);
     const span = createTracing(options()).tracer.startSpan('create topics', {
@@ -51,7 +51,7 @@ describe('createTracing', () => {
     expect(span.context?.traceparent).toBe('00-0af7651916cd43dd8448eb211c80319c-00f067aa0ba902b7-01');
   });
 
-  it('starts a trace of its own when the parent is not one', () => {
+  it('starts a new trace if the parent context is invalid', () => {
     const started: Started[] = [];
     registerSdk(started);
     createTracing(options({ OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' })).tracer.startSpan('apply', {
@@ -60,7 +60,7 @@ describe('createTracing', () => {
     expect(started[0]?.parent).toBeUndefined();
   });
 
-  it('is off, with a warning, when the exporter cannot be made', () => {
+  it('is off, with a warning, if the exporter cannot be created', () => {
     const environment = { OTEL_EXPORTER_OTLP_ENDPOINT: 'not a url', OTEL_EXPORTER_OTLP_PROTOCOL: 'grpc' };
     // The exporters read the process's own environment.
     const before = { ...process.env };
@@ -68,7 +68,9 @@ describe('createTracing', () => {
     try {
       const logger = createRecordingLogger();
       expect(createTracing({ ...options(environment), logger }).tracer).toBe(noTracer);
-      expect(logger.lines).toEqual([expect.objectContaining({ level: 'warn', message: 'traces are not exported' })]);
+      expect(logger.lines).toEqual([
+        expect.objectContaining({ level: 'warn', message: 'failed to create the trace exporter; tracing is disabled' }),
+      ]);
     } finally {
       process.env = before;
     }

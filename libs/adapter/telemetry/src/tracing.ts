@@ -4,33 +4,35 @@ import { otelVariables } from './otel-variables';
 import { tracerOn, type OpenTelemetryApi } from './open-telemetry-tracer';
 import { startSpanExport } from './span-export';
 
-/** Where @opentelemetry/api keeps what an SDK registered; shared by all copies of version 1 in a process. */
+/**
+ * The global key under which @opentelemetry/api stores a registered SDK. All copies of version 1 in a process share it.
+ */
 const REGISTRY = Symbol.for('opentelemetry.js.api.1');
-/** How long the last spans may take at the end of a process. */
+/** Timeout for flushing the remaining spans at shutdown. */
 const FLUSH_WITHIN_MS = 1_500;
 
-/** Who makes the spans. */
+/** Options of `createTracing`. */
 export interface TracingOptions {
   readonly service: string;
   readonly nodeId: number;
-  /** Read for OTEL_*. */
+  /** The environment variables; OTEL_* are read. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly logger: Logger;
 }
 
-/** A tracer, and the end of its exporter. */
+/** A tracer with the function that shuts down its exporter. */
 export interface Tracing {
   readonly tracer: Tracer;
-  /** Sends the last spans; bounded, never rejects. */
+  /** Flushes the remaining spans, with a timeout. Never rejects. */
   stop(): Promise<void>;
 }
 
 const OFF: Tracing = { tracer: noTracer, stop: () => Promise.resolve() };
 
 /**
- * Traces for a service: through the SDK that was loaded before us (`node --require ./otel.cjs main.js`), else through one
- * of our own when OTEL_* asks for traces to be exported. Otherwise tracing is off and nothing is loaded; so it is, with a
- * warning, when the exporter cannot be made.
+ * Sets up tracing for a service. Uses a preloaded SDK (`node --require ./otel.cjs main.js`) if there is one, or else a
+ * private SDK if the OTEL_* variables enable trace export. Otherwise tracing is off and no SDK is loaded. If the
+ * exporter cannot be created, tracing is off and a warning is logged.
  */
 export function createTracing({ service, nodeId, environment, logger }: TracingOptions): Tracing {
   const registry = (globalThis as Record<symbol, unknown>)[REGISTRY] as { trace?: unknown } | undefined;
@@ -42,11 +44,11 @@ export function createTracing({ service, nodeId, environment, logger }: TracingO
   for (const problem of variables.problems) logger.warn('configuration', { warning: problem });
   try {
     const { tracer, shutdown } = startSpanExport({ service, nodeId, variables, logger });
-    logger.info('traces are exported', { protocol: variables.protocol });
+    logger.info('trace export enabled', { protocol: variables.protocol });
     return { tracer: tracerOn(api, tracer), stop: () => within(FLUSH_WITHIN_MS, shutdown()) };
   } catch (error) {
-    // Exporters read their variables themselves and throw at some; nobody's service should end for that.
-    logger.warn('traces are not exported', { error });
+    // Exporters read their own variables and throw on some invalid values, which must not stop the service.
+    logger.warn('failed to create the trace exporter; tracing is disabled', { error });
     return OFF;
   }
 }

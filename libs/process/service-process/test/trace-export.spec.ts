@@ -101,7 +101,7 @@ describe('spans on their way to a collector', () => {
     const before = performance.now();
     await stop();
     expect(performance.now() - before).toBeLessThan(3_000);
-    expect(lines.filter(({ message }) => message === 'traces cannot be exported').length).toBeLessThanOrEqual(1);
+    expect(lines.filter(({ message }) => message === 'failed to export traces').length).toBeLessThanOrEqual(1);
   });
 
   it('are not made of traces that the sampler leaves out', async () => {
