@@ -7,7 +7,7 @@ import { SendTurns } from './send-turns';
 
 const MIB = 1024 * 1024;
 
-/** Letters that differ from position to position, and how many of them were read. */
+/** Lazily read text whose letters vary by position. Counts the bytes that were read. */
 class LateText implements LateBytes {
   readBytes = 0;
 
@@ -52,8 +52,8 @@ function scene(buffers = new FrameBuffers(), turns = new SendTurns(() => 0)) {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-describe('the answers on their way to a client', () => {
-  it('are read as the client takes them, so that one who does not costs a piece', async () => {
+describe('the response writer', () => {
+  it('reads lazy parts as the client reads, so a client that does not read holds one chunk', async () => {
     const { buffers, peer, output } = scene();
     const late = new LateText(50 * MIB);
     output.send([Buffer.from('<'), late, Buffer.from('>')]);
@@ -65,7 +65,7 @@ describe('the answers on their way to a client', () => {
     expect(late.readBytes).toBeLessThan(MIB);
   });
 
-  it('arrive whole and in order, late parts and others, and leave no memory behind', async () => {
+  it('delivers lazy and plain parts complete and in order, and returns all buffers', async () => {
     const { buffers, events, peer, output } = scene();
     const late = [300_000, 1, 131_072].map((length) => new LateText(length));
     output.send([Buffer.from('first '), ...late, Buffer.from(' last')]);
@@ -93,18 +93,18 @@ describe('the answers on their way to a client', () => {
     expect(clients.every(({ peer, text }) => peer.answers()[0] === text)).toBe(areWhole);
   });
 
-  it('take small pieces when there are many clients that do not read', async () => {
+  it('uses small chunks when many clients do not read', async () => {
     const buffers = new FrameBuffers();
     for (let client = 0; client < 2000; client += 1) scene(buffers).output.send([new LateText(MIB)]);
     await turn();
     expect(buffers.lentBytes).toBeLessThan(100 * MIB);
   });
 
-  it('take turns, so that hundreds who ask for much at once hold up nobody who asks for little', async () => {
+  it('sends in time slices, so hundreds of large responses do not delay a small one', async () => {
     const buffers = new FrameBuffers();
     const large: ReturnType<typeof scene>[] = [];
     const sentBytes = (): number => large.reduce((sum, { events }) => sum + events.sent, 0);
-    // A MiB takes a millisecond.
+    // Sending 1 MiB takes 1 ms on this clock.
     const turns = new SendTurns(() => sentBytes() / MIB);
     for (let client = 0; client < 100; client += 1) large.push(scene(buffers, turns));
     for (const { output } of large) output.send([new LateText(200_000)]);
@@ -119,7 +119,7 @@ describe('the answers on their way to a client', () => {
     expect(Math.min(...large.map(({ events }) => events.sent))).toBeGreaterThan(0);
   });
 
-  it('end with the first bytes that cannot be read any more', async () => {
+  it('fails at the first lazy part that can no longer be read', async () => {
     const { buffers, events, output } = scene();
     const gone: LateBytes = {
       length: 10,

@@ -5,33 +5,37 @@ import type { FrameBuffers } from './frame-buffers';
 import type { AnswerFrame } from './kafka-connection';
 import type { SendTurns } from './send-turns';
 
-/** What is handed to a socket at one time, and so all that a client which does not read costs. */
+/** Bytes written to a socket at a time. This is all the memory that a client which does not read can hold. */
 const PIECE_BYTES = 128 * 1024;
-/** Pieces of a client that reads on grow to this, which saves a quarter of the processor, while all together take so little. */
+/**
+ * Chunks grow to `bytes` for a client that keeps reading, which saves 25 % CPU, while all chunks total less than
+ * `bytesMax`.
+ */
 const LARGE_PIECES = { bytes: 1024 * 1024, bytesMax: 8 * 1024 * 1024 } as const;
-/** Once pieces take this much together, further ones are small. */
+/** Once the chunks of all connections total this many bytes, further chunks are small. */
 const PIECES_BYTES_MAX = 64 * 1024 * 1024;
 const SMALL_PIECE_BYTES = 16 * 1024;
 
-/** What the outputs of a listener share. */
+/** The buffer pool and send scheduler that all connections of a listener share for their responses. */
 export interface AnswerSharing {
   readonly buffers: FrameBuffers;
   readonly turns: SendTurns;
 }
 
-/** What an output tells its connection. */
+/** Events that an `AnswerOutput` reports to its connection. */
 export interface AnswerOutputEvents {
-  /** So many bytes were handed to the system. */
+  /** Called after `bytes` bytes have been written to the socket. */
   onSent(bytes: number): void;
-  /** The client has taken everything. */
+  /** Called when all queued responses have been passed to the operating system. */
   onAllTaken(): void;
-  /** Bytes that were promised cannot be read any more: what follows on this connection would make no sense. */
+  /** Called when a lazily read part of a response can no longer be read. The connection must then be closed. */
   onBroken(error: unknown): void;
 }
 
 /**
- * The answers on their way to one client, in order. They are gathered into pieces of which the socket has one at a time;
- * what is late is read when its piece is due. Answers of one tick leave in one piece if they fit.
+ * The ordered queue of responses to one client. Responses are copied into chunks, and the socket holds one chunk at a
+ * time. Lazy parts (`LateBytes`) are read only when their chunk is written. Responses queued in the same tick share one
+ * chunk if they fit.
  */
 export class AnswerOutput {
   readonly #socket: Socket;
@@ -40,12 +44,12 @@ export class AnswerOutput {
   readonly #events: AnswerOutputEvents;
   readonly #waiting: (Buffer | LateBytes)[] = [];
   #waitingBytes = 0;
-  /** Bytes of the first that waits which were sent. */
+  /** Bytes of the first queued part that have already been sent. */
   #sentOfFirst = 0;
   #handedBytes = 0;
   #isScheduled = false;
-  /** The piece that the socket has not passed on yet. */
-  #underWay: { readonly buffer: Buffer } | undefined;
+  /** The chunk that the socket has not yet passed to the operating system. */
+  #inFlight: { readonly buffer: Buffer } | undefined;
   #isEnding = false;
 
   constructor(socket: Socket, { buffers, turns }: AnswerSharing, events: AnswerOutputEvents) {
@@ -55,7 +59,7 @@ export class AnswerOutput {
     this.#events = events;
   }
 
-  /** Bytes the client has not taken. */
+  /** Response bytes that are queued here or buffered in the socket. */
   get backlogBytes(): number {
     return this.#waitingBytes + this.#socket.writableLength;
   }
@@ -71,9 +75,12 @@ export class AnswerOutput {
     this.#flushSoon();
   }
 
-  /** Hands to the socket what it takes now. Small answers go at once, large ones when it is their turn. */
+  /**
+   * Writes as much as the socket accepts now. Small responses are written immediately, large ones when `SendTurns`
+   * allows.
+   */
   flush(): void {
-    while (this.#waitingBytes > 0 && this.#underWay === undefined && this.#socket.writable) {
+    while (this.#waitingBytes > 0 && this.#inFlight === undefined && this.#socket.writable) {
       const isSmall = this.#waitingBytes <= SMALL_PIECE_BYTES;
       if (!isSmall && !this.#turns.mayGo(this)) return;
       const piece = this.#nextPiece();
@@ -82,16 +89,16 @@ export class AnswerOutput {
     }
     if (this.#waitingBytes > 0) return;
     if (this.#isEnding) this.#socket.destroySoon();
-    if (this.#underWay === undefined) this.#events.onAllTaken();
+    if (this.#inFlight === undefined) this.#events.onAllTaken();
   }
 
-  /** Closes the socket behind what was sent. */
+  /** Closes the socket after all queued responses have been sent. */
   end(): void {
     this.#isEnding = true;
     this.flush();
   }
 
-  /** Forgets what was not sent, because the socket is closed. */
+  /** Discards the unsent responses after the socket has closed. */
   abandon(): void {
     this.#waiting.length = 0;
     this.#waitingBytes = 0;
@@ -117,7 +124,7 @@ export class AnswerOutput {
     const length = Math.min(this.#pieceBytesMax(), this.#waitingBytes);
     this.#handedBytes += length;
     const buffer = this.#buffers.lend(length);
-    this.#underWay = { buffer };
+    this.#inFlight = { buffer };
     const piece = buffer.subarray(0, length);
     try {
       this.#fill(piece);
@@ -132,7 +139,7 @@ export class AnswerOutput {
   #fill(piece: Buffer): void {
     for (let at = 0; at < piece.length;) {
       const first = this.#waiting[0];
-      invariant(first !== undefined, 'as many bytes wait as were counted');
+      invariant(first !== undefined, 'the queued parts contain as many bytes as were counted');
       const from = this.#sentOfFirst;
       const count = Math.min(first.length - from, piece.length - at);
       if (Buffer.isBuffer(first)) first.copy(piece, at, from, from + count);
@@ -147,19 +154,19 @@ export class AnswerOutput {
   }
 
   #write(piece: Buffer): void {
-    const written = this.#underWay;
+    const written = this.#inFlight;
     this.#socket.write(piece, () => {
-      if (this.#underWay !== written) return;
+      if (this.#inFlight !== written) return;
       this.#release();
       this.flush();
     });
     this.#events.onSent(piece.length);
-    // The system had room for all of it, so that the next piece can use the same memory while it is hot.
+    // The kernel accepted the entire chunk, so the next chunk can reuse the buffer while it is still in the CPU cache.
     if (this.#socket.writableLength === 0) this.#release();
   }
 
   #release(): void {
-    if (this.#underWay !== undefined) this.#buffers.giveBack(this.#underWay.buffer);
-    this.#underWay = undefined;
+    if (this.#inFlight !== undefined) this.#buffers.giveBack(this.#inFlight.buffer);
+    this.#inFlight = undefined;
   }
 }

@@ -1,32 +1,49 @@
 import type { ServerConfig } from '@milena/config-schema';
 
-/** Bounds on what clients of a listener may take. Kafka's keys are in brackets; times are milliseconds. */
+/** Memory and time limits for the clients of a listener. Kafka's keys are in brackets; times are in milliseconds. */
 export interface ConnectionLimits {
-  /** Largest request; a larger one closes its connection before any of it is kept [socket.request.max.bytes]. */
+  /** Maximum request size. A larger request closes its connection before it is buffered [socket.request.max.bytes]. */
   readonly requestBytesMax: number;
-  /** A connection without traffic and without a request under way is closed after this time [connections.max.idle.ms]. */
+  /**
+   * A connection without traffic and without an in-flight request is closed after this time [connections.max.idle.ms].
+   */
   readonly idleTimeoutMs: number;
-  /** A new connection has this long to send its first byte. */
+  /** A new connection must send its first byte within this time. */
   readonly firstByteTimeoutMs: number;
-  /** A request that has begun must be complete after this time, or have come at 1 KiB per second since the last look. */
+  /**
+   * A partly received request must be complete within this time, or have arrived at 1 KiB/s or more since the last
+   * check.
+   */
   readonly frameTimeoutMs: number;
-  /** What all requests may hold that have begun and not ended; above it only small ones and the nearest to its end are read on. */
+  /**
+   * Memory limit for all partly received requests. Above it, only small requests and the one closest to completion are
+   * read further.
+   */
   readonly unfinishedBytesMax: number;
-  /** A request of which nothing comes for this long is closed when they hold more than that. */
+  /**
+   * While `unfinishedBytesMax` is exceeded, a connection whose partial request receives no bytes for this long is
+   * closed.
+   */
   readonly frameStallTimeoutMs: number;
-  /** Requests of one connection that may wait or be under way; then reading stops. */
+  /** Maximum number of queued and in-flight requests per connection. At the limit, the connection stops reading. */
   readonly queuedRequestsMax: number;
-  /** Bytes of all whole requests, waiting and under way; above it no connection begins another one [queued.max.request.bytes]. */
+  /**
+   * Memory limit for all complete requests, queued or in flight. Above it, no connection starts to read another request
+   * [queued.max.request.bytes].
+   */
   readonly heldBytesMax: number;
-  /** Bytes of answers a client has not taken; above it its next request waits. */
+  /** Maximum unsent response bytes per connection. Above it, the connection's next request waits. */
   readonly responseBacklogBytesMax: number;
-  /** A client that takes none of such a backlog for this long is cut off. */
+  /** A client that reads nothing of its response backlog for this long is disconnected. */
   readonly responseStallTimeoutMs: number;
-  /** Where clients log in: the largest request before they have [sasl.server.max.receive.size], and how long they may take. */
+  /**
+   * For SASL listeners: the maximum request size before authentication [sasl.server.max.receive.size], and the
+   * authentication timeout.
+   */
   readonly beforeLogin?: { readonly requestBytesMax: number; readonly timeoutMs: number };
 }
 
-/** What holds unless a listener is told otherwise. */
+/** The default limits of a listener. */
 export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   requestBytesMax: 100 * 1024 * 1024,
   idleTimeoutMs: 600_000,
@@ -40,7 +57,7 @@ export const DEFAULT_CONNECTION_LIMITS: ConnectionLimits = {
   responseStallTimeoutMs: 60_000,
 };
 
-/** What a listener allows its clients, from Kafka's keys; the rest is the listener's own. */
+/** Reads the connection limits that Kafka's config keys set. The other limits keep their defaults. */
 export function connectionLimits(server: ServerConfig): Partial<ConnectionLimits> {
   const idleMs = server.number('connections.max.idle.ms');
   return {

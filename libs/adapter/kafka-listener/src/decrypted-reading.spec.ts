@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { connect, createServer } from 'node:tls';
 import { attachReader, READ_BYTES } from './socket-reader';
 
-it('reads TLS into a reused buffer, in order, and hands on nothing during a pause', async () => {
+it('reads TLS data in order into a reused buffer, and delivers nothing while paused', async () => {
   const { key, certificate: cert } = await makeAuthority({ name: 'server', days: 1 });
   const server = createServer({ key, cert }).listen(0, '127.0.0.1');
   await once(server, 'listening');

@@ -25,13 +25,13 @@ describe('FrameAssembler', () => {
   const bodies = ['a', 'second', 'x'.repeat(5_000)];
   const stream = framed(...bodies);
 
-  it.each([1, 2, 3, 7, 4_999, stream.length])('gives the same frames when bytes come %i at a time', (step) => {
+  it.each([1, 2, 3, 7, 4_999, stream.length])('yields the same frames when bytes arrive %i at a time', (step) => {
     const chunks: Buffer[] = [];
     for (let at = 0; at < stream.length; at += step) chunks.push(stream.subarray(at, at + step));
     expect(collect(new FrameAssembler(new FrameBuffers(), 10_000), chunks)).toEqual(bodies);
   });
 
-  it('joins a frame that came in many pieces', () => {
+  it('joins a frame that arrived in many chunks', () => {
     const body = Array.from({ length: 700_000 }, (_, index) => index.toString(36)).join('');
     const buffers = new FrameBuffers();
     const chunks: Buffer[] = [];
@@ -40,14 +40,14 @@ describe('FrameAssembler', () => {
     expect(collect(new FrameAssembler(buffers, 10_000_000), chunks)).toEqual([body, 'next']);
   });
 
-  it('says how much it consumed when told to stop, and goes on from there', () => {
+  it('returns the bytes consumed when the callback stops it, and resumes from there', () => {
     const assembler = new FrameAssembler(new FrameBuffers(), 10_000);
     const consumed = assembler.push(stream, () => false);
     expect(consumed).toBe(5);
     expect(collect(assembler, [stream.subarray(consumed)])).toEqual(bodies.slice(1));
   });
 
-  it.each([-1, 0, 10_001, 0x7fffffff, -0x80000000])('refuses a size of %i before it keeps anything', (size) => {
+  it.each([-1, 0, 10_001, 0x7fffffff, -0x80000000])('rejects a size of %i before it allocates a buffer', (size) => {
     const buffers = new FrameBuffers();
     const prefix = Buffer.alloc(8);
     prefix.writeInt32BE(size);
@@ -55,7 +55,7 @@ describe('FrameAssembler', () => {
     expect(buffers.lentBytes).toBe(0);
   });
 
-  it('keeps little of a frame that claims to be huge and hardly comes', () => {
+  it('allocates little for a frame that declares a huge size and sends few bytes', () => {
     const buffers = new FrameBuffers();
     const assembler = new FrameAssembler(buffers, 100 * 1024 * 1024);
     const prefix = Buffer.alloc(14);
@@ -65,7 +65,7 @@ describe('FrameAssembler', () => {
     assembler.abandon();
   });
 
-  it('keeps no more than about twice what has arrived of a frame that claims to be huge', () => {
+  it('allocates at most about twice the bytes received of a frame that declares a huge size', () => {
     const buffers = new FrameBuffers();
     const assembler = new FrameAssembler(buffers, 100 * 1024 * 1024);
     const prefix = Buffer.alloc(4);
@@ -79,7 +79,7 @@ describe('FrameAssembler', () => {
 });
 
 describe('FrameBuffers', () => {
-  it('lends a returned buffer again, and never one that is still lent', () => {
+  it('reuses a returned buffer, and never one that is still in use', () => {
     const buffers = new FrameBuffers();
     const first = buffers.lend(100_000);
     expect(buffers.lend(100_000)).not.toBe(first);
@@ -87,7 +87,7 @@ describe('FrameBuffers', () => {
     expect(buffers.lend(90_000)).toBe(first);
   });
 
-  it('keeps no more bytes than it may', () => {
+  it('pools no more bytes than its limit', () => {
     const buffers = new FrameBuffers(200_000);
     const lent = [buffers.lend(100_000), buffers.lend(100_000)];
     for (const buffer of lent) buffers.giveBack(buffer);
@@ -95,7 +95,7 @@ describe('FrameBuffers', () => {
     expect(again.filter((buffer) => lent.includes(buffer))).toHaveLength(1);
   });
 
-  it('lets go of what was not needed between two trims', () => {
+  it('frees the buffers that were not used between two trims', () => {
     const buffers = new FrameBuffers();
     const lent = [buffers.lend(100_000), buffers.lend(100_000), buffers.lend(100_000)];
     for (const buffer of lent) buffers.giveBack(buffer);

@@ -2,7 +2,7 @@ import type { FrameBuffers } from './frame-buffers';
 import { FramePieces } from './frame-pieces';
 import type { PartialRequest } from './unfinished-requests';
 
-/** A whole request without its size prefix. `bytes` is valid until `buffer` is given back. */
+/** A complete request without its size prefix. `bytes` is valid until `buffer` is returned to the pool. */
 export interface AssembledFrame {
   readonly bytes: Buffer;
   readonly buffer: Buffer;
@@ -16,16 +16,16 @@ export class BadFrameSize extends Error {
     readonly declaredBytes: number,
     readonly limitBytes: number,
   ) {
-    super(`request of ${declaredBytes} bytes, at most ${limitBytes} are allowed`);
+    super(`invalid request size ${declaredBytes}: must be between 1 and ${limitBytes} bytes`);
   }
 }
 
-/** Cuts a stream of bytes into frames: four bytes of size, then as many bytes (protocol guide, "Protocol Primitives"). */
+/** Splits a byte stream into frames: a four-byte size, then that many bytes (protocol guide, "Protocol Primitives"). */
 export class FrameAssembler {
   readonly #prefix = Buffer.alloc(4);
   #prefixBytes = 0;
   #size = -1;
-  /** What has come of a frame whose size is known. */
+  /** The bytes received so far of the current frame, once its size is known. */
   #pieces: FramePieces | undefined;
 
   constructor(
@@ -33,12 +33,12 @@ export class FrameAssembler {
     public frameBytesMax: number,
   ) {}
 
-  /** Whether a frame has begun and is not complete. */
+  /** Whether a frame is partly received. */
   get midFrame(): boolean {
     return this.#prefixBytes > 0;
   }
 
-  /** What there is of a frame that has begun; undefined between frames. */
+  /** The progress of the partly received frame; undefined between frames. */
   get partial(): PartialRequest | undefined {
     if (!this.midFrame) return undefined;
     const pieces = this.#pieces;
@@ -47,8 +47,9 @@ export class FrameAssembler {
   }
 
   /**
-   * Copies from `chunk`, which may be reused afterwards. Calls `onFrame` with each frame that is complete, and stops
-   * when it returns false. Gives the count of bytes consumed. Throws BadFrameSize before anything is kept.
+   * Copies from `chunk`, which the caller may reuse afterwards. Calls `onFrame` for each complete frame and stops when
+   * it returns false. Returns the number of bytes consumed. Throws BadFrameSize before it buffers any of an invalid
+   * frame.
    */
   push(chunk: Buffer, onFrame: (frame: AssembledFrame) => boolean): number {
     let at = 0;
@@ -62,10 +63,10 @@ export class FrameAssembler {
     return at;
   }
 
-  /** Gives back what an incomplete frame holds. */
+  /** Discards the incomplete frame and returns its buffers to the pool. */
   abandon(): void {
     this.#pieces?.release();
-    this.#beginAnew();
+    this.#reset();
   }
 
   #takePrefix(chunk: Buffer, at: number): number {
@@ -82,11 +83,11 @@ export class FrameAssembler {
 
   #takeFrame(pieces: FramePieces): AssembledFrame {
     const buffer = pieces.join();
-    this.#beginAnew();
+    this.#reset();
     return { bytes: buffer.subarray(0, this.#size), buffer };
   }
 
-  #beginAnew(): void {
+  #reset(): void {
     this.#pieces = undefined;
     this.#prefixBytes = 0;
   }

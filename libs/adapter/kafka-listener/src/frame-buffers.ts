@@ -1,18 +1,18 @@
-/** Below this size Node's own slab is as cheap. */
+/** Buffers below this size are not pooled, because Node's own slab allocator is just as cheap. */
 const POOLED_BYTES_MIN = 16 * 1024;
-/** Above this size buffers are not kept but let go at once: a frame that large is rare and keeping it would pin the memory. */
+/** Buffers above this size are freed immediately: such frames are rare, and pooling them would pin the memory. */
 export const POOLED_BYTES_MAX = 2 * 1024 * 1024;
 
-/** Kept buffers of one size, and the fewest there were since the last trim. */
+/** The pooled buffers of one size, and their lowest count since the last trim. */
 interface Shelf {
   readonly buffers: Buffer[];
   fewest: number;
 }
 
 /**
- * Lends buffers for requests and takes them back, because fresh buffers of 128 KiB and more cost several times the CPU
- * of used ones. Kept buffers have power-of-two sizes and are bounded in sum; those that nobody needs for a while are let
- * go. Counts all bytes lent.
+ * A buffer pool for requests and responses: allocating 128 KiB or more costs several times the CPU of reusing a buffer.
+ * Pooled buffers have power-of-two sizes and a bounded total size, and are freed when unused for a while. The pool also
+ * counts all bytes in use.
  */
 export class FrameBuffers {
   readonly #kept = new Map<number, Shelf>();
@@ -21,12 +21,12 @@ export class FrameBuffers {
 
   constructor(readonly keptBytesMax = 32 * 1024 * 1024) {}
 
-  /** Bytes lent and not yet returned. */
+  /** Bytes of the buffers that are in use. */
   get lentBytes(): number {
     return this.#lentBytes;
   }
 
-  /** A buffer of at least `size` bytes with arbitrary content. */
+  /** Returns an uninitialized buffer of at least `size` bytes. */
   lend(size: number): Buffer {
     const buffer = this.#find(size);
     this.#lentBytes += buffer.length;
@@ -45,7 +45,7 @@ export class FrameBuffers {
     return kept;
   }
 
-  /** Takes a lent buffer back; the caller must not touch it any more. */
+  /** Returns a buffer to the pool. The caller must not use it afterwards. */
   giveBack(buffer: Buffer): void {
     const size = buffer.length;
     this.#lentBytes -= size;
@@ -57,7 +57,7 @@ export class FrameBuffers {
     this.#keptBytes += size;
   }
 
-  /** Lets go of the kept buffers that were not needed since the last call. */
+  /** Frees the pooled buffers that have not been used since the last call. */
   trim(): void {
     for (const [size, shelf] of this.#kept) {
       const unneeded = shelf.buffers.splice(0, shelf.fewest);
@@ -68,7 +68,9 @@ export class FrameBuffers {
   }
 }
 
-/** Gives the memory back now: the garbage collector sees a small object and may take minutes. Node 20 cannot. */
+/**
+ * Frees the memory now: the garbage collector sees only a small object and may take minutes. Does nothing on Node 20.
+ */
 function letGo({ buffer }: Buffer): void {
   if (buffer instanceof ArrayBuffer && 'transfer' in buffer) buffer.transfer(0);
 }

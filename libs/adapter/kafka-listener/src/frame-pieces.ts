@@ -1,17 +1,17 @@
 import { POOLED_BYTES_MAX, type FrameBuffers } from './frame-buffers';
 
-/** What a frame gets on its first bytes, however large it says it will be. */
+/** Initial allocation for a frame, regardless of its declared size. */
 const FIRST_BYTES = 64 * 1024;
 
 /**
- * The part of a frame that has come, in lent buffers. A frame gets memory as its bytes arrive, because its declared size is
- * only a claim; a large one in pieces that are joined once, at its end: growing one buffer would hold everybody up again and
- * again for frames that never end.
+ * The received part of a frame, in pooled buffers. Memory is allocated as bytes arrive, because the declared size is
+ * untrusted. A large frame is stored in chunks that are joined once, when it is complete: growing a single buffer would
+ * block the event loop repeatedly for frames that never complete.
  */
 export class FramePieces {
   #pieces: Buffer[] = [];
   #filled = 0;
-  /** Bytes used of the last piece. */
+  /** Bytes used in the last chunk. */
   #filledOfLast = 0;
   #heldBytes = 0;
 
@@ -20,17 +20,17 @@ export class FramePieces {
     private readonly size: number,
   ) {}
 
-  /** Bytes that have come. */
+  /** Bytes received so far. */
   get filled(): number {
     return this.#filled;
   }
 
-  /** Size of the buffers. */
+  /** Total size of the allocated buffers. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
 
-  /** Copies as much from `chunk`, from `at` on, as belongs to the frame; gives how much. */
+  /** Copies the bytes of `chunk` from position `at` that belong to this frame. Returns their number. */
   add(chunk: Buffer, at: number): number {
     const count = Math.min(this.size - this.#filled, chunk.length - at);
     for (let copied = 0; copied < count;) {
@@ -44,7 +44,7 @@ export class FramePieces {
     return count;
   }
 
-  /** One lent buffer with all that has come; this has nothing then. */
+  /** Returns one pooled buffer with all received bytes. The caller then owns it, and this object is empty. */
   join(): Buffer {
     const [first] = this.#pieces;
     if (first !== undefined && this.#pieces.length === 1) {
@@ -58,7 +58,7 @@ export class FramePieces {
     return whole;
   }
 
-  /** Gives the buffers back. */
+  /** Returns the buffers to the pool. */
   release(): void {
     for (const piece of this.#pieces) this.buffers.giveBack(piece);
     this.#pieces = [];
@@ -68,7 +68,7 @@ export class FramePieces {
     const last = this.#pieces.at(-1);
     if (last === undefined) return this.#lend(Math.min(this.size, FIRST_BYTES));
     if (this.#filledOfLast < last.length) return last;
-    // As much again as has come.
+    // Allocate as much as has been received, which doubles the capacity.
     if (this.size > POOLED_BYTES_MAX) return this.#lend(Math.min(this.#filled, POOLED_BYTES_MAX));
     this.#pieces = [];
     const grown = this.#lend(this.size);

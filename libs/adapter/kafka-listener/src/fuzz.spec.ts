@@ -4,7 +4,7 @@ import { FrameBuffers } from './frame-buffers';
 
 const BYTES_MAX = 1_000;
 
-it('requests are cut out or refused, however they are damaged', () =>
+it('corrupt requests are either framed or rejected', () =>
   fuzzFraming({
     isAllowed: (length) => length > 0 && length <= BYTES_MAX,
     open(onFrame, onRefused) {

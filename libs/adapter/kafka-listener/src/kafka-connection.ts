@@ -1,35 +1,38 @@
 import type { LateBytes } from '@milena/bytes';
 import type { Turn } from '@milena/platform';
 
-/** Whose connection it is, as log lines tell it. */
+/** Identifies a client connection, for example in log lines. */
 export interface ConnectionInfo {
-  /** Unique per connection while the process lives. */
+  /** Connection id, unique for the lifetime of the process. */
   readonly id: number;
-  /** Name of the listener it came in on. */
+  /** Name of the listener that accepted the connection. */
   readonly listenerName: string;
   /** `host:port` of the client. */
   readonly remoteAddress: string;
-  /** Who the client is, in Kafka's text form. */
+  /** The client's principal, e.g. `User:alice`. */
   readonly principal: string;
 }
 
-/** What a request handler is told of the connection a request came in on. */
+/** The client connection as seen by a request handler. */
 export interface KafkaConnection extends ConnectionInfo {
-  /** Aborted when the connection is closed: nobody will take an answer any more. */
+  /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
-  /** A login has succeeded: the limits for strangers hold no more. */
+  /** Reports successful authentication, which lifts the limits for unauthenticated clients. */
   admit(): void;
-  /** Closes behind the answer to the request that is under way. */
+  /** Closes the connection after the response to the in-flight request. */
   dismiss(): void;
 }
 
-/** An answer without its size prefix, whole or in parts. Late parts are read as the client takes them. */
+/**
+ * A response without its size prefix, as one buffer or in parts. `LateBytes` parts are read lazily, as the client
+ * reads.
+ */
 export type AnswerFrame = Buffer | readonly (Buffer | LateBytes)[];
 
 /**
- * Answers one request frame; undefined when none is wanted. `frame` is valid until the promise settles and reused
- * afterwards. The next request of the connection begins when this one has settled, or has passed its `turn` on. A rejection
- * closes the connection, after what was asked before has been answered; one with a broken invariant is not caught and ends
- * the process.
+ * Handles one request frame and resolves to the response, or to undefined if the request has none. `frame` is valid
+ * until the promise settles and is reused afterwards. The connection's next request starts when this one has settled or
+ * has passed on its `turn`. A rejection closes the connection after the responses to earlier requests; an invariant
+ * violation is not caught and terminates the process.
  */
 export type FrameHandler = (frame: Buffer, connection: KafkaConnection, turn: Turn) => Promise<AnswerFrame | undefined>;

@@ -7,7 +7,7 @@ import type { AnswerFrame, FrameHandler } from './kafka-connection';
 import { createKafkaListener, type KafkaListener, type KafkaListenerOptions } from './kafka-listener';
 import { ListenFailure } from './listen-failure';
 
-/** A client that frames texts and reads framed texts. */
+/** A client that sends and receives strings as size-prefixed frames. */
 class Client {
   readonly socket: Socket;
   readonly closed: Promise<unknown>;
@@ -60,7 +60,7 @@ function admissionWith(limits: Partial<AdmissionLimits> = {}): ConnectionAdmissi
   return new ConnectionAdmission({ listener: 'L', limits: { ...DEFAULT_ADMISSION_LIMITS, ...limits }, ...outputs });
 }
 
-/** Answers when told to, in whatever order. */
+/** Creates a handler whose requests the test completes, in any order. */
 function createManualHandler() {
   const calls: { readonly body: string; readonly settle: (answer: AnswerFrame | undefined) => void }[] = [];
   let wake: () => void = () => {};
@@ -96,14 +96,14 @@ describe('a kafka listener', () => {
 
   afterEach(() => listener.stop(0));
 
-  it('answers a request with what the handler gives, whole or in pieces', async () => {
+  it("sends the handler's response, given as one buffer or in parts", async () => {
     await listen((frame) => Promise.resolve([Buffer.from('<'), Buffer.from(frame), Buffer.from('>')]));
     const client = new Client(endpoint);
     client.send('one', 'two');
     expect([await client.receive(), await client.receive()]).toEqual(['<one>', '<two>']);
   });
 
-  it('begins a request only when the one before is answered', async () => {
+  it('starts a request only after the previous one has completed', async () => {
     const manual = createManualHandler();
     await listen(manual.handle);
     const client = new Client(endpoint);
@@ -119,14 +119,14 @@ describe('a kafka listener', () => {
     expect([await client.receive(), await client.receive()]).toEqual(['first', 'second']);
   });
 
-  it('sends nothing for a request that wants no answer', async () => {
+  it('sends nothing for a request that has no response', async () => {
     await listen((frame) => Promise.resolve(frame.toString() === 'quiet' ? undefined : Buffer.from(frame)));
     const client = new Client(endpoint);
     client.send('quiet', 'loud');
     expect(await client.receive()).toBe('loud');
   });
 
-  it('answers everything of a burst longer than its queue', async () => {
+  it('responds to every request of a burst that is longer than its queue', async () => {
     await listen(echo, { limits: { queuedRequestsMax: 4 } });
     const client = new Client(endpoint);
     const bodies = Array.from({ length: 300 }, (_, index) => `request ${index}`);
@@ -134,7 +134,7 @@ describe('a kafka listener', () => {
     for (const body of bodies) expect(await client.receive()).toBe(body);
   });
 
-  it('leaves a request buffer alone while its request is under way', async () => {
+  it('does not reuse the buffer of an in-flight request', async () => {
     const kept: Buffer[] = [];
     const manual = createManualHandler();
     await listen((frame, connection, turn) => {
@@ -164,7 +164,7 @@ describe('a kafka listener', () => {
     expect(warnings).toHaveLength(1);
   });
 
-  it('closes a connection whose request is rejected, after the answers before it', async () => {
+  it('closes a connection whose request is rejected, after sending the earlier responses', async () => {
     await listen((frame) =>
       frame.toString() === 'bad' ? Promise.reject(new Error('malformed')) : Promise.resolve(Buffer.from(frame)),
     );
@@ -174,7 +174,7 @@ describe('a kafka listener', () => {
     await client.closed;
   });
 
-  it('answers what was sent before the client closed its half', async () => {
+  it('responds to the requests sent before the client half-closed the connection', async () => {
     const manual = createManualHandler();
     await listen(manual.handle);
     const client = new Client(endpoint);
@@ -186,7 +186,7 @@ describe('a kafka listener', () => {
     await client.closed;
   });
 
-  it('stops carrying out requests of a client that takes no answers', async () => {
+  it('stops handling the requests of a client that does not read its responses', async () => {
     let served = 0;
     const large = Buffer.alloc(1024 * 1024, 'x');
     const handle: FrameHandler = (frame) => {
@@ -203,7 +203,7 @@ describe('a kafka listener', () => {
       other.send('ping');
       await other.receive();
     }
-    // What the system buffers for a socket on top of our bound is some megabytes.
+    // The kernel's socket buffers add several megabytes to the listener's limit.
     expect(served).toBeLessThan(25);
     greedy.socket.resume();
     for (let answer = 0; answer < 40; answer++) expect(await greedy.receive()).toHaveLength(large.length);
@@ -221,7 +221,7 @@ describe('a kafka listener', () => {
     expect(await clients[1]?.receive()).toBe('done');
   });
 
-  it('refuses connections above the limit of one address, and takes one again when another has gone', async () => {
+  it('rejects connections above the per-IP limit, and accepts one again after another has closed', async () => {
     await listen(echo, { admission: admissionWith({ connectionsPerIpMax: () => 2 }) });
     const clients = [new Client(endpoint), new Client(endpoint)];
     for (const client of clients) {
@@ -256,7 +256,7 @@ describe('a kafka listener', () => {
     expect(await clients[0]!.receive()).toBe('hello');
   });
 
-  it('follows a limit that changes, and keeps the connections there are', async () => {
+  it('applies a changed connection limit without closing existing connections', async () => {
     const admission = admissionWith({ connectionsMax: 1 });
     await listen(echo, { admission });
     const first = new Client(endpoint);
@@ -285,7 +285,7 @@ describe('a kafka listener', () => {
     await client.closed;
   });
 
-  it('closes a connection that lets a request dribble in, while one that waits for an answer stays', async () => {
+  it('closes a connection whose request arrives too slowly, but not one that waits for a response', async () => {
     const manual = createManualHandler();
     await listen(manual.handle, { limits: { frameTimeoutMs: 20, idleTimeoutMs: 20 } });
     const patient = new Client(endpoint);
@@ -298,7 +298,7 @@ describe('a kafka listener', () => {
     expect(await patient.receive()).toBe('at last');
   });
 
-  it('cuts off a client that does not take its answers for too long', async () => {
+  it('disconnects a client that does not read its responses within the timeout', async () => {
     let cutOff: (reason: unknown) => void = () => {};
     const reason = new Promise((resolve) => (cutOff = resolve));
     const logger: Logger = { ...silentLogger, debug: (_message, facts) => cutOff(facts?.['reason']) };
@@ -309,11 +309,11 @@ describe('a kafka listener', () => {
     const client = new Client(endpoint);
     client.socket.pause();
     client.send('one', 'two');
-    expect(await reason).toBe('answers are not taken');
+    expect(await reason).toBe('client does not read its responses');
     client.socket.destroy();
   });
 
-  it('finishes the request under way when it stops, refuses new clients, and closes idle ones', async () => {
+  it('completes the in-flight request when it stops, rejects new clients, and closes idle connections', async () => {
     const manual = createManualHandler();
     await listen(manual.handle);
     const idle = new Client(endpoint);
@@ -330,7 +330,7 @@ describe('a kafka listener', () => {
     expect(manual.calls).toHaveLength(1);
   });
 
-  it('cuts off requests that outlast the time it was given to stop', async () => {
+  it('aborts requests that are still in flight after the drain timeout', async () => {
     const manual = createManualHandler();
     await listen(manual.handle);
     const client = new Client(endpoint);
@@ -340,7 +340,7 @@ describe('a kafka listener', () => {
     await client.closed;
   });
 
-  it('names host and port when the port is taken', async () => {
+  it('names the host and port when the port is in use', async () => {
     await listen(echo);
     const second = createKafkaListener({
       name: 'PLAINTEXT',
@@ -352,7 +352,7 @@ describe('a kafka listener', () => {
     });
     await expect(second.start()).rejects.toThrow(ListenFailure);
     await expect(second.start()).rejects.toThrow(
-      `listener PLAINTEXT cannot listen on 127.0.0.1:${endpoint.port}: the port is taken by another process`,
+      `listener PLAINTEXT cannot listen on 127.0.0.1:${endpoint.port}: the port is already in use`,
     );
   });
 });

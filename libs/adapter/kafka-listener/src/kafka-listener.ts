@@ -20,22 +20,22 @@ import { ServedConnection } from './served-connection';
 import { attachReader, READ_BYTES } from './socket-reader';
 import { UnfinishedRequests } from './unfinished-requests';
 
-/** Who a client is that has shown no certificate. */
+/** Principal of a client that has presented no certificate. */
 const ANONYMOUS = 'User:ANONYMOUS';
-/** How long buffers are kept that nobody needs. */
+/** How long unused buffers stay in the pool. */
 const TRIM_INTERVAL_MS = 3_000;
 
-/** What a listener is made of. */
+/** Options of `createKafkaListener`. */
 export interface KafkaListenerOptions {
-  /** Kafka's name of the listener, e.g. `PLAINTEXT`. */
+  /** Listener name, e.g. `PLAINTEXT`. */
   readonly name: string;
   readonly host: string;
-  /** 0 asks the system for a free one. */
+  /** Port to listen on; 0 selects a free port. */
   readonly port: number;
   readonly handle: FrameHandler;
-  /** Plain text when left out. */
+  /** The TLS handshake. Without it, the listener uses plaintext. */
   readonly handshake?: Handshake | undefined;
-  /** What differs from DEFAULT_CONNECTION_LIMITS. */
+  /** Overrides of DEFAULT_CONNECTION_LIMITS. */
   readonly limits?: Partial<ConnectionLimits>;
   readonly admission: ConnectionAdmission;
   readonly logger: Logger;
@@ -44,17 +44,17 @@ export interface KafkaListenerOptions {
 
 /** A TCP listener for Kafka's protocol. */
 export interface KafkaListener {
-  /** Starts accepting; the endpoint with the real port. Rejects with ListenFailure. */
+  /** Starts accepting connections and resolves to the bound endpoint. Rejects with ListenFailure. */
   start(): Promise<Endpoint>;
-  /** Instead of `start`: opens no port, and serves the connections that the owner of the port passes on. */
+  /** Alternative to `start`: opens no port, and serves the connections that the owner of a shared port passes on. */
   startShared(): Omit<SharedPort, 'hasTls'>;
-  /** Breaks connections at once. */
+  /** Immediately closes the connections that match the predicate. */
   closeConnections(isMeant: (connection: ConnectionInfo) => boolean): void;
-  /** Accepts nothing more, finishes requests under way for at most `drainMs`, then closes all connections. */
+  /** Stops accepting connections, waits up to `drainMs` for in-flight requests, then closes all connections. */
   stop(drainMs: number): Promise<void>;
 }
 
-/** Makes a listener; nothing is opened before `start`. */
+/** Creates a listener. The port is not opened until `start`. */
 export function createKafkaListener(options: KafkaListenerOptions): KafkaListener {
   return new Listener(options);
 }
@@ -81,7 +81,8 @@ class Listener implements KafkaListener {
   constructor(options: KafkaListenerOptions) {
     this.#options = options;
     this.#limits = { ...DEFAULT_CONNECTION_LIMITS, ...options.limits };
-    // As much as those requests may hold that never end: memory that comes and goes with each of them costs a collection.
+    // Size the pool to the limit for partial requests; otherwise requests that never complete cause garbage
+    // collections.
     this.#buffers = new FrameBuffers(this.#limits.unfinishedBytesMax);
     this.#unfinished = new UnfinishedRequests(this.#limits);
     this.#refusals = new RefusalLog(options.logger, () => performance.now());
@@ -110,7 +111,7 @@ class Listener implements KafkaListener {
       throw new ListenFailure(name, { host, port }, cause as NodeJS.ErrnoException);
     });
     this.#server.on('error', (error) =>
-      this.#options.logger.warn('accepting a connection failed', { error: error.message }),
+      this.#options.logger.warn('failed to accept a connection', { error: error.message }),
     );
     this.#startTimers();
     this.#options.logger.info('listening for kafka clients', { listener: name, endpoint: endpointText(endpoint) });
@@ -196,7 +197,7 @@ class Listener implements KafkaListener {
     if (this.#connections.size === 0) this.#allClosed?.();
   }
 
-  /** Lets connections read on that waited for memory. */
+  /** Resumes reading on the connections that were waiting for memory. */
   #relieve(): void {
     if (this.#starved.size === 0) return;
     if (this.#buffers.lentBytes - this.#unfinished.heldBytes > this.#limits.heldBytesMax) return;
@@ -213,12 +214,12 @@ class Listener implements KafkaListener {
   #enforceTimeouts(): void {
     for (const connection of [...this.#connections]) connection.enforceTimeouts();
     for (const connection of this.#unfinished.stalled(performance.now())) {
-      connection.cutOff('request stalled while others wait for memory');
+      connection.cutOff('partial request stalled while request memory is exhausted');
     }
     this.#unfinished.readOn();
   }
 
-  /** Often enough that no time limit is overrun by more than a quarter, and not oftener than a loop can bear. */
+  /** The interval of timeout checks: a quarter of the shortest timeout, but between 5 ms and 5 s. */
   #sweepIntervalMs(): number {
     const { idleTimeoutMs, firstByteTimeoutMs, frameTimeoutMs, frameStallTimeoutMs, responseStallTimeoutMs } =
       this.#limits;

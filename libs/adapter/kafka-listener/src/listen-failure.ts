@@ -1,16 +1,16 @@
 import { endpointText, type Endpoint } from '@milena/model';
 
 const REASONS: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is taken by another process',
-  EADDRNOTAVAIL: 'this machine has no such address',
-  EACCES: 'this process may not use the port',
-  ENOTFOUND: 'the host name is not known',
+  EADDRINUSE: 'the port is already in use',
+  EADDRNOTAVAIL: 'the address does not belong to this machine',
+  EACCES: 'permission denied for this port',
+  ENOTFOUND: 'the host name cannot be resolved',
 };
 
 /** A listener could not be opened; the message names host and port. */
 export class ListenFailure extends Error {
   override readonly name = 'ListenFailure';
-  /** The system's code, e.g. EADDRINUSE. */
+  /** The system error code, e.g. EADDRINUSE. */
   readonly code: string;
 
   constructor(

@@ -3,7 +3,7 @@ import { RefusalLog } from './refusal-log';
 
 const connection = { id: 1, listenerName: 'PLAINTEXT', remoteAddress: '127.0.0.1:1', principal: 'User:ANONYMOUS' };
 
-it('says one refusal a second, and how many it did not say', () => {
+it('logs one rejection per second, with the number of suppressed ones', () => {
   const logger = createRecordingLogger();
   let nowMs = 0;
   const log = new RefusalLog(logger, () => nowMs);

@@ -3,18 +3,20 @@ import type { ConnectionInfo } from './kafka-connection';
 
 const AT_MOST_EVERY_MS = 1_000;
 
-/** Says why connections were closed, a line a second at most, so that a flood of bad requests does not become one of lines. */
+/**
+ * Logs why connections were closed, at most once per second, so that a flood of bad requests does not flood the log.
+ */
 export class RefusalLog {
   #lastMs = Number.NEGATIVE_INFINITY;
   #unsaid = 0;
 
   constructor(
     private readonly logger: Logger,
-    /** Monotonic milliseconds. */
+    /** Returns the monotonic time in milliseconds. */
     private readonly now: () => number,
   ) {}
 
-  /** A connection is closed because of what its client sent. */
+  /** Logs that a connection is being closed because of a bad request. */
   refused(connection: ConnectionInfo, error: unknown): void {
     const nowMs = this.now();
     if (nowMs - this.#lastMs < AT_MOST_EVERY_MS) {

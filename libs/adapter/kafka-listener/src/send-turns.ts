@@ -1,26 +1,26 @@
-/** How long the connections of a listener send in one turn of the event loop. */
+/** Time that the connections of a listener may spend sending in one iteration of the event loop. */
 const TURN_MS = 1;
 
-/** Who has something to send. */
+/** A connection that has responses to send. */
 export interface TurnTaker {
-  /** Its turn has come: sends as long as it may. */
+  /** Called when the sender is scheduled. It sends for as long as `mayGo` allows. */
   flush(): void;
 }
 
 /**
- * Shares out the time in which large answers are sent. Hundreds of clients may ask for much at the same moment, and the system
- * takes MiBs for each, whether the client reads or not: they are served one after the other, and in every turn of the event
- * loop whoever has something else to do comes in between.
+ * Schedules the sending of large responses in time slices. Hundreds of clients may request a lot of data at once, and
+ * the kernel accepts several MiB for each of them even if the client does not read. The scheduler serves them one after
+ * another and lets other work run in every iteration of the event loop.
  */
 export class SendTurns {
   readonly #waiting = new Set<TurnTaker>();
-  /** When the present turn ends; undefined while nobody sends. */
+  /** End of the current time slice; undefined while no connection is sending. */
   #endsAtMs: number | undefined;
 
-  /** `now` gives monotonic milliseconds. */
+  /** `now` returns the monotonic time in milliseconds. */
   constructor(private readonly now: () => number) {}
 
-  /** Whether `taker` may send another piece now. If not, its `flush` is called when its turn has come. */
+  /** Whether `taker` may send another chunk now. If not, its `flush` is called in a later time slice. */
   mayGo(taker: TurnTaker): boolean {
     if (this.#endsAtMs === undefined) this.#begin();
     else if (this.now() >= this.#endsAtMs) {

@@ -13,7 +13,7 @@ const HELD_BYTES_MAX = 1000;
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** What a connection is made of that no spec here looks at. */
+/** Default connection options, for those that the specs do not examine. */
 function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
   return {
     info: { id: 1, listenerName: 'PLAINTEXT', remoteAddress: 'client:1', principal: 'User:ANONYMOUS' },
@@ -30,12 +30,15 @@ function servedConnectionOptions(): Omit<ServedConnectionOptions, 'handle'> {
   };
 }
 
-/** What may happen next: a read, the answer to the first or the last request under way, the client taking answers, others taking memory and giving it back. */
+/**
+ * The possible next steps: a read, the response to the first or last in-flight request, the client reading responses,
+ * or other connections taking or releasing memory.
+ */
 const steps = ['send', 'send', 'send', 'answer', 'answer last', 'take', 'starve', 'feed'] as const;
 type Step = (typeof steps)[number];
 
 const scenario = fc.record({
-  /** By request: its size, and whether the next one may begin before it is answered. */
+  /** For each request: its size, and whether the next request may start before this one has completed. */
   asked: fc.array(fc.tuple(fc.integer({ min: 2, max: 60 }), fc.boolean()), { minLength: 1, maxLength: 60 }),
   reads: fc.array(fc.oneof(fc.constant(0), fc.integer({ min: 1, max: 300 })), { minLength: 1, maxLength: 8 }),
   queuedRequestsMax: fc.integer({ min: 1, max: 6 }),
@@ -45,7 +48,9 @@ const scenario = fc.record({
 });
 type Scenario = typeof scenario extends fc.Arbitrary<infer T> ? T : never;
 
-/** A connection whose handlers answer when told to, and a listener that lets it read on when memory is free. */
+/**
+ * A fixture with a connection whose requests the test completes, and a listener that resumes it when memory is free.
+ */
 class Scene {
   readonly requests: readonly string[];
   readonly peer: ScriptedPeer;
@@ -113,7 +118,7 @@ class Scene {
 }
 
 describe('a served connection', () => {
-  it('answers exactly what was asked, in order, and reads on, however reads, answers and memory fall', async () => {
+  it('responds to every request in order and keeps reading, for any interleaving of reads, responses and memory pressure', async () => {
     await fc.assert(
       fc.asyncProperty(scenario, async ({ script, ...setting }) => {
         const scene = new Scene(setting);
@@ -133,7 +138,7 @@ describe('a served connection', () => {
     );
   });
 
-  it('lets others have their turn while it takes in a large request', async () => {
+  it('yields to other connections while it reads a large request', async () => {
     const peer = new ScriptedPeer({ requests: [], reads: [0], highWaterMarkBytes: 1 });
     const connection = new ServedConnection({ ...servedConnectionOptions(), handle: () => Promise.resolve(undefined) });
     const socket = peer.socket as unknown as Socket;
@@ -148,7 +153,7 @@ describe('a served connection', () => {
     expect(socket.isPaused()).toBe(false);
   });
 
-  it('is cut off when its client takes nothing for a while, not while it takes a large answer bit by bit', async () => {
+  it('is closed when its client stops reading, but not while the client reads a large response slowly', async () => {
     const peer = new ScriptedPeer({ requests: ['all'], reads: [0], highWaterMarkBytes: 1 });
     let nowMs = 0;
     const connection = new ServedConnection({

@@ -9,38 +9,43 @@ import type { AnswerFrame, ConnectionInfo, FrameHandler, KafkaConnection } from 
 import { READ_BYTES } from './socket-reader';
 import type { UnfinishedRequests } from './unfinished-requests';
 
-/** Slowest pace at which an incomplete request is still waited for, bytes per second. */
+/** Minimum rate at which a partial request must arrive, in bytes per second. */
 const FRAME_PACE_MIN = 1024;
 
-/** Full reads after which the other connections have their turn: the system would hand on 32 of them without a break. */
+/**
+ * Consecutive full reads after which a connection yields to others. Node would otherwise do 32 reads without yielding.
+ */
 const FULL_READS_MAX = 4;
 
-/** What one connection is made of. */
+/** Options of `ServedConnection`. */
 export interface ServedConnectionOptions {
   readonly info: ConnectionInfo;
   readonly handle: FrameHandler;
   readonly limits: ConnectionLimits;
   readonly buffers: FrameBuffers;
-  /** The requests of all connections that have begun and not ended. */
+  /** The partly received requests of all connections. */
   readonly unfinished: UnfinishedRequests<ServedConnection>;
   readonly answers: AnswerSharing;
   readonly logger: Logger;
-  /** Monotonic milliseconds. */
+  /** Returns the monotonic time in milliseconds. */
   readonly now: () => number;
   /** Called after SASL or, without SASL, before each request. False means that a connection limit has closed the socket. */
   readonly authenticate?: () => boolean;
   onTraffic(inBytes: number, outBytes: number): void;
-  /** The connection stopped reading because all together hold too many bytes; `reconsider` lets it go on. */
+  /**
+   * Called when the connection stops reading because the listener's request memory is exhausted. `reconsider` resumes
+   * it.
+   */
   onStarved(connection: ServedConnection): void;
-  /** The connection is closed because of what the client sent. */
+  /** Called when the connection is closed because of a bad request. */
   onRefused(connection: ConnectionInfo, error: unknown): void;
-  /** A request's buffer was given back. */
+  /** Called when a request buffer has been returned to the pool. */
   onReleased(): void;
 }
 
 /**
- * Serves one client: its bytes are cut into requests, which stand in a bounded pipeline and are answered in order. When that
- * is full, or the client does not take its answers, reading stops.
+ * Serves one client connection: splits its bytes into requests, queues them in a bounded pipeline and sends the
+ * responses in request order. Reading stops while the pipeline is full or the client does not read its responses.
  */
 export class ServedConnection {
   readonly #options: ServedConnectionOptions;
@@ -49,21 +54,21 @@ export class ServedConnection {
   #socket: Socket | undefined;
   #output: AnswerOutput | undefined;
   #reading = true;
-  /** No more requests are taken. */
+  /** True once the connection accepts no more requests. */
   #draining = false;
-  /** When the last answer was handed to the socket; nothing more is sent. */
+  /** When the last response was queued for sending; nothing is sent after it. */
   #endedAtMs: number | undefined;
   readonly #closing = new AbortController();
-  /** Bytes that were read but not cut into frames, because the pipeline was full. */
+  /** Bytes that were read but not yet split into frames, because the pipeline was full. */
   #leftover: Buffer | undefined;
   #receivedBytes = 0;
-  /** Full reads one after the other. */
+  /** Number of consecutive reads that filled the read buffer. */
   #fullReads = 0;
   #lastTrafficMs: number;
   #loginByMs: number;
   #frameCheck: { readonly atMs: number; readonly receivedBytes: number } | undefined;
   #stalledSinceMs: number | undefined;
-  /** When the client made room for another piece of its answers. */
+  /** When the socket last accepted a chunk of a response. */
   #lastSentMs = 0;
 
   constructor(options: ServedConnectionOptions) {
@@ -116,7 +121,7 @@ export class ServedConnection {
       onBroken: (error) => this.#breakOff(error),
     });
     socket.on('error', (error) =>
-      this.#options.logger.debug('connection broke', { ...this.info, error: error.message }),
+      this.#options.logger.debug('client connection failed', { ...this.info, error: error.message }),
     );
     socket.on('end', () => this.#takeNoMore());
     socket.once('close', () => {
@@ -132,7 +137,7 @@ export class ServedConnection {
     socket.resume();
   }
 
-  /** Bytes from the client; `chunk` is not kept. */
+  /** Processes bytes from the client. `chunk` is not retained. */
   receive(chunk: Buffer): void {
     if (this.#draining || this.#isClosed) return;
     this.#receivedBytes += chunk.length;
@@ -149,7 +154,7 @@ export class ServedConnection {
     this.#regulate();
   }
 
-  /** Finishes what is under way, then closes. */
+  /** Completes the in-flight requests, drops the queued ones, then closes the connection. */
   drain(): void {
     this.#leftover = undefined;
     this.#requests.dropWaiting();
@@ -157,42 +162,42 @@ export class ServedConnection {
   }
 
   destroy(): void {
-    // Until it has closed, a destroyed socket still hands on what it had read.
+    // A destroyed socket still delivers the bytes that it has read until it has closed.
     this.#draining = true;
     this.#socket?.destroy();
   }
 
-  /** Closes the connection for a reason that is logged. */
+  /** Closes the connection and logs the reason. */
   cutOff(reason: string): void {
     this.#options.logger.debug('closing a connection', { ...this.info, reason });
     this.destroy();
   }
 
-  /** Reads on after `onStarved`, if that is possible now. */
+  /** Resumes reading after `onStarved`, if memory is available now. */
   reconsider(): void {
     this.#regulate();
   }
 
-  /** Closes the connection if one of its time limits has passed. */
+  /** Closes the connection if one of its timeouts has expired. */
   enforceTimeouts(): void {
     const { limits, now } = this.#options;
     const nowMs = now();
-    if (nowMs > this.#loginByMs) return this.cutOff('no login');
+    if (nowMs > this.#loginByMs) return this.cutOff('authentication timed out');
     const waitingSinceMs = this.#stalledSinceMs ?? this.#endedAtMs;
     if (
       waitingSinceMs !== undefined &&
       nowMs - Math.max(waitingSinceMs, this.#lastSentMs) > limits.responseStallTimeoutMs
     ) {
-      return this.cutOff('answers are not taken');
+      return this.cutOff('client does not read its responses');
     }
     if (this.#requests.size > 0 || this.#draining) return;
     if (this.#frameCheck !== undefined) return this.#enforceFramePace(this.#frameCheck, nowMs);
     const idleMs = nowMs - this.#lastTrafficMs;
-    if (this.#receivedBytes === 0 && idleMs > limits.firstByteTimeoutMs) this.cutOff('nothing was sent');
+    if (this.#receivedBytes === 0 && idleMs > limits.firstByteTimeoutMs) this.cutOff('client sent no request');
     else if (idleMs > limits.idleTimeoutMs) this.cutOff('idle');
   }
 
-  /** Answers what was taken before, then closes. */
+  /** Accepts no more requests, responds to those already accepted, then closes the connection. */
   #takeNoMore(): void {
     this.#draining = true;
     this.#endWhenAnswered();
@@ -202,7 +207,9 @@ export class ServedConnection {
     if (this.#draining && this.#requests.size === 0 && this.#leftover === undefined) this.#end();
   }
 
-  /** Reads on or not, as the queue, the answers not taken and the memory held by all connections demand. */
+  /**
+   * Pauses or resumes reading, depending on the request queue, the response backlog and the listener's request memory.
+   */
   #regulate(): void {
     if (this.#isClosed || this.#draining) return;
     const hasTurn = this.#fullReads < FULL_READS_MAX;
@@ -213,7 +220,7 @@ export class ServedConnection {
     else this.#socket?.pause();
   }
 
-  /** Whether there is memory for what comes next. If not, the connection is told when to look again. */
+  /** Whether there is memory to read more. If not, `reconsider` is called once there may be. */
   #hasMemory(): boolean {
     const { limits, buffers, unfinished, onStarved } = this.#options;
     if (this.#assembler.midFrame) return unfinished.mayReadOn(this);
@@ -232,11 +239,12 @@ export class ServedConnection {
 
   #cut(chunk: Buffer): void {
     const take = (frame: AssembledFrame): boolean => {
-      invariant(this.#requests.offer(frame), 'a request is cut off only when there is room for it');
+      invariant(this.#requests.offer(frame), 'a frame is assembled only if the pipeline has capacity for it');
       return !this.#requests.isFull;
     };
     try {
-      // When a read ended where a frame does, the pipeline is full with nothing left over, and another read may come.
+      // If a read ended on a frame boundary, the pipeline can be full with no leftover bytes, and another read may
+      // follow.
       const consumed = this.#requests.isFull ? 0 : this.#assembler.push(chunk, take);
       this.#leftover = consumed < chunk.length ? Buffer.from(chunk.subarray(consumed)) : undefined;
       this.#options.unfinished.note(this, this.#assembler.partial, this.#lastTrafficMs);
@@ -251,7 +259,7 @@ export class ServedConnection {
     }
   }
 
-  /** Cuts on where the pipeline was full, once half of it is free. */
+  /** Splits the leftover bytes into frames once the pipeline is less than half full. */
   #cutLeftover(): void {
     const leftover = this.#leftover;
     const isHalfFree = !this.#requests.isFull && this.#requests.size * 2 < this.#options.limits.queuedRequestsMax;
@@ -279,7 +287,7 @@ export class ServedConnection {
     this.#endWhenAnswered();
   }
 
-  /** Begins no request and reads nothing until the client has taken its answers. */
+  /** Pauses request handling and reading until the client has read its responses. */
   #awaitBacklog(): void {
     this.#stalledSinceMs ??= this.#options.now();
     this.#requests.pause();
@@ -293,7 +301,7 @@ export class ServedConnection {
     this.#regulate();
   }
 
-  /** Sends what was answered, then closes. */
+  /** Sends the queued responses, then closes the connection. */
   #end(): void {
     if (this.#endedAtMs !== undefined) return;
     this.#endedAtMs = this.#options.now();
@@ -307,7 +315,7 @@ export class ServedConnection {
     this.#end();
   }
 
-  /** An answer that has begun cannot be completed. */
+  /** Closes the connection because a partly sent response cannot be completed. */
   #breakOff(error: unknown): void {
     if (error instanceof InvariantViolation) throw error;
     this.#options.onRefused(this.info, error);

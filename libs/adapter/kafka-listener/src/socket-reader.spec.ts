@@ -65,7 +65,7 @@ describe.each(paths)('a socket that reads through %s', (_name, attach) => {
 });
 
 describe('attachReader', () => {
-  it('reuses the buffer on the Node version we ship', async () => {
+  it('reuses the buffer on the Node version that Milena ships', async () => {
     let path = '';
     const { server, socket } = await acceptOne((accepted) => {
       const attached = attachReader(accepted, readBuffer, () => {});

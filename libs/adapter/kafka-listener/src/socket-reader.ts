@@ -1,12 +1,12 @@
 import { Socket } from 'node:net';
 
-/** One read takes at most this much from a socket. */
+/** Maximum bytes per socket read. */
 export const READ_BYTES = 256 * 1024;
 
-/** Gets bytes as they arrive; `chunk` is valid during the call only. */
+/** Receives bytes as they arrive. `chunk` is valid only during the call. */
 export type OnBytes = (chunk: Buffer) => void;
 
-/** How the bytes of a socket reach us: into one reused buffer, or as a new buffer each. */
+/** How a socket is read: into one reused buffer, or through its stream, which allocates a buffer per read. */
 export type ReadPath = 'reused buffer' | 'stream';
 
 interface ServerSocketInternals {
@@ -15,11 +15,11 @@ interface ServerSocketInternals {
 }
 
 /**
- * Takes over a socket accepted with `pauseOnConnect` so that it reads into `buffer`, which all sockets of a listener
- * may share because bytes are handed on within the read. `net.createServer` has no such option, while a client socket
- * has (`onread`); so the accepted handle, which is private API, moves into a new socket. Where that does not work, the
- * accepted socket is used as it is and reads through its stream. The returned socket is paused. `buffered` is
- * what the accepted socket had already read, if the returned socket does not deliver it.
+ * Makes a socket that was accepted with `pauseOnConnect` read into `buffer`. All sockets of a listener may share that
+ * buffer, because the bytes are consumed during the read callback. `net.createServer` has no such option, but a client
+ * socket has one (`onread`), so the accepted handle, which is private API, is moved into a new socket. If that is not
+ * possible, the accepted socket is read through its stream. The returned socket is paused. `buffered` holds bytes that
+ * the accepted socket had already read and that the returned socket will not deliver.
  */
 export function attachReader(
   accepted: Socket,
@@ -45,14 +45,14 @@ export function attachReader(
       },
     },
   } as unknown as ConstructorParameters<typeof Socket>[0]);
-  // The server counts its connections through this link; without it closing it would never complete.
+  // The server counts its connections through this link; without it, `server.close` would never complete.
   (socket as unknown as ServerSocketInternals)._server = internals._server;
   internals._server = null;
   internals._handle = null;
   return { socket, path: 'reused buffer', ...(buffered && { buffered }) };
 }
 
-/** The same by public API alone: a new buffer for each read. */
+/** Reads a socket through the public stream API, which allocates a buffer for each read. */
 export function attachStream(accepted: Socket, onBytes: OnBytes): Socket {
   accepted.on('data', onBytes);
   accepted.pause();
@@ -63,7 +63,9 @@ interface LendingHandle {
   useUserBuffer(buffer: Buffer): void;
 }
 
-/** The handle of TLS cannot move, so its socket is given what `onread` would have set. */
+/**
+ * Makes a TLS socket read into `buffer`. Its handle cannot be moved, so this sets the fields that `onread` would set.
+ */
 function attachDecrypted(
   socket: Socket,
   handle: LendingHandle,
@@ -75,7 +77,7 @@ function attachDecrypted(
   if (into === undefined || callback === undefined) return { socket, path: 'stream' };
   const onRead = (count: number): boolean => {
     const chunk = buffer.subarray(0, count);
-    // What has been read is still decrypted after a pause; it waits in the stream.
+    // Node still decrypts bytes that it read before a pause. They are buffered in the stream.
     if (socket.isPaused() || socket.readableLength > 0) return socket.push(Buffer.from(chunk));
     onBytes(chunk);
     return true;

@@ -5,7 +5,7 @@ const KIB = 1024;
 const SMALL = 64 * KIB;
 const LIMITS = { unfinishedBytesMax: 1024 * KIB, frameStallTimeoutMs: 2_000 };
 
-/** Sends one request as far as it is let; its buffer doubles as a frame assembler's does. */
+/** Sends one request as far as the memory limit allows. Its buffer doubles like that of a frame assembler. */
 class Sender implements RequestSender {
   #sent = 0;
   #heldBytes = 0;
@@ -24,7 +24,7 @@ class Sender implements RequestSender {
     this.#isPaused = !this.unfinished.mayReadOn(this);
   }
 
-  /** Whether any of the bytes were taken. */
+  /** Returns whether any of the bytes were read. */
   send(bytes: number, nowMs = 0): boolean {
     if (this.#isPaused || this.isDone) return false;
     this.#sent = Math.min(this.size, this.#sent + bytes);
@@ -36,8 +36,8 @@ class Sender implements RequestSender {
   }
 }
 
-describe('requests that have begun and not ended', () => {
-  it('all get to their ends if their senders go on, and never hold much more than they may', () => {
+describe('partly received requests', () => {
+  it('all complete if their senders keep sending, and never exceed the memory limit by much', () => {
     const sizes = fc.array(fc.integer({ min: 1, max: 2_000 * KIB }), { minLength: 1, maxLength: 40 });
     const reads = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 500 * KIB })), { maxLength: 200 });
     fc.assert(
@@ -57,7 +57,7 @@ describe('requests that have begun and not ended', () => {
     );
   });
 
-  it('leave room for small ones, whatever the large hold', () => {
+  it('are always read if they are small, however much memory large ones hold', () => {
     const unfinished = new UnfinishedRequests<Sender>(LIMITS);
     const large = [1, 2, 3].map(() => new Sender(unfinished, 2_000 * KIB));
     for (const sender of large) while (sender.send(100 * KIB)) if (unfinished.heldBytes > 1_900 * KIB) break;
@@ -65,7 +65,7 @@ describe('requests that have begun and not ended', () => {
     expect([small.send(30 * KIB), small.send(30 * KIB), small.isDone]).toEqual([true, true, true]);
   });
 
-  it('are given up when they hold too much: who was silent longest first, no more than must, and nobody who was made to wait', () => {
+  it('are closed above the memory limit: longest stalled first, no more than needed, and never a paused one', () => {
     const unfinished = new UnfinishedRequests<Sender>(LIMITS);
     const [oldest, older, waiting] = [1, 2, 3].map(() => new Sender(unfinished, 3_000 * KIB));
     oldest!.send(500 * KIB, 0);

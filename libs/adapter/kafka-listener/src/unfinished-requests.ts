@@ -1,50 +1,50 @@
-/** A request that is no larger so far may always go on, whatever the others hold. */
+/** A partial request that holds at most this much memory may always be read further, regardless of the memory limit. */
 const SMALL_BYTES = 64 * 1024;
 
-/** A request of which a part has come. */
+/** A partly received request. */
 export interface PartialRequest {
-  /** Size of its buffer: at most about twice what has come. */
+  /** Size of the request's buffers: at most about twice the bytes received. */
   readonly heldBytes: number;
   readonly missingBytes: number;
 }
 
-/** Who sends a request. */
+/** A connection that is receiving a request. */
 export interface RequestSender {
-  /** Looks again whether it may read on. */
+  /** Checks again whether the connection may resume reading. */
   reconsider(): void;
 }
 
 interface Unfinished extends PartialRequest {
-  /** Since when nothing has come although it was read from. */
+  /** Since when the request has received no bytes, not counting the time in which reading was paused. */
   silentSinceMs: number;
   isWaiting: boolean;
 }
 
 /**
- * The requests of all connections that have begun and not ended. While they hold too much together, only small ones are read
- * on and, of the others, the one with the least to come: so somebody always gets to an end, and who announces much waits for
- * who announces little. Who holds memory then and sends nothing is to be closed.
+ * Tracks the partly received requests of all connections. While their total memory exceeds the limit, only small
+ * requests and the one with the fewest missing bytes are read further. Some request therefore always completes, and
+ * larger requests wait for smaller ones. In that state, connections that hold memory and send nothing are to be closed.
  */
 export class UnfinishedRequests<Sender extends RequestSender> {
   readonly #requests = new Map<Sender, Unfinished>();
   #heldBytes = 0;
-  /** May read on although there is too much. */
+  /** The sender that may keep reading although the memory limit is exceeded. */
   #first: Sender | undefined;
 
   constructor(private readonly limits: { readonly unfinishedBytesMax: number; readonly frameStallTimeoutMs: number }) {}
 
-  /** Size of all their buffers. */
+  /** Total size of the buffers of all partial requests. */
   get heldBytes(): number {
     return this.#heldBytes;
   }
 
-  /** Tells what a sender's request has become; undefined when it is whole or given up. */
+  /** Records the progress of a sender's request. `request` is undefined once it is complete or abandoned. */
   note(sender: Sender, request: PartialRequest | undefined, nowMs: number): void {
     const before = this.#requests.get(sender);
     if (before === undefined && request === undefined) return;
     this.#heldBytes += (request?.heldBytes ?? 0) - (before?.heldBytes ?? 0);
     if (request !== undefined) {
-      // Field by field: under TLS this runs for every record.
+      // Copy field by field for speed: with TLS, this runs for every TLS record.
       const { heldBytes, missingBytes } = request;
       this.#requests.set(sender, { heldBytes, missingBytes, silentSinceMs: nowMs, isWaiting: false });
       return;
@@ -54,7 +54,7 @@ export class UnfinishedRequests<Sender extends RequestSender> {
     this.readOn();
   }
 
-  /** Whether more of the sender's request may be read now; if not, it is told when to ask again. */
+  /** Whether more of the sender's request may be read now. If not, its `reconsider` is called later. */
   mayReadOn(sender: Sender): boolean {
     const request = this.#requests.get(sender);
     if (request === undefined) return true;
@@ -63,7 +63,7 @@ export class UnfinishedRequests<Sender extends RequestSender> {
     return isAllowed;
   }
 
-  /** Lets those read on who waited and may. */
+  /** Resumes the paused senders for which there is memory. */
   readOn(): void {
     if (this.#isTooMuch) {
       if (this.#first === undefined) this.#nearestToEnd()?.reconsider();
@@ -73,15 +73,15 @@ export class UnfinishedRequests<Sender extends RequestSender> {
     for (const [sender, { isWaiting, heldBytes }] of this.#requests) {
       if (room < 0) return;
       if (!isWaiting) continue;
-      // The next read may double its buffer.
+      // The next read may double the request's buffer.
       room -= heldBytes;
       sender.reconsider();
     }
   }
 
   /**
-   * To be asked every now and then: whom to close because there is too much. Those of whom nothing has come for the longest
-   * time go first, and no more of them than must.
+   * Returns the senders to close because the memory limit is exceeded. Call it periodically. The longest-stalled
+   * senders come first, and only as many are returned as are needed to get back within the limit.
    */
   stalled(nowMs: number): readonly Sender[] {
     for (const request of this.#requests.values()) if (request.isWaiting) request.silentSinceMs = nowMs;
