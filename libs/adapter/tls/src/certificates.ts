@@ -10,18 +10,18 @@ export interface KeyPair {
   readonly certificate: string;
 }
 
-/** Whom a certificate is for. */
+/** The subject, validity and alternative names of a certificate to issue. */
 export interface CertificateRequest {
-  /** Its subject is `CN=<name>`. */
+  /** Common name: the certificate's subject is `CN=<name>`. */
   readonly name: string;
   readonly days: number;
-  /** Names and addresses under which it may serve; without any it is a client's only. */
+  /** Host names and IP addresses for which the certificate is valid. Without any, it is a client-only certificate. */
   readonly hosts?: readonly string[];
   readonly uris?: readonly string[];
 }
 
 const DAY_MS = 86_400_000;
-/** Kinds of alternative names (RFC 5280, 4.2.1.6). */
+/** Tags of the subject alternative name types (RFC 5280, section 4.2.1.6). */
 const [DNS, URI, IP] = [2, 6, 7];
 
 async function make(
@@ -39,7 +39,7 @@ async function make(
   made.publicKey = pki.publicKeyFromPem(publicKey);
   made.serialNumber = `01${randomBytes(16).toString('hex')}`;
   made.validity.notAfter = new Date(Date.now() + days * DAY_MS);
-  // Clocks differ.
+  // Backdate the certificate to tolerate clock skew.
   made.validity.notBefore = new Date(Date.now() - DAY_MS);
   made.setSubject([{ shortName: 'CN', value: name, valueTagClass: asn1.Type.UTF8 as number }]);
   const issuer = authority === undefined ? made : pki.certificateFromPem(authority.certificate);
@@ -50,14 +50,14 @@ async function make(
     { name: 'subjectKeyIdentifier' },
     { name: 'authorityKeyIdentifier', keyIdentifier },
   ]);
-  // The library only writes: the key is used by Node.
+  // node-forge only encodes the certificate; Node's crypto module signs it.
   const signed = (): Buffer => Buffer.from(asn1.toDer(made.tbsCertificate).getBytes(), 'latin1');
   const signer = { sign: () => sign('sha256', signed(), authority?.key ?? key).toString('latin1') };
   made.sign(signer as unknown as Forge.pki.rsa.PrivateKey, md.sha256.create());
   return { key, certificate: pki.certificateToPem(made).replaceAll('\r', '') };
 }
 
-/** An authority that signs itself. */
+/** Creates a self-signed certificate authority (CA). */
 export function makeAuthority(request: CertificateRequest): Promise<KeyPair> {
   return make(request, [
     { name: 'basicConstraints', cA: true, critical: true },
@@ -65,7 +65,7 @@ export function makeAuthority(request: CertificateRequest): Promise<KeyPair> {
   ]);
 }
 
-/** A new key with a certificate of the authority. */
+/** Generates a key pair and issues its certificate, signed by the certificate authority (CA) `authority`. */
 export function issueCertificate(authority: KeyPair, request: CertificateRequest): Promise<KeyPair> {
   const { hosts = [], uris = [] } = request;
   const altNames = [

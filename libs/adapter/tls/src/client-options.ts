@@ -2,7 +2,10 @@ import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { KeyStores } from './key-stores';
 
-/** For `tls.connect`. The server's certificate is always verified, and so is its name unless the keys say otherwise. */
+/**
+ * Returns the options for `tls.connect`. The server's certificate is always verified. Its host name is verified unless
+ * `ssl.endpoint.identification.algorithm` is empty.
+ */
 export function clientOptions(stores: KeyStores, host?: string): ConnectionOptions {
   return {
     secureContext: stores.current().context,

@@ -31,7 +31,9 @@ const storesOf = (own?: KeyPair) =>
     'ssl.truststore.certificates': authority.certificate,
   });
 
-/** Who the server takes a client for, or why it does not. */
+/**
+ * Performs a handshake. Resolves to the client's identity as the server sees it, or to the reason for its rejection.
+ */
 async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
   const reasons: string[] = [];
   const handshake = createHandshake({
@@ -52,28 +54,28 @@ async function meet(clientAuth: string, shown?: KeyPair, wallMs = Date.now) {
 }
 
 describe('a handshake', () => {
-  it('tells the subject and the roles of a certificate', async () => {
+  it('reports the subject and the roles of a certificate', async () => {
     expect(await meet('required', node)).toEqual({ principal: 'CN=node', uris: ['spiffe://milena/broker'] });
   });
 
-  it('does without a certificate only where none is required', async () => {
+  it('accepts a client without a certificate only if none is required', async () => {
     expect(await meet('requested')).toEqual({ principal: undefined, uris: [] });
     expect(await meet('required')).toMatch(/certificate/);
   });
 
   it.each(['required', 'requested'])(
-    'believes no certificate that a user has signed, where one is %s',
+    'rejects a certificate signed by a non-CA certificate if client authentication is %s',
     async (clientAuth) => {
       const { key, certificate } = await issueCertificate(node, { name: 'admin', days: 1 });
       expect(await meet(clientAuth, { key, certificate: certificate + node.certificate })).toMatch(/not trusted/);
     },
   );
 
-  it('looks at the end of a certificate itself, as OpenSSL does not when a session is resumed', async () => {
+  it('checks certificate expiry itself, because OpenSSL does not for a resumed session', async () => {
     expect(await meet('required', node, () => Date.now() + 2 * 86_400_000)).toMatch(/CERT_HAS_EXPIRED/);
   });
 
-  it('finds no role inside of another name', async () => {
+  it('does not find a role URI that is embedded in another name', async () => {
     const sly = await issueCertificate(authority, {
       name: 'sly',
       days: 1,
@@ -88,7 +90,7 @@ describe('KeyStores', () => {
   const open = (type: string) =>
     storesBy({ 'ssl.keystore.location': path, 'ssl.keystore.type': type, 'ssl.keystore.password': 'secret' });
 
-  it('takes up a file that was replaced, and keeps what it has while that is noise', () => {
+  it('reloads a replaced file, and keeps the previous certificates while the file is corrupt', () => {
     writeFileSync(path, node.key + node.certificate);
     const stores = open('PEM');
     const shown = [
@@ -106,9 +108,9 @@ describe('KeyStores', () => {
   it.each([
     ['JKS', 'feedfeed', /corrupt/],
     ['JCEKS', 'cececece', /keytool/],
-    ['PKCS12', '3082ffff', /cannot be used/],
+    ['PKCS12', '3082ffff', /failed to load/],
     ['PEM', '00', /no certificate/],
-  ])('says what is wrong with a file of %s', (type, hex, told) => {
+  ])('reports what is wrong with a %s file', (type, hex, told) => {
     writeFileSync(path, Buffer.from(hex, 'hex'));
     expect(() => open(type)).toThrow(told);
   });

@@ -6,22 +6,27 @@ import { peerCertificate, type PeerCertificate } from './peer-certificate';
 
 const WITHIN_MS = 10_000;
 
-/** Who is at the other end, as far as the handshake tells. */
+/** The identity of a client, as established by the TLS handshake. */
 export interface TlsPeer {
-  /** By the rules of the listener; undefined without a certificate. */
+  /**
+   * The principal according to the listener's `ssl.principal.mapping.rules`; undefined without a client certificate.
+   */
   readonly principal: string | undefined;
   readonly uris: PeerCertificate['uris'];
 }
 
-/** A connection behind its handshake. */
+/** A connection that has completed its TLS handshake. */
 export interface Secured extends TlsPeer {
   readonly socket: Socket;
 }
 
-/** Secures a connection that was just accepted. Never rejects; undefined when it failed, and the socket is closed. */
+/**
+ * Performs the server's TLS handshake on a new connection. Never rejects: on failure it closes the socket and resolves
+ * to undefined.
+ */
 export type Handshake = (socket: Socket) => Promise<Secured | undefined>;
 
-/** How a listener shakes hands. */
+/** The TLS settings of a listener. */
 export interface HandshakeOptions {
   readonly stores: KeyStores;
   /**
@@ -29,46 +34,50 @@ export interface HandshakeOptions {
    * `requested`, but treats an untrusted certificate as no certificate.
    */
   readonly clientAuth: string;
-  /** For ALPN. */
+  /** The protocols to offer in ALPN. */
   readonly protocols?: readonly string[];
-  /** Undefined refuses the certificate. */
+  /** Maps the subject of a client certificate to a principal. Returning undefined rejects the certificate. */
   readonly principalOf: (subject: string) => string | undefined;
   readonly onRefused: (facts: { readonly remoteAddress: string; readonly reason: string }) => void;
-  /** The wall clock, milliseconds since 1970; the system's when left out. */
+  /** Returns the wall clock time in milliseconds since the Unix epoch. Default: the system clock. */
   readonly wallMs?: () => number;
 }
 
-/** Node's server does not say which of the sockets it was given an event is about, but for this. */
+/**
+ * Returns the TCP socket under a TLS socket. This private field is the only link from a Node TLS event to that socket.
+ */
 const plainOf = (secure: TLSSocket): Socket => (secure as unknown as { readonly _parent: Socket })._parent;
 
 const distrust = ({ authorizationError }: TLSSocket): string =>
-  `its certificate is not trusted: ${String(authorizationError)}`;
+  `the client certificate is not trusted: ${String(authorizationError)}`;
 
 function peerOf(socket: TLSSocket, { clientAuth, principalOf, wallMs = Date.now }: HandshakeOptions): TlsPeer | string {
   const shown = socket.getPeerX509Certificate();
   if (shown === undefined || (clientAuth === 'optional' && !socket.authorized))
-    return clientAuth === 'required' ? 'it has no certificate' : { principal: undefined, uris: [] };
+    return clientAuth === 'required' ? 'the client sent no certificate' : { principal: undefined, uris: [] };
   if (!socket.authorized) return distrust(socket);
-  // A session that is resumed brings along the verdict of its first handshake.
-  if (shown.validToDate.getTime() < wallMs()) return 'its certificate is not trusted: CERT_HAS_EXPIRED';
+  // A resumed session reuses the verification result of its first handshake, so check the expiry again.
+  if (shown.validToDate.getTime() < wallMs()) return 'the client certificate is not trusted: CERT_HAS_EXPIRED';
   const { subject, uris } = peerCertificate(shown);
   if (subject === undefined) return 'the client certificate is not valid DER';
   const principal = principalOf(subject);
-  return principal === undefined ? `no rule of ssl.principal.mapping.rules fits ${subject}` : { principal, uris };
+  return principal === undefined ? `no rule of ssl.principal.mapping.rules matches ${subject}` : { principal, uris };
 }
 
-/** Throws when the stores lack what the listener needs. */
+/**
+ * Creates the TLS handshake of a listener. Throws if the keystore, or a truststore for client certificates, is missing.
+ */
 export function createHandshake(options: HandshakeOptions): Handshake {
   const { stores, clientAuth, protocols, onRefused } = options;
   let loaded = stores.current();
   if (loaded.options.key === undefined) throw new Error('TLS needs ssl.keystore.location');
   if (clientAuth !== 'none' && loaded.options.ca === undefined)
-    throw new Error('certificates of callers need ssl.truststore.location');
+    throw new Error('TLS client authentication needs ssl.truststore.location');
   const asks = { requestCert: clientAuth !== 'none', rejectUnauthorized: clientAuth === 'required' };
   const server = createServer({ ...loaded.options, ...asks, ...(protocols && { ALPNProtocols: [...protocols] }) });
   const waiting = new WeakMap<Socket, (secure: TLSSocket, outcome: TlsPeer | string | undefined) => void>();
   server.on('secureConnection', (secure) => waiting.get(plainOf(secure))?.(secure, peerOf(secure, options)));
-  // Without a reason it has only hung up, as probes of ports do.
+  // An error without a reason means that the client just disconnected, as port probes do.
   server.on('tlsClientError', ({ reason }: Error & { reason?: string }, secure) =>
     waiting.get(plainOf(secure))?.(secure, secure.authorizationError ? distrust(secure) : reason),
   );
@@ -76,7 +85,8 @@ export function createHandshake(options: HandshakeOptions): Handshake {
     new Promise((resolve) => {
       if (loaded !== stores.current()) server.setSecureContext((loaded = stores.current()).options);
       const remoteAddress = endpointText({ host: plain.remoteAddress ?? '', port: plain.remotePort ?? 0 });
-      // To stay half open is for clients that wait for their answers; before that an end is the end.
+      // Half-open connections are for clients that wait for responses. During the handshake, a FIN closes the
+      // connection.
       const { allowHalfOpen } = plain;
       plain.allowHalfOpen = false;
       const fail = (socket: Socket, reason: string | undefined): void => {
@@ -84,7 +94,10 @@ export function createHandshake(options: HandshakeOptions): Handshake {
         socket.destroy();
         resolve(undefined);
       };
-      const late = setTimeout(() => fail(plain, `no handshake within ${WITHIN_MS} ms`), WITHIN_MS).unref();
+      const late = setTimeout(
+        () => fail(plain, `the TLS handshake timed out after ${WITHIN_MS} ms`),
+        WITHIN_MS,
+      ).unref();
       waiting.set(plain, (socket, outcome) => {
         waiting.delete(plain);
         clearTimeout(late);

@@ -34,7 +34,7 @@ describe('a JKS keystore', () => {
   });
 
   it.each([
-    ['rsa.jks', { 'ssl.keystore.password': 'wrong' }, /rsa.jks .*password is wrong, or the file is corrupt/],
+    ['rsa.jks', { 'ssl.keystore.password': 'wrong' }, /rsa.jks: .*password is wrong, or the file is corrupt/],
     ['rsa.jks', { 'ssl.keystore.password': undefined }, /ssl.keystore.password is not set/],
     ['rsa.jks', { 'ssl.key.password': 'wrong' }, /key 'node'.*ssl.key.password/],
     ['ec-key-password.jks', {}, /key 'node'.*ssl.key.password/],

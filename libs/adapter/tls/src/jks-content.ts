@@ -45,7 +45,7 @@ export function jksKeystore(
 ): StoreContent {
   if (passwords.store === undefined) throw new Error('ssl.keystore.password is not set');
   const entry = entriesOf(bytes, passwords.store).find(({ encryptedKey }) => encryptedKey !== undefined);
-  if (entry?.encryptedKey === undefined) throw new Error('there is no private key in it');
+  if (entry?.encryptedKey === undefined) throw new Error('the keystore contains no private key');
   try {
     const key = loadJks().decrypt(entry.encryptedKey, passwords.key ?? passwords.store);
     return { key, certificates: entry.certificates };

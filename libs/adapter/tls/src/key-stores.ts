@@ -7,10 +7,10 @@ import { isJks, jksKeystore, jksTruststore } from './jks-content';
 import { peerCertificate } from './peer-certificate';
 import { pemContent, pkcs12Content, type StoreContent } from './store-content';
 
-/** Gives the text of one of Kafka's `ssl.*` keys, of a listener or a client. */
+/** Returns the value of one of Kafka's `ssl.*` config keys, for a listener or a client. */
 export type SslKeys = (key: Extract<keyof typeof SERVER_KEYS, `ssl.${string}`>) => string | undefined;
 
-/** Keys and trust as they are at one time. */
+/** The TLS options and secure context built from one version of the keystore and truststore. */
 export interface Loaded {
   readonly options: SecureContextOptions;
   readonly context: SecureContext;
@@ -37,15 +37,17 @@ function readStore(
     const bytes = path ? readFileSync(path) : Buffer.from(inline.join('\n'));
     const isPem = !path || keys(`${store}.type`)?.toUpperCase() === 'PEM';
     const content = isPem ? pemContent(bytes.toString()) : binaryContent(keys, store, bytes);
-    if (content.certificates.length === 0) throw new Error('there is no certificate in it');
-    if (store === 'ssl.keystore' && content.key === undefined) throw new Error('there is no private key in it');
+    if (content.certificates.length === 0) throw new Error('the store contains no certificate');
+    if (store === 'ssl.keystore' && content.key === undefined) throw new Error('the keystore contains no private key');
     return content;
   } catch (cause) {
-    throw new Error(`${store} ${path ?? 'of the configuration'} cannot be used: ${(cause as Error).message}`);
+    throw new Error(
+      `failed to load ${store} ${path ?? 'from the inline PEM configuration'}: ${(cause as Error).message}`,
+    );
   }
 }
 
-/** Java has the names of the standard; OpenSSL has its own for the suites of TLS 1.2. */
+/** Converts a Java (IANA) cipher suite name to OpenSSL's, which differs for the TLS 1.2 suites. */
 function opensslName(suite: string): string {
   if (!suite.includes('_WITH_')) return suite;
   return suite.replace(/^TLS_(RSA_)?|WITH_|CBC_|(?<=POLY1305)_SHA256|(?<=AES)_/g, '').replaceAll('_', '-');
@@ -57,7 +59,7 @@ function load(keys: SslKeys): Loaded {
   const versions = keys('ssl.enabled.protocols') || SERVER_KEYS['ssl.enabled.protocols'].default;
   const options: SecureContextOptions = {
     ...(own && { key: own.key, cert: own.certificates.join(''), passphrase: keys('ssl.key.password') ?? '' }),
-    // As in Java, what is in a truststore is trusted, root or not.
+    // As in Java, every certificate in the truststore is trusted, even if it is not a root CA.
     ...(trusted && { ca: [...trusted.certificates], allowPartialTrustChain: true }),
     minVersion: versions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3',
     maxVersion: versions.includes('TLSv1.3') ? 'TLSv1.3' : 'TLSv1.2',
@@ -70,26 +72,32 @@ function load(keys: SslKeys): Loaded {
     return { options, context: createSecureContext(options) };
   } catch (cause) {
     throw new Error(
-      `ssl.keystore cannot be used, with this ssl.key.password and these suites: ${(cause as Error).message}`,
+      `failed to load ssl.keystore; check ssl.key.password and ssl.cipher.suites: ${(cause as Error).message}`,
     );
   }
 }
 
 /** Optional settings of KeyStores. */
 export interface KeyStoresOptions {
-  /** Gets the URIs in the keystore's certificate at every load, none without a keystore. Throws to reject the keystore. */
+  /**
+   * Called at every load with the URIs in the keystore's certificate, or none without a keystore. Throws to reject the
+   * keystore.
+   */
   readonly checkUris?: (uris: readonly string[]) => void;
   /** Monotonic clock, milliseconds. */
   readonly nowMs?: () => number;
 }
 
-/** A keystore and a truststore. Connections that are open keep what they began with. */
+/**
+ * A keystore and a truststore that are reloaded when their files change. Open connections keep their original
+ * certificates.
+ */
 export class KeyStores {
   #loaded: Loaded;
   #stamp: string;
   #lookedAtMs = -Infinity;
 
-  /** Throws with the store that cannot be used. */
+  /** Throws an error that names the store if one cannot be loaded. */
   constructor(
     readonly keys: SslKeys,
     private readonly logger: Logger,
@@ -99,7 +107,10 @@ export class KeyStores {
     this.#loaded = this.#load();
   }
 
-  /** The same object until a file has changed. */
+  /**
+   * Returns the current stores, checking the files at most once per second. Returns the same object until a file
+   * changes.
+   */
   current(): Loaded {
     const nowMs = this.options.nowMs?.() ?? performance.now();
     if (nowMs - this.#lookedAtMs < LOOK_EVERY_MS) return this.#loaded;
@@ -109,9 +120,11 @@ export class KeyStores {
     this.#stamp = stamp;
     try {
       this.#loaded = this.#load();
-      this.logger.info('certificates were read again');
+      this.logger.info('reloaded TLS certificates');
     } catch (error) {
-      this.logger.error('the certificates from before stay in use', { reason: (error as Error).message });
+      this.logger.error('failed to reload TLS certificates; the previous ones stay in use', {
+        reason: (error as Error).message,
+      });
     }
     return this.#loaded;
   }

@@ -1,11 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import { subjectName } from './subject-name';
 
-/** Who a verified certificate is of. */
+/** The identity in a verified certificate. */
 export interface PeerCertificate {
   /** The subject as Java writes it (RFC 2253), so that existing ACLs apply. Undefined if the certificate is not valid DER. */
   readonly subject: string | undefined;
-  /** Those among its alternative names. */
+  /** The URIs among the certificate's subject alternative names. */
   readonly uris: readonly string[];
 }
 

@@ -1,6 +1,6 @@
 import { loadForge } from './load-forge';
 
-/** What is in a keystore or a truststore, as PEM. */
+/** The private key and certificates of a keystore or truststore, as PEM. */
 export interface StoreContent {
   readonly key: string | undefined;
   readonly certificates: readonly string[];
@@ -15,7 +15,7 @@ const JCEKS_MAGIC = 'cececece';
 const pem = (label: string, base64: string): string =>
   `-----BEGIN ${label}-----\n${base64.replace(/\s/g, '').replace(/.{1,64}/g, '$&\n')}-----END ${label}-----\n`;
 
-/** Reads PEM whose lines may have been joined, as in a properties file. */
+/** Parses PEM text whose lines may have been joined, as in a properties file. */
 export function pemContent(text: string): StoreContent {
   const blocks = Array.from(text.matchAll(/-----BEGIN ([A-Z ]+)-----([^-]*)-----END/g), ([, label = '', body = '']) =>
     pem(label, body),
@@ -26,10 +26,13 @@ export function pemContent(text: string): StoreContent {
   };
 }
 
-/** Node reads PKCS#12 too, but none without a key, and then trusts every authority in it. Throws when it cannot be read. */
+/**
+ * Parses a PKCS#12 store; throws if it cannot be read. Node's own parser is unsuitable: it cannot read a store without
+ * a key, and it trusts every certificate authority (CA) in a keystore.
+ */
 export function pkcs12Content(bytes: Buffer, password = ''): StoreContent {
   if (bytes.toString('hex', 0, 4) === JCEKS_MAGIC) throw new Error(`JCEKS is not supported; ${CONVERT_TO_PKCS12}`);
-  if (bytes.includes('-----BEGIN ')) throw new Error('it is PEM; set its type to that');
+  if (bytes.includes('-----BEGIN ')) throw new Error('the file is in PEM format; set the store type to PEM');
   const { asn1, pki, pkcs12 } = loadForge();
   const { safeContents } = pkcs12.pkcs12FromAsn1(asn1.fromDer(bytes.toString('latin1')), password);
   const blocks = safeContents
@@ -37,7 +40,7 @@ export function pkcs12Content(bytes: Buffer, password = ''): StoreContent {
     .map((bag) => {
       if (bag.cert) return pki.certificateToPem(bag.cert);
       if (bag.key) return pki.privateKeyToPem(bag.key);
-      // What is not RSA the library leaves as it is.
+      // node-forge decodes only RSA keys and certificates, and leaves others as ASN.1.
       const der = Buffer.from(asn1.toDer(bag.asn1).getBytes(), 'latin1');
       return pem(bag.type === pki.oids['certBag'] ? 'CERTIFICATE' : 'PRIVATE KEY', der.toString('base64'));
     });

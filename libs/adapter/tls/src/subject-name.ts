@@ -20,7 +20,7 @@ const KEYWORDS = new Map([
   ['0.9.2342.19200300.100.1.25', 'DC'],
 ]);
 
-/** The elements that follow each other in `bytes`. Throws RangeError unless their lengths are valid DER. */
+/** Parses the consecutive DER elements in `bytes`. Throws RangeError if a length is not valid DER. */
 function elementsOf(bytes: Buffer): DerElement[] {
   const elements: DerElement[] = [];
   for (let at = 0; at < bytes.length;) {
@@ -48,7 +48,7 @@ function oidText(content: Buffer): string {
   for (const byte of content) {
     arc = (arc << 7n) | BigInt(byte & 0x7f);
     if (byte >= 0x80) continue;
-    // The first number holds two arcs.
+    // The first number encodes the first two arcs.
     if (arcs.length === 0) arcs.push(...(arc < 80n ? [arc / 40n, arc % 40n] : [2n, arc - 80n]));
     else arcs.push(arc);
     arc = 0n;
@@ -102,7 +102,7 @@ export function subjectName(certificate: Buffer): string | undefined {
     const rdns = elementsOf(subject.content).map((rdn) => elementsOf(rdn.content).map(attributeText).join('+'));
     return rdns.reverse().join(',');
   } catch (error) {
-    // By name, because the errors of Buffer come from another realm in a sandbox.
+    // Compare by name, because in a sandbox the errors of Buffer come from another realm.
     if ((error as Error).name !== 'RangeError') throw error;
     return undefined;
   }
