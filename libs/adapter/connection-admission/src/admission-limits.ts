@@ -3,15 +3,17 @@ import { addressBytes } from '@milena/model';
 
 /** The connection limits of one listener. Kafka's keys are in brackets. */
 export interface AdmissionLimits {
-  /** Open connections [max.connections]. */
+  /** Maximum number of open connections [max.connections]. */
   readonly connectionsMax: number;
-  /** Open connections from an IP address [max.connections.per.ip, max.connections.per.ip.overrides]. */
+  /**
+   * Maximum number of open connections from an IP address [max.connections.per.ip, max.connections.per.ip.overrides].
+   */
   readonly connectionsPerIpMax: (ip: string) => number;
-  /** New connections per second [max.connection.creation.rate]. */
+  /** Maximum number of new connections per second [max.connection.creation.rate]. */
   readonly creationRateMax: number;
 }
 
-/** The limits of a listener that no key configures; they equal the defaults of the keys. */
+/** The limits of a listener that has no config keys. They equal the defaults of the keys. */
 export const DEFAULT_ADMISSION_LIMITS: AdmissionLimits = {
   connectionsMax: 10_000,
   connectionsPerIpMax: () => 500,

@@ -3,7 +3,7 @@ import type { Socket } from 'node:net';
 import type { Handshake } from '@milena/tls';
 import type { AdmittedConnection, ConnectionAdmission } from './connection-admission';
 
-/** What is known of the connection of an HTTP request. */
+/** The admission state and TLS principal of an HTTP request's connection. */
 interface HttpConnection {
   readonly admitted: AdmittedConnection;
   /** The principal of the client's certificate, if it has one. */

@@ -4,24 +4,28 @@ import type { Counter, Logger, Meter } from '@milena/platform';
 import type { Handshake, Secured } from '@milena/tls';
 import type { AdmissionLimits } from './admission-limits';
 
-/** Unauthenticated connections that a shared port has room for even when clients have reached a limit: any may be a service. */
+/**
+ * Unauthenticated connections that a shared port accepts even when clients have reached a limit: any may be a service.
+ */
 const SHARED_PORT_RESERVE = 100;
-/** Authenticated connections of services. The limits for clients do not apply to them. */
+/** Maximum number of authenticated connections from services. The limits for clients do not apply to them. */
 const SERVICES_MAX = 10_000;
-/** A listener accepts the connections of this period at once; later ones wait for the creation rate. */
+/**
+ * Burst size of the creation rate: this period's worth of connections is accepted immediately, later ones are delayed.
+ */
 const RATE_BURST_MS = 1_000;
-/** A connection that would wait longer for the creation rate is rejected. */
+/** A connection that the creation rate would delay for longer than this is rejected. */
 const RATE_WAIT_MS_MAX = 10_000;
 
 const REASONS = ['max_connections', 'max_connections_per_ip', 'creation_rate', 'ip_quota', 'evicted'] as const;
 type Reason = (typeof REASONS)[number];
 
-/** What the admission of a listener is made of. */
+/** Options of `ConnectionAdmission`. */
 export interface ConnectionAdmissionOptions {
   /** Name of the listener, for the metric and the log. */
   readonly listener: string;
   readonly limits: AdmissionLimits;
-  /** Set if services and clients share the port. */
+  /** True if services and clients share the port. */
   readonly isShared?: boolean;
   /** The `connection_creation_rate` quota: 0 admits a connection, any other value holds it that long and then closes it. */
   readonly ipThrottleMs?: (ip: string) => number;
@@ -34,8 +38,8 @@ export interface AdmittedConnection {
   /** The remote IP address; an IPv4 address is never in IPv6 form. */
   readonly ip: string;
   /**
-   * Protects the connection from eviction. Returns false, and the connection is closed, if it was evicted or its kind has reached
-   * a limit. After one success every call returns true.
+   * Marks the connection as authenticated, which protects it from eviction. Returns false, with the connection closed,
+   * if it was already evicted or its kind has reached a limit. After one success, every call returns true.
    */
   authenticate(kind: 'client' | 'service'): boolean;
   /** Reports that another socket object now owns the connection's handle. */
@@ -51,17 +55,18 @@ interface Connection {
 }
 
 /**
- * Enforces the connection limits of one listener. At a limit, a new connection evicts the oldest unauthenticated connection, and
- * is rejected only if there is none. So a flood without credentials displaces itself, even from the address of a broker.
+ * Enforces the connection limits of one listener. At a limit, a new connection evicts the oldest unauthenticated
+ * connection, and is rejected only if there is none. A flood of unauthenticated connections therefore evicts only its
+ * own connections, even if it comes from the address of a broker.
  */
 export class ConnectionAdmission {
-  /** May be replaced while the listener runs; open connections stay. */
+  /** The limits may be replaced while the listener runs; open connections are not closed. */
   limits: AdmissionLimits;
   readonly #options: ConnectionAdmissionOptions;
   readonly #rejected: ReadonlyMap<Reason, Counter>;
   readonly #counts = { unauthenticated: 0, client: 0, service: 0 };
   readonly #clientsByIp = new KeyCounts<string>();
-  /** Each set has the oldest connection first, and is never empty. */
+  /** Unauthenticated connections by IP address, oldest first. A set is never empty. */
   readonly #unauthenticatedByIp = new Map<string, Set<Connection>>();
   /** Connections that wait for a rate limit or for their TLS handshake. */
   readonly #pending = new Set<Connection>();
@@ -110,7 +115,10 @@ export class ConnectionAdmission {
     for (const { socket } of this.#pending) socket.destroy();
   }
 
-  /** Evicts a connection if a new one from `ip` needs its place. Returns the limit that rejects the new one, if any does. */
+  /**
+   * Evicts a connection if that is needed to admit a new one from `ip`. Returns the limit that rejects the new one, if
+   * any.
+   */
   #makeRoom(ip: string): Reason | undefined {
     const reserve = this.#options.isShared === true ? SHARED_PORT_RESERVE : 0;
     const perIpMax = this.limits.connectionsPerIpMax(ip);

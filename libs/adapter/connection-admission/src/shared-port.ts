@@ -4,7 +4,7 @@ import type { AdmittedConnection, ConnectionAdmission } from './connection-admis
 
 /** A second protocol on the port of a gRPC server (decision 59). It gets every connection that is neither HTTP/2 nor framed. */
 export interface SharedPort {
-  /** Whether its connections use the server's TLS handshake. A connection that does otherwise is closed. */
+  /** Whether the second protocol uses the server's TLS handshake. A connection that does not match this is closed. */
   readonly hasTls: boolean;
   /** Admits the connections of both protocols. */
   readonly admission: ConnectionAdmission;
