@@ -2,11 +2,11 @@ import { create, type DescMessage, type MessageInitShape, type MessageShape, toB
 import { decodeMessage } from './wire-values';
 
 /**
- * One RPC: its method path and the translation between core values and the wire. Decoders throw MalformedInput on bytes
- * that are no such message or carry values that cannot be.
+ * One RPC: its method path and the conversion between core values and bytes. Decoders throw MalformedInput if the bytes
+ * are not a valid message or contain invalid values.
  */
 export interface Rpc<Request, Response> {
-  /** `/package.Service/Method`. */
+  /** Method path: `/package.Service/Method`. */
   readonly method: string;
   encodeRequest(request: Request): Uint8Array;
   decodeRequest(bytes: Uint8Array): Request;
@@ -14,14 +14,17 @@ export interface Rpc<Request, Response> {
   decodeResponse(bytes: Uint8Array): Response;
 }
 
-/** How one core value looks on the wire. */
+/** The conversion between a core value and its protobuf message. */
 export interface WireForm<Schema extends DescMessage, Core> {
   readonly schema: Schema;
   toWire(core: Core): MessageInitShape<Schema>;
   fromWire(message: MessageShape<Schema>): Core;
 }
 
-/** Builds an RPC from the wire forms of its request and response. `method` is `package.Service/Method` below `milena`. */
+/**
+ * Builds an RPC from the conversions of its request and response. `method` is `package.Service/Method` without
+ * `milena.`.
+ */
 export function defineRpc<RequestSchema extends DescMessage, Request, ResponseSchema extends DescMessage, Response>(
   method: string,
   request: WireForm<RequestSchema, Request>,

@@ -88,11 +88,11 @@ const all: readonly { name: string; value: unknown; again: () => unknown }[] = [
 ];
 
 describe('the RPCs of BrokerAdminService', () => {
-  it.each(all)('$name keeps what it carries', ({ value, again }) => {
+  it.each(all)('$name survives a round trip', ({ value, again }) => {
     expect(again()).toEqual(value);
   });
 
-  it('refuse what cannot be', () => {
+  it('reject invalid values', () => {
     const negative = toBinary(
       BrokerListGroupOffsetsRequestSchema,
       create(BrokerListGroupOffsetsRequestSchema, { groupId: 'g', limit: -1 }),

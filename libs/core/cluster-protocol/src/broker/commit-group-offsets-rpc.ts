@@ -2,14 +2,14 @@ import { BrokerCommitGroupOffsetsRequestSchema, BrokerCommitGroupOffsetsResponse
 import { defineRpc } from '../rpc';
 import { partitionOffsetFromWire, partitionOffsetToWire, type PartitionOffset } from './partition-offset';
 
-/** Says where a group is to go on in a topic. */
+/** Request to commit offsets of one topic on behalf of a group. */
 export interface BrokerCommitGroupOffsetsRequest {
   readonly groupId: string;
   readonly topic: string;
   readonly offsets: readonly PartitionOffset[];
 }
 
-/** Commits offsets for a group without members; fails with NON_EMPTY_GROUP when it has some. */
+/** Commits offsets on behalf of a group. Fails with NON_EMPTY_GROUP if the group has members. */
 export const commitGroupOffsetsRpc = defineRpc(
   'broker.v1.BrokerAdminService/CommitGroupOffsets',
   {

@@ -2,14 +2,17 @@ import { BrokerDeleteGroupOffsetsRequestSchema, BrokerDeleteGroupOffsetsResponse
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 
-/** Asks that offsets of a group in a topic be forgotten. */
+/** Request to delete a group's committed offsets for a topic. */
 export interface BrokerDeleteGroupOffsetsRequest {
   readonly groupId: string;
   readonly topic: string;
   readonly partitions: readonly number[];
 }
 
-/** Fails with GROUP_ID_NOT_FOUND, or GROUP_SUBSCRIBED_TO_TOPIC while members read the topic (KIP-496). */
+/**
+ * Deletes committed offsets (KIP-496). Fails with GROUP_ID_NOT_FOUND, or with GROUP_SUBSCRIBED_TO_TOPIC if a member
+ * subscribes to the topic.
+ */
 export const deleteGroupOffsetsRpc = defineRpc(
   'broker.v1.BrokerAdminService/DeleteGroupOffsets',
   {

@@ -2,10 +2,10 @@ import { BrokerDeleteGroupRequestSchema, BrokerDeleteGroupResponseSchema } from 
 import { defineRpc } from '../rpc';
 import type { BrokerGroupRequest } from './describe-group-rpc';
 
-/** The group is gone. */
+/** The empty response that confirms the deletion of a group. */
 export type BrokerDeleteGroupResponse = Readonly<Record<string, never>>;
 
-/** Deletes a group without members; fails with NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. */
+/** Deletes a group that has no members. Fails with NON_EMPTY_GROUP or GROUP_ID_NOT_FOUND. */
 export const deleteGroupRpc = defineRpc(
   'broker.v1.BrokerAdminService/DeleteGroup',
   {

@@ -5,12 +5,12 @@ import {
 } from '@milena/proto';
 import { defineRpc } from '../rpc';
 
-/** A group by its id. */
+/** A request that identifies a group by its id. */
 export interface BrokerGroupRequest {
   readonly groupId: string;
 }
 
-/** A member of a group; metadata and assignment are what the clients said among themselves. */
+/** A member of a group. `metadata` and `assignment` are encoded by the clients and opaque to the broker. */
 export interface BrokerGroupMember {
   readonly memberId: string;
   readonly groupInstanceId?: string;
@@ -22,14 +22,14 @@ export interface BrokerGroupMember {
 
 /** A group as its coordinator sees it. */
 export interface BrokerDescribeGroupResponse {
-  /** Kafka's name of the state. */
+  /** Group state as Kafka names it, e.g. `Stable`. */
   readonly state: string;
   readonly protocolType: string;
   readonly protocolName: string;
   readonly members: readonly BrokerGroupMember[];
 }
 
-/** Describes a group; fails with GROUP_ID_NOT_FOUND when nobody knows it. */
+/** Describes a group. Fails with GROUP_ID_NOT_FOUND if the group does not exist. */
 export const describeGroupRpc = defineRpc(
   'broker.v1.BrokerAdminService/DescribeGroup',
   {

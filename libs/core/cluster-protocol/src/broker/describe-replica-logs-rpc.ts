@@ -5,12 +5,14 @@ import type { ReplicaLogsResponse } from './list-replica-logs-rpc';
 import { partitionFromWire, partitionToWire } from './partition-key';
 import { replicaLogFromWire, replicaLogToWire } from './replica-log-wire';
 
-/** Asks a broker for certain replicas. */
+/** Request to a broker to describe the logs of specific partitions. */
 export interface DescribeReplicaLogsRequest {
   readonly partitions: readonly TopicPartition[];
 }
 
-/** Describes the replicas asked for, in their order; those that are not there are left out. */
+/**
+ * Describes the logs of the given partitions, in request order. Partitions without a replica on the broker are omitted.
+ */
 export const describeReplicaLogsRpc = defineRpc(
   'broker.v1.BrokerAdminService/DescribeReplicaLogs',
   {

@@ -3,20 +3,25 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOffsetFromWire, partitionOffsetToWire, type PartitionOffset } from './partition-offset';
 
-/** Asks where partitions of a topic stood at a time. */
+/** Request to look up offsets by timestamp in partitions of a topic. */
 export interface FindOffsetsRequest {
   readonly topic: string;
   readonly partitions: readonly number[];
-  /** Milliseconds since 1970. */
+  /** Timestamp to look up, in milliseconds since the Unix epoch. */
   readonly timestamp: number;
 }
 
-/** Of each partition, the first record of that time or later; the high watermark where there is none. */
+/**
+ * For each partition, the offset of the first record at or after the timestamp, or the high watermark if there is none.
+ */
 export interface FindOffsetsResponse {
   readonly offsets: readonly PartitionOffset[];
 }
 
-/** Asks the leader of all those partitions; fails as a whole with the error of the first that has one. */
+/**
+ * Looks up offsets by timestamp on the broker that leads the partitions. The first partition that fails makes the call
+ * fail.
+ */
 export const findOffsetsRpc = defineRpc(
   'broker.v1.BrokerAdminService/FindOffsets',
   {

@@ -4,10 +4,10 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
 import { afterFromWire, afterToWire, partitionFromWire, partitionToWire } from './partition-key';
 
-/** Asks for offsets that a group committed. */
+/** Request for one page of a group's committed offsets. */
 export interface BrokerListGroupOffsetsRequest {
   readonly groupId: string;
-  /** Goes on behind this partition; unset at the beginning. */
+  /** Returns only partitions that sort after this one; unset for the first page. */
   readonly after?: TopicPartition;
   readonly limit: number;
 }
@@ -15,19 +15,19 @@ export interface BrokerListGroupOffsetsRequest {
 /** A committed offset. */
 export interface BrokerGroupOffset {
   readonly topicPartition: TopicPartition;
-  /** The next offset to be read; any value from 0 to 2^63 - 1 that a client committed. */
+  /** The next offset to consume. A client may have committed any value from 0 to 2^63 - 1. */
   readonly offset: Int64;
-  /** NO_EPOCH when the client did not tell it. */
+  /** Leader epoch of the last consumed record; NO_EPOCH if the client did not commit one. */
   readonly leaderEpoch: number;
   readonly metadata: string;
 }
 
-/** Offsets by topic and partition. */
+/** One page of a group's committed offsets, sorted by topic and partition. */
 export interface BrokerListGroupOffsetsResponse {
   readonly offsets: readonly BrokerGroupOffset[];
 }
 
-/** Lists what a group committed; fails with GROUP_ID_NOT_FOUND when nobody knows the group. */
+/** Lists a group's committed offsets. Fails with GROUP_ID_NOT_FOUND if the group does not exist. */
 export const listGroupOffsetsRpc = defineRpc(
   'broker.v1.BrokerAdminService/ListGroupOffsets',
   {

@@ -3,26 +3,26 @@ import { BrokerListGroupsRequestSchema, BrokerListGroupsResponseSchema } from '@
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 
-/** Asks a broker for groups it coordinates. */
+/** Request for one page of the groups that a broker coordinates. */
 export interface BrokerListGroupsRequest {
-  /** Goes on behind this id in byte order; empty at the beginning. */
+  /** Returns only groups whose id sorts after this one in byte order; empty for the first page. */
   readonly after: string;
   readonly limit: number;
-  /** Kafka's names of states; empty for all. */
+  /** Returns only groups in one of these states, given by Kafka's names; empty for all groups. */
   readonly states: readonly string[];
 }
 
-/** A group in a list. */
+/** Summary of a group in a ListGroups response. */
 export interface BrokerListedGroup {
   readonly groupId: string;
   readonly protocolType: string;
-  /** Kafka's name of the state. */
+  /** Group state as Kafka names it, e.g. `Stable`. */
   readonly state: string;
 }
 
-/** Groups of one broker, by id. */
+/** One page of the groups that a broker coordinates, sorted by group id. */
 export interface BrokerListGroupsResponse {
-  /** COORDINATOR_LOAD_IN_PROGRESS while groups are still being read, which are missing then. */
+  /** COORDINATOR_LOAD_IN_PROGRESS means that some groups are still loading and are missing from the list. */
   readonly error: ErrorName;
   readonly groups: readonly BrokerListedGroup[];
 }

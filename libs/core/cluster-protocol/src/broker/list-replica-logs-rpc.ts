@@ -5,19 +5,19 @@ import { naturalFromWire } from '../wire-values';
 import { afterFromWire, afterToWire } from './partition-key';
 import { replicaLogFromWire, replicaLogToWire, type ReplicaLogState } from './replica-log-wire';
 
-/** Asks a broker what is on its disk. */
+/** Request for one page of a broker's replica logs. */
 export interface ListReplicaLogsRequest {
-  /** Goes on behind this partition; unset at the beginning. */
+  /** Returns only partitions that sort after this one; unset for the first page. */
   readonly after?: TopicPartition;
   readonly limit: number;
 }
 
-/** Replicas on a broker's disk. */
+/** The replica logs that a broker returns. */
 export interface ReplicaLogsResponse {
   readonly logs: readonly ReplicaLogState[];
 }
 
-/** Lists replicas by topic and partition. */
+/** Lists a broker's replica logs, sorted by topic and partition. */
 export const listReplicaLogsRpc = defineRpc(
   'broker.v1.BrokerAdminService/ListReplicaLogs',
   {

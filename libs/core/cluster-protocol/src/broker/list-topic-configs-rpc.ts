@@ -3,28 +3,30 @@ import type { Offset } from '@milena/model';
 import { defineRpc } from '../rpc';
 import { offsetFromWire } from '../wire-values';
 
-/** Asks a broker for the configuration of a topic. */
+/** Request to a broker for the effective configs of a topic. */
 export interface BrokerListTopicConfigsRequest {
   readonly topic: string;
-  /** The broker must have applied everything before this offset of the metadata log, 0 for nothing. */
+  /** The broker must first apply all metadata records below this offset. With 0 it responds immediately. */
   readonly metadataEnd: Offset;
 }
 
-/** A key with the value in force at a broker. */
+/** A topic config with its effective value on a broker. */
 export interface BrokerTopicConfig {
   readonly key: string;
-  /** Undefined for none. */
+  /** The effective value; undefined if it is null. */
   readonly value: string | undefined;
-  /** Kafka's number of the config source: 1 topic, 2 broker, 3 cluster default, 4 static, 5 default. */
+  /**
+   * Kafka's config source id: 1 topic, 2 dynamic broker, 3 dynamic cluster-wide default, 4 static broker, 5 default.
+   */
   readonly source: number;
 }
 
-/** Every key of a topic. */
+/** All configs of a topic with their effective values. */
 export interface BrokerListTopicConfigsResponse {
   readonly configs: readonly BrokerTopicConfig[];
 }
 
-/** Lists the configuration of a topic; fails with UNKNOWN_TOPIC_OR_PARTITION when the broker does not know it. */
+/** Lists the configs of a topic. Fails with UNKNOWN_TOPIC_OR_PARTITION if the broker does not know the topic. */
 export const listTopicConfigsRpc = defineRpc(
   'broker.v1.BrokerAdminService/ListTopicConfigs',
   {

@@ -3,23 +3,23 @@ import type { TopicPartition } from '@milena/model';
 import type { WirePartitionKey } from '@milena/proto';
 import { naturalFromWire } from '../wire-values';
 
-/** A partition by the name of its topic, as message fields. */
+/** Converts a topic partition to the fields of a PartitionKey message. */
 export function partitionToWire({ topic, partition }: TopicPartition): { topic: string; partition: number } {
   return { topic, partition };
 }
 
-/** A partition that must be there. */
+/** Reads a required PartitionKey. Throws MalformedInput if it is missing or invalid. */
 export function partitionFromWire(key: WirePartitionKey | undefined): TopicPartition {
-  if (key === undefined) throw new MalformedInput('no partition');
+  if (key === undefined) throw new MalformedInput('the partition is missing');
   return { topic: key.topic, partition: naturalFromWire(key.partition, 'partition') };
 }
 
-/** Where a list goes on; unset at its beginning. */
+/** Converts the `after` cursor of a list request to a message field; unset for the first page. */
 export function afterToWire(after: TopicPartition | undefined): { after?: { topic: string; partition: number } } {
   return after === undefined ? {} : { after: partitionToWire(after) };
 }
 
-/** Where a list goes on; unset at its beginning. */
+/** Reads the `after` cursor of a list request; unset for the first page. */
 export function afterFromWire(key: WirePartitionKey | undefined): { after?: TopicPartition } {
   return key === undefined ? {} : { after: partitionFromWire(key) };
 }

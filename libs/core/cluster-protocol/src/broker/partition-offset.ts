@@ -1,7 +1,7 @@
 import type { Offset } from '@milena/model';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 
-/** An offset in a partition of a topic that is named beside it. */
+/** An offset in one partition. The enclosing request names the topic. */
 export interface PartitionOffset {
   readonly partition: number;
   readonly offset: Offset;
@@ -12,12 +12,12 @@ interface Wire {
   readonly offset: bigint;
 }
 
-/** As message fields. */
+/** Converts a PartitionOffset to message fields. */
 export function partitionOffsetToWire({ partition, offset }: PartitionOffset): Wire {
   return { partition, offset: BigInt(offset) };
 }
 
-/** Throws MalformedInput for negative numbers. */
+/** Reads a PartitionOffset. Throws MalformedInput for negative numbers. */
 export function partitionOffsetFromWire({ partition, offset }: Wire): PartitionOffset {
   return { partition: naturalFromWire(partition, 'partition'), offset: offsetFromWire(offset) };
 }

@@ -3,27 +3,27 @@ import type { WireReplicaLog } from '@milena/proto';
 import { naturalOrNoneFromWire, offsetFromWire } from '../wire-values';
 import { partitionFromWire, partitionToWire } from './partition-key';
 
-/** The log of one replica as its broker has it. */
+/** The offsets, size and leadership of one replica's log, as its broker reports them. */
 export interface ReplicaLogState {
   readonly topicPartition: TopicPartition;
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
-  /** As this replica knows it. */
+  /** The high watermark known to this replica. */
   readonly highWatermark: Offset;
   readonly sizeInBytes: number;
   readonly isLeader: boolean;
-  /** Epoch of the last record, -1 without one; undefined when the broker is too old to tell. */
+  /** Leader epoch of the last record; -1 if the log is empty. Undefined if the broker's version does not report it. */
   readonly lastEpoch?: number;
   /**
-   * False when records may have gone down with the machine, and nothing was written since. Only older controllers read it:
-   * during a rolling upgrade they would take a missing value as a reason for an unclean election.
+   * False if an unclean machine shutdown may have lost records and nothing has been appended since. Only older
+   * controllers read it: during a rolling upgrade they would take a missing value as a reason for an unclean election.
    */
   readonly isWhole?: boolean;
   /** The last leader epochs that have records in the log, newest first. The controller compares logs by them (decision 35). */
   readonly epochStarts?: readonly { readonly epoch: number; readonly startOffset: Offset }[];
 }
 
-/** A replica's log as message fields. */
+/** Converts a ReplicaLogState to message fields. */
 export function replicaLogToWire(state: ReplicaLogState) {
   return {
     partition: partitionToWire(state.topicPartition),
@@ -41,7 +41,7 @@ export function replicaLogToWire(state: ReplicaLogState) {
   };
 }
 
-/** The replica's log that a message tells of. */
+/** Reads a ReplicaLogState from a message. */
 export function replicaLogFromWire(message: WireReplicaLog): ReplicaLogState {
   const epochStarts = message.epochStarts.map(({ epoch, startOffset }) => ({
     epoch,

@@ -5,7 +5,7 @@ import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** A block of producer ids (KIP-730). */
+/** Allocates a block of producer ids to a broker (KIP-730). */
 export const allocateProducerIdsRpc = defineRpc(
   'controller.v1.ControllerService/AllocateProducerIds',
   {

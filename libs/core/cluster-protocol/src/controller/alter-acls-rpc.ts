@@ -37,7 +37,7 @@ export const alterAclsRpc = defineRpc(
       metadataOffset: BigInt(metadataOffset),
     }),
     fromWire({ outcome, deleted, metadataOffset }): AlterAclsResponse {
-      if (outcome === undefined) throw new MalformedInput('an outcome is missing');
+      if (outcome === undefined) throw new MalformedInput('the response has no outcome');
       return {
         deleted: outcomeFromWire(outcome, () => deleted.map(readAcl)),
         metadataOffset: offsetOrNoneFromWire(metadataOffset) as Offset,

@@ -4,7 +4,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOutcomesFromWire, partitionOutcomesToWire } from './partition-outcomes';
 
-/** Moves replicas of partitions to other brokers, or takes such moves back (KIP-455). */
+/** Starts or cancels partition reassignments (KIP-455). */
 export const alterPartitionReassignmentsRpc = defineRpc(
   'controller.v1.ControllerService/AlterPartitionReassignments',
   {

@@ -12,7 +12,9 @@ import {
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** A leader proposes ISR changes (KIP-497). Refusals of single partitions carry no sentence on the wire, as Kafka's do not. */
+/**
+ * Proposes ISR changes on behalf of a leader (KIP-497). As in Kafka, per-partition errors have no message on the wire.
+ */
 export const alterPartitionRpc = defineRpc(
   'controller.v1.ControllerService/AlterPartition',
   {

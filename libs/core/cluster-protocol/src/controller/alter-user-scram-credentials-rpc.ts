@@ -11,7 +11,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** Sets and removes what users authenticate by (KIP-554). */
+/** Creates, replaces and deletes SCRAM credentials (KIP-554). */
 export const alterUserScramCredentialsRpc = defineRpc(
   'controller.v1.ControllerService/AlterUserScramCredentials',
   {
@@ -54,6 +54,6 @@ export const alterUserScramCredentialsRpc = defineRpc(
 );
 
 function existing(outcome: AlterationOutcome | undefined): AlterationOutcome {
-  if (outcome === undefined) throw new MalformedInput('an outcome is missing');
+  if (outcome === undefined) throw new MalformedInput('the response has no outcome');
   return outcome;
 }

@@ -5,7 +5,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** A broker says in which of its log directories replicas are (KIP-858). */
+/** Reports which log directories hold a broker's replicas (KIP-858). */
 export const assignDirectoriesRpc = defineRpc(
   'controller.v1.ControllerService/AssignDirectories',
   {

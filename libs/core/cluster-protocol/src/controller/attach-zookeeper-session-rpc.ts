@@ -3,7 +3,7 @@ import { AttachZookeeperSessionRequestSchema, AttachZookeeperSessionResponseSche
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 
-/** Begins the session of a ZooKeeper client, or has another connection carry it. */
+/** Creates a ZooKeeper session, or moves an existing session to a new connection. */
 export const attachZookeeperSessionRpc = defineRpc(
   'controller.v1.ControllerService/AttachZookeeperSession',
   {
@@ -32,12 +32,12 @@ export const attachZookeeperSessionRpc = defineRpc(
   },
 );
 
-/** A session as one connection carries it, as a message. */
+/** Converts an AttachedSession to message fields. */
 export function attachedToWire({ sessionId, attachment }: AttachedSession) {
   return { sessionId: BigInt(sessionId), attachment };
 }
 
-/** The same, read. */
+/** Reads an AttachedSession from a message. */
 export function attachedFromWire(message: {
   readonly sessionId: bigint;
   readonly attachment: number;

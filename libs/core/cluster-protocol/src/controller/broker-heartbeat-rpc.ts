@@ -5,7 +5,7 @@ import { naturalFromWire, offsetFromWire, offsetOrNoneFromWire, uuidFromWire } f
 import { defineRpc } from '../rpc';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** Sign of life of a registered broker (KIP-631). */
+/** The periodic heartbeat of a registered broker (KIP-631). */
 export const brokerHeartbeatRpc = defineRpc(
   'controller.v1.BrokerLifecycleService/BrokerHeartbeat',
   {

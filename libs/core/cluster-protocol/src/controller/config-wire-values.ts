@@ -6,18 +6,18 @@ import type { AlteredConfigResource, ConfigResource as WireResource } from '@mil
 import { offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** A resource as a message. */
+/** Converts a ConfigResource to message fields. */
 export function resourceToWire({ type, name }: ConfigResource) {
   return { resourceType: configResourceTypeOnWire.toWire(type), resourceName: name };
 }
 
-/** A resource that must be there. */
+/** Reads a required ConfigResource. Throws MalformedInput if it is missing. */
 export function resourceFromWire(message: WireResource | undefined): ConfigResource {
   if (message === undefined) throw new MalformedInput('a config resource is missing');
   return { type: configResourceTypeOnWire.fromWire(message.resourceType), name: message.resourceName };
 }
 
-/** The outcomes that the answers to AlterConfigs and IncrementalAlterConfigs carry alike. */
+/** Converts an AlterConfigs or IncrementalAlterConfigs response to message fields. */
 export function alteredToWire({ resources, metadataOffset }: AlterConfigsResponse) {
   return {
     resources: resources.map(({ resource, result }) => ({
@@ -28,7 +28,7 @@ export function alteredToWire({ resources, metadataOffset }: AlterConfigsRespons
   };
 }
 
-/** The same, read. */
+/** Reads an AlterConfigs or IncrementalAlterConfigs response from a message. */
 export function alteredFromWire(message: {
   readonly resources: readonly AlteredConfigResource[];
   readonly metadataOffset: bigint;

@@ -354,7 +354,7 @@ const CASES = [
 ];
 
 describe('controller RPCs', () => {
-  it.each(CASES)('$name: $value comes back as it was', ({ value, again }) => {
+  it.each(CASES)('$name: $value survives a round trip', ({ value, again }) => {
     expect(again()).toEqual(value);
   });
 
@@ -389,7 +389,7 @@ describe('controller RPCs', () => {
           toBinary(DeleteTopicsRequestSchema, create(DeleteTopicsRequestSchema, { topics: [{ topicId: 'x' }] })),
         ),
     ],
-  ])('refuse %s', (_what, decode) => {
+  ])('reject %s', (_what, decode) => {
     expect(decode).toThrow(MalformedInput);
   });
 });

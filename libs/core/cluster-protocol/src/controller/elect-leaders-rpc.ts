@@ -5,7 +5,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { partitionOutcomesFromWire, partitionOutcomesToWire } from './partition-outcomes';
 
-/** Elects leaders of partitions now (KIP-460). */
+/** Triggers preferred or unclean leader elections (KIP-460). */
 export const electLeadersRpc = defineRpc(
   'controller.v1.ControllerService/ElectLeaders',
   {
@@ -32,11 +32,11 @@ export const electLeadersRpc = defineRpc(
   { schema: ElectLeadersResponseSchema, toWire: partitionOutcomesToWire, fromWire: partitionOutcomesFromWire },
 );
 
-/** By Kafka's numbers. */
+/** The election types, indexed by Kafka's ids. */
 const ELECTION_TYPES: readonly ElectionType[] = ['PREFERRED', 'UNCLEAN'];
 
 function electionTypeFromWire(number: number): ElectionType {
   const type = ELECTION_TYPES[number];
-  if (type === undefined) throw new MalformedInput(`election type ${number}`);
+  if (type === undefined) throw new MalformedInput(`unknown election type ${number}`);
   return type;
 }

@@ -5,10 +5,10 @@ import { naturalFromWire } from '../wire-values';
 import { defineRpc } from '../rpc';
 import { alteredFromWire, alteredToWire, resourceFromWire, resourceToWire } from './config-wire-values';
 
-/** By Kafka's numbers (AlterConfigOp). */
+/** The config operations, indexed by Kafka's ids (AlterConfigOp). */
 const OPERATIONS: readonly ConfigOperation[] = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
-/** Changes single keys of the configuration of topics and brokers (KIP-339). */
+/** Changes individual configs of topics and brokers (KIP-339). */
 export const incrementalAlterConfigsRpc = defineRpc(
   'controller.v1.ControllerService/IncrementalAlterConfigs',
   {
@@ -45,6 +45,6 @@ export const incrementalAlterConfigsRpc = defineRpc(
 
 function operationFromWire(value: number): ConfigOperation {
   const operation = OPERATIONS[value];
-  if (operation === undefined) throw new MalformedInput(`config operation ${value}`);
+  if (operation === undefined) throw new MalformedInput(`unknown config operation ${value}`);
   return operation;
 }

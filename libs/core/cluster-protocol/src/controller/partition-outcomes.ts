@@ -4,7 +4,7 @@ import type { AlterPartitionReassignmentsResponse } from '@milena/proto';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** The fields of an answer that tells of partitions one by one. */
+/** Converts a response with per-partition results to message fields. */
 export function partitionOutcomesToWire({ topics, metadataOffset }: PartitionOutcomes) {
   return {
     topics: topics.map(({ name, partitions }) => ({
@@ -15,7 +15,7 @@ export function partitionOutcomesToWire({ topics, metadataOffset }: PartitionOut
   };
 }
 
-/** What such fields tell. */
+/** Reads a response with per-partition results. */
 export function partitionOutcomesFromWire(
   message: Pick<AlterPartitionReassignmentsResponse, 'topics' | 'metadataOffset'>,
 ): PartitionOutcomes {

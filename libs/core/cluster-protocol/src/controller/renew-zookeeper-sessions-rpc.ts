@@ -4,7 +4,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { attachedFromWire, attachedToWire } from './attach-zookeeper-session-rpc';
 
-/** Tells which ZooKeeper clients are alive; answered by those sessions that have ended or moved. */
+/** Renews the sessions of active ZooKeeper clients. The response lists the sessions that have ended or moved. */
 export const renewZookeeperSessionsRpc = defineRpc(
   'controller.v1.ControllerService/RenewZookeeperSessions',
   {

@@ -5,7 +5,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** Forgets the registration of a broker that is gone for good. */
+/** Unregisters a broker that has been removed permanently. */
 export const unregisterBrokerRpc = defineRpc(
   'controller.v1.ControllerService/UnregisterBroker',
   {

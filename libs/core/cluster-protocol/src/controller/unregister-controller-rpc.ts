@@ -5,7 +5,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** Forgets the registration of a controller that is gone for good. */
+/** Unregisters a controller that has been removed permanently. */
 export const unregisterControllerRpc = defineRpc(
   'controller.v1.ControllerService/UnregisterController',
   {

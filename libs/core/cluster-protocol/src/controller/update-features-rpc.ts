@@ -6,7 +6,7 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { outcomeFromWire, outcomeToWire } from './wire-outcome';
 
-/** Changes finalized feature levels, all of them or none (KIP-584). */
+/** Changes finalized feature levels atomically (KIP-584). */
 export const updateFeaturesRpc = defineRpc(
   'controller.v1.ControllerService/UpdateFeatures',
   {
@@ -45,11 +45,11 @@ export const updateFeaturesRpc = defineRpc(
   },
 );
 
-/** By Kafka's numbers, which begin at 1. */
+/** The upgrade types in the order of Kafka's ids, which start at 1. */
 const UPGRADE_TYPES: readonly FeatureUpgradeType[] = ['UPGRADE', 'SAFE_DOWNGRADE', 'UNSAFE_DOWNGRADE'];
 
 function upgradeTypeFromWire(number: number): FeatureUpgradeType {
   const type = UPGRADE_TYPES[number - 1];
-  if (type === undefined) throw new MalformedInput(`upgrade type ${number}`);
+  if (type === undefined) throw new MalformedInput(`unknown upgrade type ${number}`);
   return type;
 }

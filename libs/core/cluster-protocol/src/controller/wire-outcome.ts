@@ -6,14 +6,14 @@ export interface WireOutcome {
   readonly errorMessage: string;
 }
 
-/** Error fields of an outcome; those of NONE when it is good. */
+/** Converts a result to error fields; NONE and an empty message on success. */
 export function outcomeToWire(result: Result<unknown>): WireOutcome {
   return result.ok
     ? { errorCode: errorCode('NONE'), errorMessage: '' }
     : { errorCode: errorCode(result.error.code), errorMessage: result.error.message };
 }
 
-/** The outcome that error fields tell of; `value` reads the rest of the message and runs only when it is good. */
+/** Reads a result from error fields. `value` reads the rest of the message and is called only on success. */
 export function outcomeFromWire<T>({ errorCode: code, errorMessage }: WireOutcome, value: () => T): Result<T> {
   const name = errorName(code);
   return name === 'NONE' ? success(value()) : failure(name, errorMessage);

@@ -23,7 +23,7 @@ const STATES: Readonly<Record<SessionState, ZookeeperClientRepliesSessionState>>
   moved: ZookeeperClientRepliesSessionState.MOVED,
 };
 
-/** Changes znodes for ZooKeeper clients, by packets of their own protocol. */
+/** Executes the write requests of ZooKeeper clients, which it carries as ZooKeeper protocol packets. */
 export const writeZnodesRpc = defineRpc(
   'controller.v1.ControllerService/WriteZnodes',
   {
@@ -53,7 +53,7 @@ function writesToWire({ session, identities, packets }: ClientWrites) {
 }
 
 function writesFromWire({ session, identities, packets }: ZookeeperClientWrites): ClientWrites {
-  if (session === undefined) throw new MalformedInput('znodes are written in a session');
+  if (session === undefined) throw new MalformedInput('the session of a znode write is missing');
   return {
     session: attachedFromWire(session),
     identities: identities.map(({ scheme, id }) => ({ scheme, user: id })),
@@ -71,7 +71,7 @@ function repliesFromWire({ sessionState, packets }: ZookeeperClientReplies): Cli
 
 function stateFromWire(state: ZookeeperClientRepliesSessionState): SessionState {
   for (const [name, value] of Object.entries(STATES)) if (value === state) return name as SessionState;
-  throw new MalformedInput(`${state} is no state of a session`);
+  throw new MalformedInput(`unknown session state ${state}`);
 }
 
 function asBuffer({ buffer, byteOffset, length }: Uint8Array): Buffer {

@@ -29,7 +29,7 @@ export const beginQuorumEpochRpc = defineRpc(
     }),
     fromWire(message): BeginQuorumEpochRequest {
       checkMetadataLog(message.topicPartition);
-      if (message.leaderEndpoint === undefined) throw new MalformedInput('the leader names no endpoint');
+      if (message.leaderEndpoint === undefined) throw new MalformedInput('the leader endpoint is missing');
       return {
         type: 'beginQuorumEpoch',
         clusterId: message.clusterId,

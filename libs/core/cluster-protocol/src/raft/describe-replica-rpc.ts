@@ -11,7 +11,7 @@ import {
   replicaKeyToWire,
 } from './raft-wire-values';
 
-/** DescribeReplica: the leader's probe of an endpoint before it enters a voter set. */
+/** DescribeReplica: the leader's check of an endpoint before it adds that endpoint to the voter set. */
 export const describeReplicaRpc = defineRpc(
   'raft.v1.RaftService/DescribeReplica',
   {

@@ -25,11 +25,11 @@ function divergingEpochFromWire(message: RaftEpochEndOffset | undefined): { dive
 }
 
 function readRoundFromWire(value: bigint): { readRound?: number } {
-  if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`read round ${value}`);
+  if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`invalid read round ${value}`);
   return value === 0n ? {} : { readRound: Number(value) };
 }
 
-/** Fetch of the metadata log (KIP-595): requests and answers alternate on one stream, in order. */
+/** Fetch of the metadata log (KIP-595). Requests and responses alternate on one stream, in order. */
 export const raftFetchRpc = defineRpc(
   'raft.v1.RaftService/Fetch',
   {
@@ -48,7 +48,7 @@ export const raftFetchRpc = defineRpc(
     }),
     fromWire(message): FetchRequest {
       checkMetadataLog(message.topicPartition);
-      if (message.maxWaitMs < 0) throw new MalformedInput(`wait of ${message.maxWaitMs} ms`);
+      if (message.maxWaitMs < 0) throw new MalformedInput(`invalid max wait of ${message.maxWaitMs} ms`);
       return {
         type: 'fetch',
         clusterId: message.clusterId,

@@ -19,7 +19,7 @@ function bytesFromWire(value: bigint, what: string): number {
   return Number(value);
 }
 
-/** FetchSnapshot of the metadata log (KIP-630): one piece for each call. */
+/** FetchSnapshot of the metadata log (KIP-630). Each call returns one chunk. */
 export const fetchSnapshotRpc = defineRpc(
   'raft.v1.RaftService/FetchSnapshot',
   {
@@ -42,7 +42,7 @@ export const fetchSnapshotRpc = defineRpc(
         epoch: naturalFromWire(message.epoch, 'epoch'),
         snapshotId: snapshotIdFromWire(message.snapshotId),
         position: bytesFromWire(message.position, 'position'),
-        maxBytes: naturalFromWire(message.maxBytes, 'most bytes'),
+        maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
       };
     },
   },

@@ -43,7 +43,7 @@ const progress = fc.record(
 const kraftVersions = fc.tuple(fc.nat(5), fc.nat(5)).map(([min, more]) => ({ min, max: min + more }));
 const message = fc.string({ minLength: 1 });
 
-/** The responses of one kind of voter change. */
+/** Generates the responses to one type of voter change. */
 function outcome<T extends string>(type: T) {
   return fc.record({ type: fc.constant(type), ...facts, message }, { requiredKeys: ['type', ...factKeys] });
 }
@@ -222,7 +222,7 @@ const cases = [
 }[];
 
 describe.each(cases)('$rpc.method', ({ rpc, request, response }) => {
-  it('gives back every request and response it encoded', () => {
+  it('round-trips every request and response', () => {
     fc.assert(
       fc.property(request, response, (sent, answered) => {
         expect(rpc.decodeRequest(rpc.encodeRequest(sent))).toEqual(sent);
@@ -232,7 +232,7 @@ describe.each(cases)('$rpc.method', ({ rpc, request, response }) => {
     );
   });
 
-  it('answers cut or foreign bytes with MalformedInput and nothing else', () => {
+  it('throws only MalformedInput for truncated or arbitrary bytes', () => {
     const decodesOrRefuses = (decode: () => unknown): void => {
       try {
         decode();
@@ -251,12 +251,12 @@ describe.each(cases)('$rpc.method', ({ rpc, request, response }) => {
     );
   });
 
-  it('refuses a request that names no log', () => {
+  it('rejects a request that names no log', () => {
     expect(() => rpc.decodeRequest(new Uint8Array())).toThrow(MalformedInput);
   });
 });
 
-describe('values that cannot be', () => {
+describe('invalid values', () => {
   const vote = {
     type: 'vote' as const,
     clusterId: 'c',
@@ -273,11 +273,11 @@ describe('values that cannot be', () => {
     ['a negative offset', { ...vote, lastOffset: -7 as Offset }],
     ['a directory id that is no uuid', { ...vote, candidate: { id: 2, directoryId: 'here' } }],
     ['a negative node id', { ...vote, voter: { id: -4 } }],
-  ])('refuses %s', (_what, request) => {
+  ])('rejects %s', (_what, request) => {
     expect(() => voteRpc.decodeRequest(voteRpc.encodeRequest(request))).toThrow(MalformedInput);
   });
 
-  it('refuses a range of versions that is empty', () => {
+  it('rejects an empty version range', () => {
     const update = {
       type: 'updateVoter' as const,
       epoch: 1,
@@ -288,7 +288,7 @@ describe('values that cannot be', () => {
     expect(() => updateVoterRpc.decodeRequest(updateVoterRpc.encodeRequest(update))).toThrow(MalformedInput);
   });
 
-  it.each(['', 'a b', 'a\nb', 'a\0'])('refuses the host %j of a leader', (host) => {
+  it.each(['', 'a b', 'a\nb', 'a\0'])('rejects the leader host %j', (host) => {
     const request = { type: 'beginQuorumEpoch' as const, clusterId: 'c', voter: { id: 1 }, leaderId: 2, epoch: 3 };
     const bytes = beginQuorumEpochRpc.encodeRequest({ ...request, leaderEndpoint: { host, port: 9093 } });
     expect(() => beginQuorumEpochRpc.decodeRequest(bytes)).toThrow(MalformedInput);

@@ -26,62 +26,65 @@ import {
 } from '@milena/raft';
 import { hostFromWire, naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
-/** The log that every request of the quorum names. */
+/** The partition of the metadata log, to which every Raft request is addressed. */
 export const METADATA_LOG: TopicPartition = METADATA_PARTITION;
 
-/** Throws MalformedInput unless the request is meant for the metadata log. */
+/** Throws MalformedInput unless the request is addressed to the metadata log. */
 export function checkMetadataLog(topicPartition: WireTopicPartition | undefined): void {
   if (topicPartition?.topic !== METADATA_LOG.topic || topicPartition.partition !== METADATA_LOG.partition) {
     throw new MalformedInput(`not the metadata log: ${topicPartition?.topic}-${topicPartition?.partition}`);
   }
 }
 
-/** A replica key on the wire; an unknown directory is the empty text. */
+/** Converts a replica key to message fields. An unknown directory id becomes the empty string. */
 export function replicaKeyToWire(key: ReplicaKey): { id: number; directoryId: string } {
   return { id: key.id, directoryId: key.directoryId ?? '' };
 }
 
-/** Reads a replica key that must be there. */
+/** Reads a required replica key. Throws MalformedInput if it is missing or invalid. */
 export function replicaKeyFromWire(key: WireReplicaKey | undefined): ReplicaKey {
   if (key === undefined) throw new MalformedInput('a replica key is missing');
   const directoryId = key.directoryId === '' ? undefined : uuidFromWire(key.directoryId);
   return replicaKey(naturalFromWire(key.id, 'node id'), directoryId);
 }
 
-/** An offset that may be absent, -1 on the wire. */
+/** Converts an optional offset to its wire value, which is -1 if it is absent. */
 export function optionalOffsetToWire(value: Offset | undefined): bigint {
   return value === undefined ? -1n : BigInt(value);
 }
 
-/** Reads an offset that may be absent, as a field to spread: exactOptionalPropertyTypes knows no present undefined. */
+/**
+ * Reads an optional high watermark as an object to spread, because exactOptionalPropertyTypes forbids an explicit
+ * undefined.
+ */
 export function highWatermarkFromWire(value: bigint): { readonly highWatermark?: Offset } {
   return value === -1n ? {} : { highWatermark: offsetFromWire(value) };
 }
 
-/** A point in time, -1 for never. */
+/** Reads a timestamp in milliseconds; -1 means never. */
 export function timestampFromWire(value: bigint): TimestampMs {
-  if (value < -1n || !isSafeLong(value)) throw new MalformedInput(`timestamp ${value}`);
+  if (value < -1n || !isSafeLong(value)) throw new MalformedInput(`invalid timestamp ${value}`);
   return timestampMs(Number(value));
 }
 
-/** Where a node listens, on the wire. */
+/** Converts a node's endpoint to message fields. */
 export function endpointToWire(nodeId: number, endpoint: Endpoint): { nodeId: number; host: string; port: number } {
   return { nodeId, host: endpoint.host, port: endpoint.port };
 }
 
-/** Reads where a node listens. */
+/** Reads a node's endpoint. Throws MalformedInput if the host or port is invalid. */
 export function endpointFromWire({ host, port }: NodeEndpoint): Endpoint {
-  if (port < 1 || port > 65535) throw new MalformedInput(`port ${port}`);
+  if (port < 1 || port > 65535) throw new MalformedInput(`invalid port ${port}`);
   return { host: hostFromWire(host), port };
 }
 
-/** Reads where a node listens, which must be told. */
+/** Reads a required endpoint. Throws MalformedInput if it is missing or invalid. */
 export function endpointThatMustBeThere(endpoint: NodeEndpoint | undefined): Endpoint {
   if (endpoint === undefined) throw new MalformedInput('an endpoint is missing');
   return endpointFromWire(endpoint);
 }
 
-/** Reads a cluster id that may be left out, as a field to spread. */
+/** Reads an optional cluster id as an object to spread. */
 export function clusterIdFromWire(clusterId: string): { readonly clusterId?: string } {
   return clusterId === '' ? {} : { clusterId };
 }
@@ -89,11 +92,11 @@ export function clusterIdFromWire(clusterId: string): { readonly clusterId?: str
 /** Reads the levels of kraft.version that a replica supports. */
 export function kraftVersionsFromWire(range: KraftVersionRange | undefined): KraftVersions {
   const { min, max } = range ?? { min: 0, max: 0 };
-  if (min < 0 || max < min) throw new MalformedInput(`kraft.version from ${min} to ${max}`);
+  if (min < 0 || max < min) throw new MalformedInput(`invalid kraft.version range from ${min} to ${max}`);
   return { min, max };
 }
 
-/** Fields that every response begins with. */
+/** Converts the fields that all Raft responses share (error, epoch, leader) to message fields. */
 export function factsToWire(facts: ResponseFacts): {
   errorCode: number;
   epoch: number;
@@ -109,14 +112,14 @@ export function factsToWire(facts: ResponseFacts): {
   };
 }
 
-/** Reads the fields that every response begins with. */
+/** Reads the fields that all Raft responses share (error, epoch, leader). */
 export function factsFromWire(message: {
   readonly errorCode: number;
   readonly epoch: number;
   readonly leaderId: number;
   readonly leaderEndpoint?: NodeEndpoint | undefined;
 }): ResponseFacts {
-  if (message.leaderId < NO_NODE) throw new MalformedInput(`leader id ${message.leaderId}`);
+  if (message.leaderId < NO_NODE) throw new MalformedInput(`invalid leader id ${message.leaderId}`);
   return {
     error: errorName(message.errorCode),
     epoch: naturalFromWire(message.epoch, 'epoch'),
@@ -125,7 +128,7 @@ export function factsFromWire(message: {
   };
 }
 
-/** Fields of the response to a voter change. */
+/** Converts the response to a voter change to message fields. */
 export function outcomeToWire(outcome: VoterChangeOutcome): ReturnType<typeof factsToWire> & { errorMessage: string } {
   return { ...factsToWire(outcome), errorMessage: outcome.message ?? '' };
 }
@@ -138,7 +141,7 @@ export function outcomeFromWire(
   return message.errorMessage === '' ? facts : { ...facts, message: message.errorMessage };
 }
 
-/** The leader holds a version for each of up to 10,000 replicas, so its length is bounded. */
+/** Maximum length of a software version. The leader stores one for each of up to 10,000 replicas. */
 const SOFTWARE_VERSION_CHARACTERS_MAX = 64;
 
 /** The Milena version in a message; absent when the peer sent none. */

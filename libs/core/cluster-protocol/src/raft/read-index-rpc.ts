@@ -12,7 +12,9 @@ import {
   optionalOffsetToWire,
 } from './raft-wire-values';
 
-/** ReadIndex: how far a linearizable read must see (Raft dissertation, section 6.4). */
+/**
+ * ReadIndex: returns the offset up to which a linearizable read must apply the log (Raft dissertation, section 6.4).
+ */
 export const readIndexRpc = defineRpc(
   'raft.v1.RaftService/ReadIndex',
   {
@@ -24,7 +26,7 @@ export const readIndexRpc = defineRpc(
     }),
     fromWire(message): ReadIndexRequest {
       checkMetadataLog(message.topicPartition);
-      if (message.timeoutMs < 0) throw new MalformedInput(`timeout of ${message.timeoutMs} ms`);
+      if (message.timeoutMs < 0) throw new MalformedInput(`invalid timeout of ${message.timeoutMs} ms`);
       return { type: 'readIndex', ...clusterIdFromWire(message.clusterId), timeoutMs: message.timeoutMs };
     },
   },

@@ -1,6 +1,9 @@
 import type { Uuid } from '@milena/model';
 
-/** Puts neighbours of one topic together: the wire names each topic once, and the order of partitions stays. */
+/**
+ * Groups consecutive partitions of the same topic, so that the wire format does not repeat the topic. Preserves the
+ * order.
+ */
 export function groupByTopic<Item extends { readonly topicId: Uuid }, Wire>(
   items: readonly Item[],
   toWire: (item: Item) => Wire,

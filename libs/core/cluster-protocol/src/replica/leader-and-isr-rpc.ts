@@ -2,7 +2,7 @@ import { LeaderAndIsrRequestSchema, LeaderAndIsrResponseSchema } from '@milena/p
 import { defineRpc } from '../rpc';
 import { pushForm, pushOutcomeForm } from './push-wire';
 
-/** The active controller tells a broker which partitions to have a replica of, in ZooKeeper mode. */
+/** LeaderAndIsr, in ZooKeeper mode: the active controller sends a broker the state of the partitions that it hosts. */
 export const leaderAndIsrRpc = defineRpc(
   'replica.v1.ReplicaControlService/LeaderAndIsr',
   { schema: LeaderAndIsrRequestSchema, ...pushForm('LeaderAndIsr') },

@@ -53,8 +53,8 @@ const facts = {
   metadataOffset: offset(2 ** 41),
 };
 
-describe('the RPCs of a controller that pushes', () => {
-  it('give back every record and every answer they encoded', () => {
+describe('the RPCs from a ZooKeeper-mode controller to brokers', () => {
+  it('round-trip every record and every response', () => {
     const rpcs = { LeaderAndIsr: leaderAndIsrRpc, UpdateMetadata: updateMetadataRpc, StopReplica: stopReplicaRpc };
     for (const type of ['LeaderAndIsr', 'UpdateMetadata', 'StopReplica'] as const) {
       const [rpc, request] = [rpcs[type], { type, ...facts, records } satisfies PushRequest];
@@ -65,7 +65,7 @@ describe('the RPCs of a controller that pushes', () => {
     }
   });
 
-  it('refuse a request without a push, and records that cannot be', () => {
+  it('reject a request without a push, and invalid records', () => {
     const topicless = { record: { case: 'removeTopic', value: { topicId: 'x' } } } as const;
     for (const request of [{}, { push: { records: [{}] } }, { push: { records: [topicless] } }]) {
       const bytes = toBinary(UpdateMetadataRequestSchema, create(UpdateMetadataRequestSchema, request));

@@ -14,7 +14,9 @@ import type { PushedRecord, PushRequest, PushType } from '@milena/zookeeper-cont
 import { outcomeFromWire, outcomeToWire, type WireOutcome } from '../controller/wire-outcome';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
-/** How the requests of one type look on the wire; beside their type they are all the same. */
+/**
+ * The wire conversion of a LeaderAndIsr, UpdateMetadata or StopReplica request. The three differ only in their type.
+ */
 export function pushForm(type: PushType) {
   return {
     toWire: (request: PushRequest) => ({ push: pushToWire(request) }),
@@ -22,7 +24,7 @@ export function pushForm(type: PushType) {
   };
 }
 
-/** How a broker's answer looks: whether it took the request. */
+/** The wire conversion of the response to a pushed request, which reports whether the broker accepted it. */
 export const pushOutcomeForm = {
   toWire: (outcome: Result<null>) => ({ ...outcomeToWire(outcome) }),
   fromWire: (message: WireOutcome): Result<null> => outcomeFromWire(message, () => null),
@@ -38,7 +40,7 @@ function pushToWire({ type: _type, brokerEpoch, metadataOffset, records, ...rest
 }
 
 function pushFromWire(type: PushType, push: Push | undefined): PushRequest {
-  if (push === undefined) throw new MalformedInput('a push is missing');
+  if (push === undefined) throw new MalformedInput('the push field is missing');
   return {
     type,
     controllerId: naturalFromWire(push.controllerId, 'controller id'),
@@ -91,7 +93,7 @@ function recordFromWire(record: WireRecord['record']): PushedRecord {
     case 'config':
       return configMessage.fromMessage(record.value);
     default:
-      throw new MalformedInput('a pushed record is of no known kind');
+      throw new MalformedInput('a pushed record has an unknown type');
   }
 }
 

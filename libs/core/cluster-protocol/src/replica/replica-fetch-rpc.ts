@@ -28,8 +28,8 @@ const RECORDS_TAG = (4 << 3) | 2;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
- * Fetch of partitions by followers: requests and answers alternate on one stream, in order. Decoders throw MalformedInput.
- * Decoded records are views into the bytes received.
+ * The Fetch RPC of partition followers. Requests and responses alternate on one stream, in order. Decoders throw
+ * MalformedInput. Decoded records are views into the received bytes.
  */
 export const replicaFetchRpc = {
   method: '/milena.replica.v1.ReplicaService/Fetch',
@@ -56,8 +56,8 @@ export const replicaFetchRpc = {
       replicaId: naturalFromWire(message.replicaId, 'replica id'),
       brokerEpoch: offsetFromWire(message.brokerEpoch),
       maxWaitMs: naturalFromWire(message.maxWaitMs, 'wait'),
-      minBytes: naturalFromWire(message.minBytes, 'least bytes'),
-      maxBytes: naturalFromWire(message.maxBytes, 'most bytes'),
+      minBytes: naturalFromWire(message.minBytes, 'min bytes'),
+      maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
       isIncremental: message.incremental,
       partitions: message.topics.flatMap(({ topicId, partitions }) =>
         partitions.map((partition) => partitionFromWire(topicId, partition)),
@@ -65,7 +65,7 @@ export const replicaFetchRpc = {
     };
   },
 
-  /** Copies the records once, from where they were read into the message, which the generated encoder would do twice. */
+  /** Encodes a response and copies the records only once. The generated encoder would copy them twice. */
   encodeResponse(
     response: ReplicaFetchResponse,
     allocate = (bytes: number): Buffer => Buffer.allocUnsafe(bytes),
@@ -101,13 +101,17 @@ export const replicaFetchRpc = {
     const partitions = message.topics.flatMap(({ topicId, partitions: results }) =>
       results.map((result) => {
         const end = position + naturalFromWire(result.recordsLength, 'length of records');
-        if (end > all.length) throw new MalformedInput(`records of ${end} bytes announced, ${all.length} sent`);
+        if (end > all.length)
+          throw new MalformedInput(
+            `the partitions declare ${end} bytes of records, but the response has ${all.length}`,
+          );
         const part = end === position ? NO_RECORDS : all.subarray(position, end);
         position = end;
         return resultFromWire(topicId, result, part);
       }),
     );
-    if (position !== all.length) throw new MalformedInput(`${all.length - position} bytes of records belong to nobody`);
+    if (position !== all.length)
+      throw new MalformedInput(`${all.length - position} bytes of records belong to no partition`);
     const { errorMessage, keepsPositions } = message;
     return { error: errorName(message.errorCode), errorMessage, keepsPositions, partitions };
   },
@@ -132,7 +136,7 @@ function partitionFromWire(topicId: string, message: FetchPartition): ReplicaFet
     currentLeaderEpoch: naturalOrNoneFromWire(message.currentLeaderEpoch, 'leader epoch'),
     lastFetchedEpoch: naturalOrNoneFromWire(message.lastFetchedEpoch, 'fetched epoch'),
     logStartOffset: offsetFromWire(message.logStartOffset),
-    maxBytes: naturalFromWire(message.maxBytes, 'most bytes'),
+    maxBytes: naturalFromWire(message.maxBytes, 'max bytes'),
   };
 }
 

@@ -11,7 +11,7 @@ const SEED = 20261122;
 const natural = fc.nat(0x7fffffff);
 const offset = fc.nat(Number.MAX_SAFE_INTEGER).map((value) => value as Offset);
 const orNone = (values: fc.Arbitrary<number>) => fc.oneof(values, fc.constant(-1));
-// Few topics, so that neighbours of one topic occur and a topic can come back later in the list.
+// Use few topics, so that consecutive partitions share a topic and a topic can recur later in the list.
 const topicId = fc.integer({ min: 0, max: 3 }).map((id) => uuidFromBytes(Buffer.alloc(16, id)));
 const error = fc.constantFrom<ErrorName>('NONE', 'FENCED_LEADER_EPOCH', 'OFFSET_OUT_OF_RANGE');
 const asker = { clusterId: topicId, replicaId: natural, brokerEpoch: offset };
@@ -67,7 +67,7 @@ const epochResponse = fc.record({
 });
 
 describe('replica RPCs', () => {
-  it('give back every fetch request and response they encoded', () => {
+  it('round-trip every fetch request and response', () => {
     fc.assert(
       fc.property(fetchRequest, fetchResponse, (request, response) => {
         expect(replicaFetchRpc.decodeRequest(replicaFetchRpc.encodeRequest(request))).toEqual(request);
@@ -77,7 +77,7 @@ describe('replica RPCs', () => {
     );
   });
 
-  it('give back every epoch question and answer they encoded', () => {
+  it('round-trip every OffsetForLeaderEpoch request and response', () => {
     fc.assert(
       fc.property(epochRequest, epochResponse, (request, response) => {
         expect(offsetForLeaderEpochRpc.decodeRequest(offsetForLeaderEpochRpc.encodeRequest(request))).toEqual(request);
@@ -110,7 +110,7 @@ describe('replica RPCs', () => {
     expect(replicaFetchRpc.decodeResponse(toBinary(ReplicaFetchResponseSchema, message))).toEqual(response);
   });
 
-  it('refuse records that are announced but not sent, and records that belong to nobody', () => {
+  it('reject a response with fewer or more record bytes than its partitions declare', () => {
     const topics = [{ topicId: uuidFromBytes(Buffer.alloc(16, 1)), partitions: [{ recordsLength: 5 }] }];
     for (const size of [4, 6]) {
       const message = create(ReplicaFetchResponseSchema, { topics, records: new Uint8Array(size) });
@@ -119,7 +119,7 @@ describe('replica RPCs', () => {
     }
   });
 
-  it('answer cut or foreign bytes with MalformedInput and nothing else', () => {
+  it('throw only MalformedInput for truncated or arbitrary bytes', () => {
     const decodesOrRefuses = (decode: () => unknown): void => {
       try {
         decode();

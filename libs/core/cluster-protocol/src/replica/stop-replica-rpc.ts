@@ -2,7 +2,7 @@ import { StopReplicaRequestSchema, StopReplicaResponseSchema } from '@milena/pro
 import { defineRpc } from '../rpc';
 import { pushForm, pushOutcomeForm } from './push-wire';
 
-/** The active controller tells a broker which replicas to give up, in ZooKeeper mode. */
+/** StopReplica, in ZooKeeper mode: the active controller sends a broker the partitions that it no longer hosts. */
 export const stopReplicaRpc = defineRpc(
   'replica.v1.ReplicaControlService/StopReplica',
   { schema: StopReplicaRequestSchema, ...pushForm('StopReplica') },

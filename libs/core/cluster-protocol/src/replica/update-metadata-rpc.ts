@@ -2,7 +2,7 @@ import { UpdateMetadataRequestSchema, UpdateMetadataResponseSchema } from '@mile
 import { defineRpc } from '../rpc';
 import { pushForm, pushOutcomeForm } from './push-wire';
 
-/** The active controller tells a broker what it only has to know, in ZooKeeper mode. */
+/** UpdateMetadata, in ZooKeeper mode: the active controller sends a broker the metadata that it only caches. */
 export const updateMetadataRpc = defineRpc(
   'replica.v1.ReplicaControlService/UpdateMetadata',
   { schema: UpdateMetadataRequestSchema, ...pushForm('UpdateMetadata') },

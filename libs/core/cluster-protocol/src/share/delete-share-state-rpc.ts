@@ -3,7 +3,7 @@ import { DeleteShareStateRequestSchema, DeleteShareStateResponseSchema } from '@
 import { defineRpc } from '../rpc';
 import { sharedPartitionFromWire, type SharedPartition } from './share-wire';
 
-/** Forgets the state of a partition in a share group; the outcome is Kafka's error. */
+/** Deletes the state of a share partition. The response is a Kafka error name. */
 export const deleteShareStateRpc = defineRpc(
   'share.v1.ShareStateService/DeleteState',
   {

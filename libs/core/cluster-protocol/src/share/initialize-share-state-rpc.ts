@@ -4,15 +4,15 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetOrNoneFromWire } from '../wire-values';
 import { sharedPartitionFromWire, type SharedPartition } from './share-wire';
 
-/** A group begins to share a partition, or begins anew. */
+/** Request to initialize or re-initialize the state of a share partition. */
 export interface InitializeShareState {
   readonly key: SharedPartition;
   readonly stateEpoch: number;
-  /** -1 leaves it to the leader of the partition. */
+  /** Share-partition start offset; -1 lets the partition leader choose it. */
   readonly startOffset: number;
 }
 
-/** Begins to keep the state of a partition in a share group; the outcome is Kafka's error. */
+/** Initializes the state of a share partition. The response is a Kafka error name. */
 export const initializeShareStateRpc = defineRpc(
   'share.v1.ShareStateService/InitializeState',
   {

@@ -10,25 +10,25 @@ import {
   type SharedRecords,
 } from './share-wire';
 
-/** Who asks for the state of a partition in a share group. */
+/** Request for the persisted state of a share partition. */
 export interface ReadShareState {
   readonly key: SharedPartition;
-  /** Epoch of the partition's leader; -1 for somebody else, who only looks. */
+  /** Leader epoch of the partition leader; -1 if the caller is not the leader and only inspects the state. */
   readonly leaderEpoch: number;
 }
 
-/** What is kept of a partition that a group shares. */
+/** The persisted state of a share partition. */
 export interface SharedState {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
-  /** -1 when the group has not begun. */
+  /** Share-partition start offset; -1 if the group has not started consuming. */
   readonly startOffset: number;
-  /** -1 when nobody counted them. */
+  /** Number of records from `startOffset` on whose delivery is complete; -1 if unknown. */
   readonly deliveryCompleteCount: number;
   readonly batches: readonly SharedRecords[];
 }
 
-/** Tells what is kept; leaders older than the one that asks are refused from then on. */
+/** Returns the persisted state of a share partition, and fences leaders with an older epoch than the caller's. */
 export const readShareStateRpc = defineRpc(
   'share.v1.ShareStateService/ReadState',
   {
@@ -48,7 +48,7 @@ export const readShareStateRpc = defineRpc(
     },
     fromWire(message): Result<SharedState> {
       const error = errorName(message.errorCode);
-      if (error !== 'NONE') return failure(error, 'the coordinator of the state refuses');
+      if (error !== 'NONE') return failure(error, 'the share coordinator rejected the request');
       return success({
         stateEpoch: naturalFromWire(message.stateEpoch, 'state epoch'),
         leaderEpoch: naturalOrNoneFromWire(message.leaderEpoch, 'leader epoch'),

@@ -12,7 +12,7 @@ const state = {
 };
 
 describe('RPCs of share groups', () => {
-  it('carry a state there and back', () => {
+  it('round-trip the state of a share partition', () => {
     const request = { ...state, key };
     expect(writeShareStateRpc.decodeRequest(writeShareStateRpc.encodeRequest(request))).toEqual(request);
     expect(readShareStateRpc.decodeRequest(readShareStateRpc.encodeRequest({ key, leaderEpoch: -1 }))).toEqual({
@@ -24,7 +24,7 @@ describe('RPCs of share groups', () => {
     expect(readShareStateRpc.decodeResponse(refused)).toMatchObject({ error: { code: 'FENCED_LEADER_EPOCH' } });
   });
 
-  it('carry the beginning and the end of a state', () => {
+  it('round-trip the initialization and deletion of a state', () => {
     const begins = { key, stateEpoch: 0, startOffset: -1 };
     expect(initializeShareStateRpc.decodeRequest(initializeShareStateRpc.encodeRequest(begins))).toEqual(begins);
     expect(deleteShareStateRpc.decodeRequest(deleteShareStateRpc.encodeRequest(key))).toEqual(key);
@@ -33,7 +33,7 @@ describe('RPCs of share groups', () => {
     }
   });
 
-  it('refuse a request without a partition, and a start that cannot be', () => {
+  it('reject a request without a partition, and an invalid start offset', () => {
     expect(() => deleteShareStateRpc.decodeRequest(Buffer.alloc(0))).toThrow(MalformedInput);
     const bytes = writeShareStateRpc.encodeRequest({ ...state, startOffset: -2, key });
     expect(() => writeShareStateRpc.decodeRequest(bytes)).toThrow(MalformedInput);

@@ -4,14 +4,14 @@ import type { Uuid } from '@milena/model';
 import type { ShareStateBatchSchema, WireShareStateBatch, WireSharePartition } from '@milena/proto';
 import { naturalFromWire, offsetFromWire, uuidFromWire } from '../wire-values';
 
-/** A partition that a group shares. */
+/** A share partition: a topic partition as consumed by one share group. */
 export interface SharedPartition {
   readonly groupId: string;
   readonly topicId: Uuid;
   readonly partition: number;
 }
 
-/** Records next to each other that have the same state, by Kafka's numbers. */
+/** A range of consecutive records with the same delivery state. `deliveryState` is Kafka's id. */
 export interface SharedRecords {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -19,14 +19,14 @@ export interface SharedRecords {
   readonly deliveryCount: number;
 }
 
-/** A partition that must be there. */
+/** Reads a required share partition. Throws MalformedInput if it is missing or invalid. */
 export function sharedPartitionFromWire(key: WireSharePartition | undefined): SharedPartition {
-  if (key === undefined) throw new MalformedInput('no partition');
+  if (key === undefined) throw new MalformedInput('the partition is missing');
   const { groupId, topicId, partition } = key;
   return { groupId, topicId: uuidFromWire(topicId), partition: naturalFromWire(partition, 'partition') };
 }
 
-/** Records on the wire. */
+/** Converts state batches to messages. */
 export function sharedRecordsToWire(
   batches: readonly SharedRecords[],
 ): MessageInitShape<typeof ShareStateBatchSchema>[] {
@@ -37,7 +37,7 @@ export function sharedRecordsToWire(
   }));
 }
 
-/** Reads them. */
+/** Reads state batches from messages. */
 export function sharedRecordsFromWire(batches: readonly WireShareStateBatch[]): readonly SharedRecords[] {
   return batches.map(({ firstOffset, lastOffset, deliveryState, deliveryCount }) => ({
     firstOffset: offsetFromWire(firstOffset),

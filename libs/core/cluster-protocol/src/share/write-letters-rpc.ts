@@ -4,20 +4,23 @@ import { WriteLettersRequestSchema, WriteLettersResponseSchema } from '@milena/p
 import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 
-/** Dead letters for a partition: one batch, as producers send it. */
+/** Dead-letter records for one partition: one record batch, in the format of a Produce request. */
 export interface LetterBatch extends TopicPartition {
   readonly topicId: Uuid;
   readonly batch: Buffer;
 }
 
-/** Writes dead letters at the leader of their partition; the outcome, Kafka's error, is there when they are committed. */
+/**
+ * Appends dead-letter records on the partition leader. The response, a Kafka error name, is sent once they are
+ * committed.
+ */
 export const writeLettersRpc = defineRpc(
   'share.v1.DeadLetterService/WriteLetters',
   {
     schema: WriteLettersRequestSchema,
     toWire: (letters: LetterBatch) => letters,
     fromWire: ({ topic, topicId, partition, batch }): LetterBatch => {
-      if (!isUuid(topicId)) throw new MalformedInput('a topic without an id');
+      if (!isUuid(topicId)) throw new MalformedInput('the topic id is missing or invalid');
       return { topic, topicId, partition: naturalFromWire(partition, 'partition'), batch: Buffer.from(batch) };
     },
   },

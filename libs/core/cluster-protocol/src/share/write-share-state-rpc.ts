@@ -10,10 +10,10 @@ import {
   type SharedPartition,
 } from './share-wire';
 
-/** What the leader of a partition has to keep. */
+/** Request from the partition leader to persist the state of a share partition. */
 export type WriteShareState = SharedState & { readonly key: SharedPartition };
 
-/** Keeps it; the outcome is Kafka's error. */
+/** Persists the state of a share partition. The response is a Kafka error name. */
 export const writeShareStateRpc = defineRpc(
   'share.v1.ShareStateService/WriteState',
   {

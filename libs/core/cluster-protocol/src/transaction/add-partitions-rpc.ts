@@ -4,17 +4,20 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire } from '../wire-values';
 import { producerIdFromWire, topicsFromWire, topicsToWire, type TransactionTopicPartitions } from './transaction-wire';
 
-/** Partitions that a transaction is to have, or has to have. */
+/** Request to add partitions to a transaction, or to verify that it includes them. */
 export interface AddTransactionPartitions {
   readonly transactionalId: string;
   readonly producerId: ProducerId;
   readonly producerEpoch: number;
   readonly partitions: readonly TransactionTopicPartitions[];
-  /** Whether nothing is to be added. */
+  /** If true, only verifies that the transaction includes the partitions. */
   readonly verifyOnly: boolean;
 }
 
-/** Adds partitions to a producer's open transaction, or verifies that it has them; the outcome is Kafka's error. */
+/**
+ * Adds partitions to a producer's open transaction, or verifies that it includes them. The response is a Kafka error
+ * name.
+ */
 export const addPartitionsRpc = defineRpc(
   'transaction.v1.TransactionService/AddPartitions',
   {

@@ -9,7 +9,7 @@ const partitions = [
 ];
 
 describe('RPCs of transactions', () => {
-  it('carry partitions to add, and the outcome', () => {
+  it('round-trip the partitions to add, and the result', () => {
     const producer = { transactionalId: 'orders', producerId: producerId(2 ** 40), producerEpoch: 32_767 };
     const request = { ...producer, verifyOnly: true, partitions };
     expect(addPartitionsRpc.decodeRequest(addPartitionsRpc.encodeRequest(request))).toEqual(request);
@@ -17,7 +17,7 @@ describe('RPCs of transactions', () => {
     expect(addPartitionsRpc.decodeResponse(response)).toBe('TRANSACTION_ABORTABLE');
   });
 
-  it('carry the ends of transactions, and an outcome for each partition', () => {
+  it('round-trip transaction markers, and a result for each partition', () => {
     const end = {
       producerId: producerId(7),
       producerEpoch: 2,
@@ -35,7 +35,7 @@ describe('RPCs of transactions', () => {
     expect(writeMarkersRpc.decodeResponse(writeMarkersRpc.encodeResponse(errors))).toEqual(errors);
   });
 
-  it('refuse a producer that cannot be', () => {
+  it('reject an invalid producer id', () => {
     const request = { transactionalId: 'orders', producerEpoch: 0, verifyOnly: false, partitions };
     const bytes = addPartitionsRpc.encodeRequest({ ...request, producerId: producerId(-1) });
     expect(() => addPartitionsRpc.decodeRequest(bytes)).toThrow(MalformedInput);

@@ -9,13 +9,13 @@ export interface TransactionTopicPartitions {
   readonly partitions: readonly number[];
 }
 
-/** A producer id that must be there. */
+/** Reads a required producer id. Throws MalformedInput if it is negative or too large. */
 export function producerIdFromWire(value: bigint): ProducerId {
-  if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`producer id ${value}`);
+  if (value < 0n || !isSafeLong(value)) throw new MalformedInput(`invalid producer id ${value}`);
   return producerId(Number(value));
 }
 
-/** Partitions by topic. */
+/** Reads a transaction's partitions, grouped by topic. */
 export function topicsFromWire(topics: readonly TransactionTopic[]): readonly TransactionTopicPartitions[] {
   return topics.map(({ name, partitions }) => ({
     topic: name,
@@ -23,7 +23,7 @@ export function topicsFromWire(topics: readonly TransactionTopic[]): readonly Tr
   }));
 }
 
-/** Partitions by topic, on the wire. */
+/** Converts a transaction's partitions, grouped by topic, to messages. */
 export function topicsToWire(topics: readonly TransactionTopicPartitions[]) {
   return topics.map(({ topic, partitions }) => ({ name: topic, partitions: [...partitions] }));
 }

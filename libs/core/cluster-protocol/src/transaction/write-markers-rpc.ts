@@ -5,16 +5,16 @@ import { defineRpc } from '../rpc';
 import { naturalFromWire, offsetFromWire } from '../wire-values';
 import { producerIdFromWire, topicsFromWire, topicsToWire, type TransactionTopicPartitions } from './transaction-wire';
 
-/** How one transaction ended, and in which partitions that is to be written. */
+/** The commit or abort marker of one transaction, with the partitions to which it must be written. */
 export interface TransactionEnd extends OfferedMarker {
   readonly producerId: ProducerId;
   readonly outcome: 'commit' | 'abort';
-  /** Grows with every decision of a coordinator in its epoch; 0 for none. */
+  /** Sequence number of the commit or abort decision within the coordinator epoch; 0 if there is none. */
   readonly decision: number;
   readonly partitions: readonly TransactionTopicPartitions[];
 }
 
-/** Ends transactions in partitions that a broker leads; one error per partition, in the order of the request. */
+/** Writes transaction markers to partitions that a broker leads. Returns one error per partition, in request order. */
 export const writeMarkersRpc = defineRpc(
   'transaction.v1.TransactionService/WriteMarkers',
   {
