@@ -2,7 +2,7 @@ import { ACL_WORDS, CLUSTER_RESOURCE, type Acl } from '@milena/metadata';
 import type { Audit } from './audit';
 import { decideAccess, writesSomeTopic, type AccessRules, type Caller } from './decide-access';
 
-/** What can be done. */
+/** An ACL operation, such as READ or ALTER. */
 export type Operation = Acl['operation'];
 
 const OPERATIONS = {
@@ -11,22 +11,25 @@ const OPERATIONS = {
   CLUSTER: ['CREATE', 'ALTER', 'DESCRIBE', 'CLUSTER_ACTION', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS', 'IDEMPOTENT_WRITE'],
 } as const;
 
-/** The kinds of resources that requests are about. */
+/** The resource types on which requests are authorized. */
 export type Guarded = keyof typeof OPERATIONS | 'TRANSACTIONAL_ID';
 
-/** Kafka's error for each of them. */
+/** The Kafka authorization error of a resource type. */
 export type Denial = `${Guarded}_AUTHORIZATION_FAILED`;
 
-/** What the caller of one request may do. The cluster needs no name. */
+/** Authorizes the operations of one request for its caller. The resource name may be omitted for the cluster. */
 export class Access {
-  /** Without `judged` there is no authorizer, and everything is allowed. */
+  /** Without `judged`, no authorizer is configured and every operation is allowed. */
   constructor(private readonly judged?: { rules: AccessRules; caller: Caller; api: string; audit: Audit }) {}
 
   get isChecked(): boolean {
     return this.judged !== undefined;
   }
 
-  /** For what was asked for by name: undefined when it is allowed, else the error, which is audited. */
+  /**
+   * Authorizes an operation on a resource that the request names. Returns undefined if allowed; otherwise audits the
+   * denial and returns the error.
+   */
   denial(operation: Operation, resourceType: Guarded, resourceName = CLUSTER_RESOURCE): Denial | undefined {
     if (this.judged === undefined) return undefined;
     const { rules, caller, api, audit } = this.judged;
@@ -37,7 +40,10 @@ export class Access {
     return `${resourceType}_AUTHORIZATION_FAILED`;
   }
 
-  /** For lists, and for the first of two ways to be allowed: no is nobody's fault. */
+  /**
+   * Whether an operation is allowed, without auditing a denial. For filtering lists, and for the first of two
+   * alternative checks.
+   */
   may(operation: Operation, resourceType: Guarded, resourceName = CLUSTER_RESOURCE): boolean {
     const { judged } = this;
     return (
@@ -46,7 +52,7 @@ export class Access {
     );
   }
 
-  /** To create or delete a topic is allowed by the cluster's ACLs or by its own. */
+  /** Authorizes creating or deleting a topic, which an ACL on either the cluster or the topic can allow. */
   topicDenial(operation: 'CREATE' | 'DELETE', topic: string): Denial | undefined {
     return this.may(operation, 'CLUSTER') ? undefined : this.denial(operation, 'TOPIC', topic);
   }
@@ -55,7 +61,7 @@ export class Access {
     return this.judged === undefined || writesSomeTopic(this.judged.rules, this.judged.caller);
   }
 
-  /** A bit for each operation that is allowed, none without DESCRIBE (KIP-430). */
+  /** Returns the authorized operations as a bit field (KIP-430); 0 unless DESCRIBE is allowed. */
   operationBits(resourceType: keyof typeof OPERATIONS, resourceName?: string): number {
     const allowed = OPERATIONS[resourceType].filter((operation) => this.may(operation, resourceType, resourceName));
     return allowed.includes('DESCRIBE')

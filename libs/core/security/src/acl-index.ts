@@ -1,6 +1,6 @@
 import type { Acl } from '@milena/metadata';
 
-/** ACLs found by their resource, in a time that does not grow with their number. */
+/** An index of ACLs by resource and by principal. Lookup time does not grow with the number of ACLs. */
 export class AclIndex {
   readonly #byPattern = new Map<string, Acl[]>();
   readonly #byPrincipal = new Map<string, Acl[]>();
@@ -14,7 +14,7 @@ export class AclIndex {
     }
   }
 
-  /** Those about a resource, whomever they are for. */
+  /** Returns the ACLs whose pattern matches a resource, for all principals. */
   about(type: Acl['resourceType'], name: string): readonly Acl[] {
     const patterns = [`LITERAL ${name}`, 'LITERAL *'];
     for (const length of this.#prefixLengths)
@@ -22,7 +22,7 @@ export class AclIndex {
     return patterns.flatMap((pattern) => this.#byPattern.get(`${type} ${pattern}`) ?? []);
   }
 
-  /** Those that name a principal to the letter. */
+  /** Returns the ACLs whose principal is exactly `principal`. */
   naming(principal: string): readonly Acl[] {
     return this.#byPrincipal.get(principal) ?? [];
   }

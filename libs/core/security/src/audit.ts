@@ -1,22 +1,23 @@
-/** Something that is to be seen afterwards. Its facts hold no secret. */
+/** An event for the audit log. Its fields must not contain secrets. */
 export interface AuditEvent {
   readonly event: 'login failed' | 'denied' | 'change';
   readonly [fact: string]: unknown;
 }
 
-/** Takes note of it; never throws and never waits. */
+/** Records an audit event. Never throws and never blocks. */
 export type Audit = (event: AuditEvent) => void;
 
 /**
- * Charges the audit record of an administrative change to its principal's budget, before the change is applied. If it returns
- * false, the budget is used up and the caller must reject the request, so that no change is applied without a record.
+ * Charges the audit record of an administrative change to its principal's budget, before the change is applied. If it
+ * returns false, the budget is used up and the caller must reject the request, so that no change is applied without a
+ * record.
  */
 export type AdmitChange = (change: AuditEvent) => boolean;
 
-/** Fields of requests that may hold a secret, or say nothing. */
+/** Request fields that are omitted from the audit log, because they may contain a secret or are irrelevant. */
 const UNTOLD = /^(value|salt|saltedPassword|hmac|timeoutMs|\$typeName|\$unknown)$/;
 
-/** A request for a change as it may be written down: without credentials, and without what keys are set to. */
+/** Returns a copy of a request that is safe for the audit log: without credentials and without config values. */
 export function withoutSecrets(request: unknown): unknown {
   if (Array.isArray(request)) return request.map(withoutSecrets);
   if (typeof request !== 'object' || request === null) return typeof request === 'bigint' ? String(request) : request;

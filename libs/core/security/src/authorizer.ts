@@ -5,7 +5,7 @@ import { AclIndex } from './acl-index';
 import type { Audit } from './audit';
 import { superUsersIn, type AccessRules } from './decide-access';
 
-/** Gives each request of a server its Access, by the ACLs of that moment. */
+/** Creates the `Access` for each request of a server, from the ACLs in effect at that moment. */
 export class Authorizer {
   readonly #unchecked: Access | undefined;
   #last: { readonly of: MetadataImage['acls']; readonly rules: AccessRules } | undefined;
@@ -17,7 +17,7 @@ export class Authorizer {
     this.#unchecked = server.string('authorizer.class.name') === '' ? new Access() : undefined;
   }
 
-  /** `remoteAddress` is `host:port`. */
+  /** Returns the `Access` for one request. `remoteAddress` is `host:port`. */
   access(
     image: MetadataImage,
     from: { readonly principal: string; readonly remoteAddress: string },

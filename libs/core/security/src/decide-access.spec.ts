@@ -39,7 +39,7 @@ const rulesOf = (acls: readonly Acl[], allowsWithoutAcl = false) => ({
   allowsWithoutAcl,
 });
 
-/** The rules as Kafka's documentation says them. */
+/** A reference implementation of the authorization rules in Kafka's documentation. */
 function model(acls: readonly Acl[], allowsWithoutAcl: boolean, asked: Action & Caller): boolean {
   if (asked.principal === 'User:root') return true;
   const about = acls.filter(({ resourceType, resourceName, patternType }) => {
@@ -61,7 +61,7 @@ function model(acls: readonly Acl[], allowsWithoutAcl: boolean, asked: Action & 
 }
 
 describe('decideAccess', () => {
-  it('decides as a naive model does, with 100,000 sets of ACLs', () => {
+  it('agrees with a naive reference implementation on 100,000 sets of ACLs', () => {
     const agrees = fc.property(
       someAcls,
       fc.boolean(),
@@ -72,7 +72,7 @@ describe('decideAccess', () => {
     fc.assert(agrees, { numRuns: 100_000, unbiased: true });
   });
 
-  it('knows an address of IPv6 however it is written, and names the ACL that decides', () => {
+  it('matches an IPv6 address in any notation, and returns the deciding ACL', () => {
     const acl = { ...ACLS[0]!, host: '0:0:0:0:0:0:0:1' };
     expect(decideAccess(rulesOf([acl]), { ...acl, host: '::1' }, acl)).toEqual({ isAllowed: true, by: acl });
     expect(decideAccess(rulesOf([acl]), { ...acl, host: '::2' }, acl).isAllowed).toBe(false);
@@ -101,7 +101,7 @@ describe('decideAccess', () => {
 });
 
 describe('writesSomeTopic', () => {
-  it('holds exactly when a name can be found', () => {
+  it('is true exactly if a writable topic name exists', () => {
     const names = [...NAMES, ''].flatMap((name) => [name, `${name}z`]);
     const agrees = fc.property(someAcls, oneOf(QUESTIONS), (acls, caller) => {
       const writes = (resourceName: string) =>

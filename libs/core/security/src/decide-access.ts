@@ -2,37 +2,37 @@ import { coversName, type Acl } from '@milena/metadata';
 import { addressBytes, isInRange } from '@milena/model';
 import type { AclIndex } from './acl-index';
 
-/** Who a client is that has not said. */
+/** The principal of an unauthenticated client. */
 export const ANONYMOUS = 'User:ANONYMOUS';
 const EVERYBODY = 'User:*';
 
-/** What is decided by. */
+/** The ACLs and settings on which authorization decisions are based. */
 export interface AccessRules {
   readonly acls: AclIndex;
   readonly superUsers: readonly string[];
-  /** `allow.everyone.if.no.acl.found` */
+  /** The value of `allow.everyone.if.no.acl.found`. */
   readonly allowsWithoutAcl: boolean;
 }
 
-/** Who asks, and from which address. */
+/** The principal and client address of a request. */
 export type Caller = Pick<Acl, 'principal' | 'host'>;
 
-/** What is asked for. */
+/** An operation on a resource, to be authorized. */
 export type Action = Pick<Acl, 'operation' | 'resourceType' | 'resourceName'>;
 
-/** A decision with what has made it. */
+/** An authorization decision, with the ACL or setting that determined it. */
 export interface Verdict {
   readonly isAllowed: boolean;
   readonly by: Acl | 'super.users' | 'allow.everyone.if.no.acl.found' | 'no ACL allows it';
 }
 
-/** Who is allowed one of these may do that too; to deny them does not deny it. */
+/** For each operation, the operations that imply it. Only ALLOW ACLs imply other operations; DENY ACLs do not. */
 const IMPLIED_BY: Partial<Record<Acl['operation'], readonly Acl['operation'][]>> = {
   DESCRIBE: ['READ', 'WRITE', 'DELETE', 'ALTER'],
   DESCRIBE_CONFIGS: ['ALTER_CONFIGS'],
 };
 
-/** Java writes an address of IPv6 out, Node shortens it. */
+/** Compares IP addresses by value, because Java writes IPv6 addresses in full and Node abbreviates them. */
 function isSameHost(left: string, right: string): boolean {
   if (left === right) return true;
   const bytes = left.includes(':') ? addressBytes(left) : undefined;
@@ -50,7 +50,10 @@ function applies(acl: Acl, { principal, host }: Caller, operation: Acl['operatio
   return acl.permissionType === 'ALLOW' && IMPLIED_BY[operation]?.includes(acl.operation) === true;
 }
 
-/** Super users may; else any ACL that denies decides, then any that allows (KIP-801). */
+/**
+ * Authorizes an action (KIP-801). Super users are always allowed. Otherwise a matching DENY ACL wins over a matching
+ * ALLOW ACL.
+ */
 export function decideAccess(rules: AccessRules, caller: Caller, action: Action): Verdict {
   if (rules.superUsers.includes(caller.principal)) return { isAllowed: true, by: 'super.users' };
   const about = rules.acls.about(action.resourceType, action.resourceName);
@@ -60,10 +63,13 @@ export function decideAccess(rules: AccessRules, caller: Caller, action: Action)
   return { isAllowed: by?.permissionType === 'ALLOW', by: by ?? 'no ACL allows it' };
 }
 
-/** Whether there can be a topic that a caller may write to, which is enough to be an idempotent producer (KIP-679). */
+/**
+ * Whether the caller may write to at least one possible topic name, which suffices for an idempotent producer
+ * (KIP-679).
+ */
 export function writesSomeTopic(rules: AccessRules, caller: Caller): boolean {
   const own = [caller.principal, EVERYBODY].flatMap((principal) => rules.acls.naming(principal));
-  // No ACL names a topic that ends so: it stands for any that begins with the rest.
+  // No ACL names a topic that ends in NUL, so such a name represents any topic with that prefix.
   const names = own.map((acl) =>
     coversName(acl, `${acl.resourceName}\0`) ? `${acl.resourceName}\0` : acl.resourceName,
   );
@@ -73,7 +79,7 @@ export function writesSomeTopic(rules: AccessRules, caller: Caller): boolean {
   );
 }
 
-/** The principals in the text of `super.users`. */
+/** Parses the value of `super.users` into principals. */
 export function superUsersIn(text: string): readonly string[] {
   return text.split(';').map((principal) => principal.trim());
 }

@@ -7,7 +7,7 @@ describe('principalMapper', () => {
     ['RULE:^OU=(.*)$/$1/, RULE:(?i)cn=(.*)/$1/U', 'CN=ann', 'User:ANN'],
     ['RULE:CN=a\\/(.*)/$1\\/x/', 'CN=a/b', 'User:b/x'],
     ['RULE:CN=admin|CN=root/admin/', 'CN=admin2', undefined],
-  ])('by "%s" makes of %s %s', (rules, subject, principal) => {
+  ])('with the rules "%s" maps %s to %s', (rules, subject, principal) => {
     const mapper = principalMapper(rules);
     expect(mapper.ok && mapper.value(subject)).toBe(principal);
   });
@@ -60,7 +60,7 @@ describe('principalMapper', () => {
     expect(principalMapper(`RULE:(?<user>.*)/${replacement}/`)).toMatchObject({ error: { code: 'INVALID_CONFIG' } });
   });
 
-  it.each(['RULE:a/b', 'RULE:(/b/', 'DEFAULT,more', 'RULE:a/b/X'])('refuses %s', (rules) => {
+  it.each(['RULE:a/b', 'RULE:(/b/', 'DEFAULT,more', 'RULE:a/b/X'])('rejects %s', (rules) => {
     expect(principalMapper(rules)).toMatchObject({ error: { code: 'INVALID_CONFIG' } });
   });
 });

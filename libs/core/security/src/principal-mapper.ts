@@ -4,10 +4,10 @@ import { javaReplacer } from '@milena/patterns';
 const RULE = /\s*(DEFAULT|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))\s*(?:,|$)/gy;
 const FINAL_LINE_TERMINATOR = /[\n\r\u0085\u2028\u2029]$/;
 
-/** The principal of a certificate's subject (RFC 2253); undefined when no rule fits. */
+/** Maps the subject of a certificate (RFC 2253) to a principal; undefined if no rule matches. */
 export type PrincipalMapper = (subject: string) => string | undefined;
 
-/** Throws SyntaxError if the pattern or the replacement cannot be used. */
+/** Compiles one mapping rule. Throws SyntaxError if its pattern or replacement is invalid or unsupported. */
 function ruleOf([, , pattern, replacement = '', letters]: RegExpExecArray): PrincipalMapper {
   if (pattern === undefined) return (subject) => `User:${subject}`;
   const replacer = javaReplacer({ pattern, replacement });
@@ -28,7 +28,8 @@ function ruleOf([, , pattern, replacement = '', letters]: RegExpExecArray): Prin
 export function principalMapper(text: string): Result<PrincipalMapper> {
   const found = [...text.matchAll(RULE)];
   const rest = text.slice(found.map(([whole]) => whole).join('').length);
-  if (rest !== '') return failure('INVALID_CONFIG', `neither DEFAULT nor RULE:pattern/replacement/[LU]: ${rest}`);
+  if (rest !== '')
+    return failure('INVALID_CONFIG', `expected DEFAULT or RULE:pattern/replacement/[LU], but found: ${rest}`);
   const rules: PrincipalMapper[] = [];
   for (const rule of found) {
     try {

@@ -11,7 +11,10 @@ const SERVERS: ReadonlyMap<string, ServiceRole> = new Map([
   ['share', 'broker'],
 ]);
 
-/** The role that a caller requires in the certificate of the server of an internal RPC. In ZooKeeper mode the controller is a broker. */
+/**
+ * Returns the role that a client requires in the certificate of an internal RPC's server. In ZooKeeper mode the
+ * controller is a broker.
+ */
 export function serverRole(method: string, mode: 'kraft' | 'zookeeper'): ServiceRole {
   const role = SERVERS.get(/^\/milena\.(\w+)\./.exec(method)?.[1] ?? '');
   invariant(role !== undefined, 'every internal RPC has a server role', { method });

@@ -1,13 +1,16 @@
 /** The values of `process.roles`. */
 export const PROCESS_ROLES = ['controller', 'broker', 'gateway', 'zookeeper'] as const;
 
-/** What a certificate of a service can be for: the roles of processes, and a person who looks after the quorum. */
+/**
+ * The roles that a service certificate can have: the process roles, and `operator` for a person who administers the
+ * quorum.
+ */
 export const SERVICE_ROLES = [...PROCESS_ROLES, 'operator'] as const;
 
-/** One of them. */
+/** A role in a service certificate: `controller`, `broker`, `gateway`, `zookeeper` or `operator`. */
 export type ServiceRole = (typeof SERVICE_ROLES)[number];
 
-/** The URI among a certificate's alternative names that gives it a role. */
+/** Returns the subject alternative name (URI) that grants a role to a certificate. */
 export function roleUri(role: ServiceRole): string {
   return `spiffe://milena/${role}`;
 }
@@ -22,7 +25,7 @@ const [RAFT, CONTROLLER, BROKER] = [
   'broker.v1.BrokerAdminService',
 ];
 
-/** Who may call each RPC between services, by its path. */
+/** The roles that may call each internal RPC, by method path. */
 export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new Map([
   ...rows(RAFT, 'Vote BeginQuorumEpoch EndQuorumEpoch UpdateVoter DescribeReplica', ['controller']),
   // A fetch with a voter's replica key also needs the controller role, which the Raft service checks (VoterAccess).
@@ -52,7 +55,9 @@ export const SERVICE_CALLERS: ReadonlyMap<string, readonly ServiceRole[]> = new 
   ...rows('share.v1.DeadLetterService', 'WriteLetters', ['broker']),
 ]);
 
-/** Whether a certificate with these URIs may call a method; what is not listed nobody may. */
+/**
+ * Whether a certificate with these URIs may call a method. A method that is not in `SERVICE_CALLERS` is denied to all.
+ */
 export function mayCall(uris: readonly string[], method: string): boolean {
   return SERVICE_CALLERS.get(method)?.some((role) => uris.includes(roleUri(role))) === true;
 }

@@ -1,18 +1,18 @@
 import type { ServerConfig } from '@milena/config-schema';
 import type { ClientLimit } from './client-limit';
 
-/** What is left to spend: below zero when too much was. */
+/** The token bucket of one quota. `left` is negative while the quota is exceeded. */
 interface Budget {
   left: number;
   atMs: number;
 }
 
-/** Budgets remembered; of more, the one that was made first begins anew. */
+/** Maximum number of token buckets. Above it, the oldest bucket is evicted, which resets its usage. */
 const BUDGETS_MAX = 10_000;
 
 /**
- * What clients may still send, fetch or ask for. A budget fills up at the rate of its limit, to what the limit allows in a window:
- * who was quiet may be fast for a while, as with Kafka's rates over a window.
+ * Tracks client quota usage with token buckets. A bucket refills at the quota's rate, up to the amount that the quota
+ * allows in one window. A client that was idle may therefore burst, as with Kafka's windowed rates.
  */
 export class Budgets {
   readonly #budgets = new Map<string, Budget>();
@@ -20,8 +20,8 @@ export class Budgets {
   constructor(private readonly windowMs: number) {}
 
   /**
-   * Spends what was used already, and tells how long those who share the limit are to pause, milliseconds. Never longer than a
-   * window: what is owed then still is.
+   * Records usage and returns the throttle time, in milliseconds, for the clients that share the quota. The throttle
+   * time is at most one window; any remaining debt carries over.
    */
   spend({ sharedBy, perSecond }: ClientLimit, amount: number, nowMs: number): number {
     const most = (perSecond * this.windowMs) / 1000;
@@ -44,7 +44,7 @@ export class Budgets {
   }
 }
 
-/** Budgets over the window that a broker is configured to. */
+/** Creates the quota buckets for the window of `quota.window.num` times `quota.window.size.seconds`. */
 export function quotaBudgets(server: ServerConfig): Budgets {
   return new Budgets(server.number('quota.window.num') * server.number('quota.window.size.seconds') * 1000);
 }

@@ -1,28 +1,31 @@
 import type { MetadataImage, QuotaEntity } from '@milena/metadata';
 
-/** Quotas of clients, by Kafka's keys: bytes, hundredths of the broker's time, and changed partitions, all a second. */
+/**
+ * Kafka's client quota keys. Their units are bytes, percent of broker time, and partition mutations, each per second.
+ */
 export type ClientQuotaKey =
   'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage' | 'controller_mutation_rate';
 
-/** So much of a client id tells budgets apart; thousands of them are remembered. */
+/** Only this many characters of a client id identify its quota bucket, because thousands of buckets are retained. */
 const CLIENT_ID_CHARACTERS_MAX = 256;
 
-/** Who sends a request, as quotas tell clients apart. */
+/** The user and client id by which the quota of a request is selected. */
 export interface QuotaClient {
   readonly user: string;
   readonly clientId: string;
 }
 
-/** The limit that holds for a client. */
+/** The quota that applies to a client. */
 export interface ClientLimit {
   readonly perSecond: number;
-  /** The same for all who share it. */
+  /** The key of the quota bucket. It is equal for all clients that share the quota. */
   readonly sharedBy: string;
 }
 
 /**
- * The most specific quota that there is for a client decides (KIP-55): of user and client id, of the user, of the client id; each
- * before its defaults. It is shared by whoever has the names that it tells apart. Undefined when nothing limits the client.
+ * Returns the most specific quota of a client (KIP-55), or undefined if there is none. The order is user and client id,
+ * then user, then client id; at each level a specific name precedes the default. Clients share a quota if they have the
+ * same values for the parts (user, client id) that its entity has.
  */
 export function clientLimit(
   image: MetadataImage,

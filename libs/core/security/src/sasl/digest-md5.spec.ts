@@ -1,7 +1,7 @@
 import { digestServer } from './digest-md5';
 import { NO_PROXY } from './sasl-step';
 
-/** What a server that takes every proof makes of a login with these further directives. */
+/** Returns the result of an authentication with these extra directives, on a server that accepts every digest. */
 function judged(more: string) {
   const step = digestServer({ md5: (bytes) => bytes, isSame: () => true, nonce: 'n', passwordOf: () => 'pencil' });
   step('');
@@ -10,7 +10,7 @@ function judged(more: string) {
   );
 }
 
-it('a login by DIGEST-MD5 may speak for its own user, and for no other', () => {
+it('DIGEST-MD5 accepts an authorization id only if it equals the authenticated user', () => {
   expect(judged(',authzid=ann')).toMatchObject({ proven: { user: 'ann' } });
   expect(judged(',authzid=bob')).toEqual({ refusal: NO_PROXY, claimed: 'ann' });
 });

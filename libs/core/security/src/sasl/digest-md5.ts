@@ -1,25 +1,25 @@
 import { NO_PROXY, WRONG_PASSWORD, type SaslStep } from './sasl-step';
 
-/** What the server's side of DIGEST-MD5 is made from. */
+/** The dependencies of a DIGEST-MD5 server. */
 export interface DigestOptions {
   readonly md5: (bytes: Buffer) => Buffer;
-  /** In a time that does not depend on where they differ. */
+  /** Compares two buffers in constant time. */
   readonly isSame: (left: Buffer, right: Buffer) => boolean;
-  /** Fresh for each login, without quotes or backslashes. */
+  /** The server nonce: unique for each authentication, without quotes or backslashes. */
   readonly nonce: string;
   readonly passwordOf: (user: string) => string | undefined;
 }
 
-/** Every ZooKeeper has this for its realm and its host. */
+/** The realm and server name, which are the same for every ZooKeeper server. */
 const REALM = 'zk-sasl-md5';
 const URI = `zookeeper/${REALM}`;
 const MESSAGE_CHARACTERS_MAX = 4_096;
 const DIRECTIVE = /[\s,]*([\w-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|([^\s",]+))\s*(?:,|$)/gy;
-const MALFORMED = { refusal: 'no message of DIGEST-MD5 that can come now' };
+const MALFORMED = { refusal: 'malformed or unexpected DIGEST-MD5 message' };
 
 /**
- * The server's side of one login as ZooKeeper has it (RFC 2831, without integrity or encryption): call it with each message. The
- * first is answered with the challenge whatever it says.
+ * The server side of one DIGEST-MD5 authentication as in ZooKeeper (RFC 2831, without integrity or encryption). Call
+ * the returned function with each client message. The first message gets the challenge, regardless of its content.
  */
 export function digestServer(options: DigestOptions): (message: string) => SaslStep {
   let messages = 0;
@@ -31,7 +31,7 @@ export function digestServer(options: DigestOptions): (message: string) => SaslS
   };
 }
 
-/** Empty for what is no list of directives, or has one twice. */
+/** Parses the directives of a message. The result is empty if the message is malformed or repeats a directive. */
 function directivesOf(message: string): Readonly<Record<string, string>> {
   const found = [...message.matchAll(DIRECTIVE)];
   const byName = new Map(
@@ -59,7 +59,9 @@ function judge(said: Readonly<Record<string, string>>, { md5, isSame, nonce, pas
     : { refusal: WRONG_PASSWORD, claimed: user };
 }
 
-/** Names and passwords are hashed in ISO 8859-1 if they can be (2.1.2.1). */
+/**
+ * Encodes a name or password for hashing: as ISO 8859-1 if possible, otherwise as UTF-8 (RFC 2831, section 2.1.2.1).
+ */
 function narrowest(text: string): Buffer {
   return Buffer.from(text, /[\u0100-\uffff]/.test(text) ? 'utf8' : 'latin1');
 }

@@ -1,24 +1,27 @@
-/** A login has succeeded. */
+/** A successful SASL authentication. */
 export interface Proven {
   readonly user: string;
-  /** When what it was proven by ceases to count; wall clock. */
+  /** When the credential expires, in wall clock milliseconds. */
   readonly expiresAtMs?: number;
 }
 
-/** A login has failed. */
+/** A failed SASL authentication. */
 export interface Unproven {
-  /** What the client is told, and the log. */
+  /** The error message, which is sent to the client and logged. */
   readonly refusal: string;
-  /** Who it has claimed to be. */
+  /** The user name that the client claimed. */
   readonly claimed?: string;
-  /** Nothing was checked: the same login may succeed later. */
+  /** Set if the credentials were not checked, so that a retry may succeed. */
   readonly isBusy?: true;
 }
 
-/** What a server makes of a client's message: its answer, with the user if it is the last, or a refusal. */
+/**
+ * The server's result for one SASL message: a reply, which has the authenticated user if it is the last one, or a
+ * failure.
+ */
 export type SaslStep = { readonly reply: string; readonly proven?: Proven } | Unproven;
 
-/** The same for a user who is unknown. */
+/** The error message for both a wrong password and an unknown user, so that it does not reveal which users exist. */
 export const WRONG_PASSWORD = 'wrong user name or password';
-/** The refusal of an authorization identity other than one's own (CVE-2017-12610). */
-export const NO_PROXY = 'nobody may log in as somebody else';
+/** The error message for an authorization id that differs from the authenticated user (CVE-2017-12610). */
+export const NO_PROXY = 'the authorization id must match the authenticated user name';

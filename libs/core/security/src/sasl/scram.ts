@@ -2,11 +2,11 @@ import type { ScramCredential } from '@milena/metadata';
 import { unescapedName } from './first-messages';
 import { NO_PROXY, WRONG_PASSWORD, type SaslStep } from './sasl-step';
 
-/** The functions of one SCRAM mechanism. */
+/** The cryptographic functions of one SCRAM mechanism. */
 export interface ScramHashes {
   hash(bytes: Buffer): Buffer;
   hmac(key: Buffer, text: string): Buffer;
-  /** In a time that does not depend on where they differ. */
+  /** Compares two buffers in constant time. */
   isSame(left: Buffer, right: Buffer): boolean;
 }
 
@@ -15,14 +15,15 @@ const CLIENT_FINAL = /^(c=([^,]*),r=([^,]*)(?:,.*)?),p=([\w+/=]+)$/;
 const SERVER_FIRST = /^r=([^,]+),s=([\w+/=]*),i=(\d{4,6})(,|$)/;
 const MESSAGE_CHARACTERS_MAX = 4_096;
 const ITERATIONS_MIN = 4_096;
-const MALFORMED = { refusal: 'no message of SCRAM that can come now' };
+const MALFORMED = { refusal: 'malformed or unexpected SCRAM message' };
 
 const base64 = (bytes: Buffer | string): string => Buffer.from(bytes).toString('base64');
 const xor = (left: Buffer, right: Buffer): Buffer => Buffer.from(left.map((byte, at) => byte ^ (right[at] ?? 0)));
 
 /**
- * The server's side of one login (RFC 5802): call it with each message. `credentialOf` makes one up for a user who has none, so
- * that he fails where a wrong password does.
+ * The server side of one SCRAM authentication (RFC 5802). Call the returned function with each client message.
+ * `credentialOf` must return a fake credential for an unknown user, so that the exchange fails at the same step as with
+ * a wrong password.
  */
 export function scramServer(
   { hash, hmac, isSame }: ScramHashes,
@@ -35,13 +36,13 @@ export function scramServer(
     if (user === undefined) return MALFORMED;
     if ((actsAs ?? name) !== name) return { refusal: NO_PROXY, claimed: user };
     if (extensions.includes(',tokenauth=true'))
-      return { refusal: 'there are no delegation tokens here', claimed: user };
+      return { refusal: 'delegation tokens are not supported', claimed: user };
     const { salt, iterations } = credentialOf(user);
     const nonce = `${clientNonce}${serverNonce}`;
     const reply = `r=${nonce},s=${base64(salt)},i=${iterations}`;
     next = (final) => {
       const [, unproven, binding, repeated, proof = ''] = CLIENT_FINAL.exec(final) ?? [];
-      // librdkafka before 2.6.1 puts its own nonce before the whole once more.
+      // librdkafka before 2.6.1 prepends its client nonce to the combined nonce a second time.
       const isFresh = repeated === nonce || repeated === `${clientNonce}${nonce}`;
       if (!isFresh || binding !== base64(header)) return { ...MALFORMED, claimed: user };
       const { storedKey, serverKey } = credentialOf(user);
@@ -59,7 +60,10 @@ export function scramServer(
   };
 }
 
-/** The client's side: yields its messages and is given the answers; returns whether the server has proven itself too. */
+/**
+ * The client side of SCRAM. Yields the client's messages and receives the server's. Returns whether the server's
+ * signature is valid.
+ */
 export function* scramClient(
   { hash, hmac }: ScramHashes,
   { user, nonce }: { readonly user: string; readonly nonce: string },
