@@ -1,4 +1,4 @@
-// One server for all workers of Jest, of Vitest, or of `node --test --test-global-setup`.
+// Starts one server that is shared by all workers of Jest, Vitest or `node --test --test-global-setup`.
 import { shareServer } from './index.js';
 
 export default shareServer;

@@ -1,23 +1,23 @@
-// Runs the server with the code that V8 compiled for it last time. Node's own cache would not do: it is made before anything has
-// run, and so has none of the functions that are compiled when they are first called.
+// Runs the server with V8's code cache from an earlier run. Node's own compile cache is not enough: it is created before any
+// code has run, so it lacks the functions that V8 compiles lazily.
 const { createHash } = require('node:crypto');
 const { mkdirSync, readFileSync, writeFileSync } = require('node:fs');
 const { dirname, join } = require('node:path');
 const { Script } = require('node:vm');
 
 const HASH_BYTES = 32;
-/** A thread that is stopped writes nothing; by then a cluster has started and answered its first requests. */
-const KEEP_AFTER_MS = 400;
+/** Delay before the cache is written: long enough to serve the first requests. A terminated thread cannot write at exit. */
+const WRITE_CACHE_AFTER_MS = 400;
 
 const filename = join(__dirname, 'server.js');
-const kept = join(__dirname, '..', '.cache', 'milena-kafka', `${process.versions.v8}-${process.arch}`);
+const cacheFile = join(__dirname, '..', '.cache', 'milena-kafka', `${process.versions.v8}-${process.arch}`);
 const source = readFileSync(filename);
-/** V8 looks at the length of the source only, and crashes on code that is damaged. */
+/** Validates the cache. V8 checks only the length of the source, and crashes on a corrupt cache. */
 const hashOf = (code) => createHash('sha256').update(source).update(code).digest();
 
-function keptCode() {
+function readCache() {
   try {
-    const bytes = readFileSync(kept);
+    const bytes = readFileSync(cacheFile);
     const code = bytes.subarray(HASH_BYTES);
     return hashOf(code).equals(bytes.subarray(0, HASH_BYTES)) ? code : undefined;
   } catch {
@@ -25,16 +25,16 @@ function keptCode() {
   }
 }
 
-function keep(script) {
+function writeCache(script) {
   try {
-    mkdirSync(dirname(kept), { recursive: true });
+    mkdirSync(dirname(cacheFile), { recursive: true });
     const code = script.createCachedData();
-    writeFileSync(kept, Buffer.concat([hashOf(code), code]));
+    writeFileSync(cacheFile, Buffer.concat([hashOf(code), code]));
   } catch {
-    // Where nothing can be written every start is a first one.
+    // If the cache cannot be written, every start compiles the source.
   }
 }
 
-const script = new Script(`(function (require) {${source}\n})`, { filename, cachedData: keptCode() });
+const script = new Script(`(function (require) {${source}\n})`, { filename, cachedData: readCache() });
 script.runInThisContext()(require);
-if (script.cachedDataRejected !== false) setTimeout(keep, KEEP_AFTER_MS, script);
+if (script.cachedDataRejected !== false) setTimeout(writeCache, WRITE_CACHE_AFTER_MS, script);

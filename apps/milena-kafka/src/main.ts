@@ -6,14 +6,19 @@ import type { KafkaOptions } from './api/options';
 import { startKafka } from './start-kafka';
 
 const USAGE = `milena-kafka: a Kafka broker for development
-  --port N           9092; 0 for any that is free
-  --brokers N        1; the others listen on the next ports
-  --seed FILE        YAML or JSON with the options of startKafka: topics, with their messages
-  --data-dir FOLDER  keeps everything for the next start
-  --set KEY=VALUE    a key of Kafka's brokers, as KAFKA_* and KAFKA_CFG_* variables are; may be repeated
-  --kafka-defaults   groups wait as long as Kafka's do
-  --log LEVEL        debug, info, warn or error
-  --version          print the version and exit
+
+Options:
+  --port N              Port of the first broker; 0 picks a free port (default: 9092)
+  --brokers N           Number of brokers, on consecutive ports (default: 1)
+  --seed FILE           YAML or JSON file with options of startKafka, such as topics and their messages
+  --data-dir DIRECTORY  Persist data across restarts (default: in memory)
+  --set KEY=VALUE       Set a broker config key, overriding KAFKA_* and KAFKA_CFG_* variables; repeatable
+  --kafka-defaults      Use Kafka's default group timing instead of the development defaults
+  --log LEVEL           debug, info, warn or error (default: warn)
+  --version             Print the version
+
+Example:
+  npx milena-kafka --brokers 3 --set num.partitions=6
 `;
 const TEXT = { type: 'string' } as const;
 const FLAGS = {
@@ -43,7 +48,7 @@ async function main(): Promise<void> {
     env: { ...seed.env, ...process.env },
     config: { ...seed.config, ...Object.fromEntries((flags.set ?? []).map((each) => each.split(/=(.*)/s))) },
   });
-  // The server keeps no process alive.
+  // The server thread does not keep the process alive.
   const alive = setInterval(() => undefined, 2 ** 30);
   const stop = (): void =>
     void kafka
@@ -55,7 +60,9 @@ async function main(): Promise<void> {
     `Kafka is ready at ${kafka.bootstrapServers}; records are kept in ${dataDir ?? 'memory'}. Ctrl-C stops it. (milena-kafka ${MILENA_VERSION})`,
   );
   if (developmentDefaults)
-    console.log('Groups form at once, and let go of a member whose connection closed (not with --kafka-defaults).');
+    console.log(
+      'Development defaults: groups rebalance without delay, and a disconnected member is removed at once (disable with --kafka-defaults).',
+    );
 }
 
 function fail(error: Error): void {

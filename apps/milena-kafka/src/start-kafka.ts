@@ -6,8 +6,9 @@ import { openKafka } from './handle/open-kafka';
 import { SHARED_SERVER, startServerThread } from './handle/server-thread';
 
 /**
- * Starts a Kafka cluster; resolves when its topics can be written and its groups joined. It runs in the server of the runner's
- * global set-up if there is one, else in a thread of its own, and ends with this process if nobody stops it.
+ * Starts a Kafka cluster. Resolves when its topics accept writes and consumers can join groups. The cluster runs in the
+ * shared server of the test runner's global setup if there is one, otherwise in its own worker thread. It stops when
+ * this process exits, unless it is stopped earlier.
  */
 export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   const shared = process.env[SHARED_SERVER];
@@ -25,7 +26,10 @@ export async function startKafka(options: KafkaOptions = {}): Promise<Kafka> {
   }
 }
 
-/** Starts one server for all calls of `startKafka` in this process and those it starts; resolves to what stops it. */
+/**
+ * Starts one server that is shared by all `startKafka` calls in this process and its child processes. Resolves to a
+ * function that stops it.
+ */
 export async function shareServer(): Promise<() => Promise<void>> {
   const { address, stop } = await startServerThread();
   process.env[SHARED_SERVER] = JSON.stringify(address);

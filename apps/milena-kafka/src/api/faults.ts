@@ -1,49 +1,79 @@
 import type { Duration } from './options';
 import type { ApiName, ErrorName } from './protocol-names';
 
-/** Which requests are meant: those that fit all that is given. One that names the topic among others is meant as a whole. */
+/**
+ * Selects the requests that a fault applies to. A request must match every field that is set. A request that names
+ * several topics is affected in full if one of them matches.
+ */
 export interface Scope {
+  /** The `client.id` of the sender. */
   readonly clientId?: string;
+  /** A topic that the request names. */
   readonly topic?: string;
+  /** A group id that the request names. */
   readonly group?: string;
+  /** Id of the broker that receives the request. */
   readonly broker?: number;
 }
 
-/** A scope with an end. */
+/** Selects the requests that a fault applies to, and optionally limits their number. */
 export interface RequestScope extends Scope {
-  /** Only the next so many requests; all, until the fault is undone, by default. */
+  /** Number of matching requests to affect. Default: all of them, until the fault is undone. */
   readonly times?: number;
 }
 
-/** Something that is wrong until it is undone: by `undo`, at the end of a `using` block, or by `reset`. */
+/** An injected fault. It stays active until `undo` is called, its `using` block ends, or the cluster is `reset`. */
 export interface Fault extends AsyncDisposable, Disposable {
+  /** Ends the fault. Calling it again has no effect. */
   undo(): Promise<void>;
 }
 
-/** A fault of requests. */
+/** An injected fault that affects matching requests. */
 export interface RequestFault extends Fault {
-  /** Waits until it has befallen so many requests, one by default. */
+  /**
+   * Waits until the fault has affected `times` requests in total (default: 1). Rejects after `timeout` (default: 4 s).
+   */
   hit(times?: number, options?: { readonly timeout?: Duration }): Promise<void>;
 }
 
-/** What can be made to go wrong. APIs and errors have the names of Kafka's protocol: `'Produce'`, `'NOT_ENOUGH_REPLICAS'`. */
+/**
+ * Fault injection. APIs and errors use their names in the Kafka protocol, such as `'Produce'` and
+ * `'NOT_ENOUGH_REPLICAS'`.
+ */
 export interface Faults {
-  /** Requests are not carried out, and answered with the error. */
+  /** Responds to matching requests with the given error, without processing them. */
   error(api: ApiName, error: ErrorName, scope?: RequestScope): Promise<RequestFault>;
-  /** Requests are carried out and answered late, as is all that follows them on their connection. */
+  /** Processes matching requests but delays their responses. Later responses on the same connection are delayed too. */
   delay(api: ApiName, by: Duration, scope?: RequestScope): Promise<RequestFault>;
-  /** Requests are carried out, and the connection closes in place of their answer: the client cannot know that they were. */
+  /**
+   * Processes matching requests, then closes the connection instead of sending the response, so the client cannot know
+   * the outcome.
+   */
   dropAnswer(api: ApiName, scope?: RequestScope): Promise<RequestFault>;
-  /** Breaks the connections that have sent a request of the scope; resolves to their number. */
+  /**
+   * Closes the connections that have sent a request matching the scope. Resolves to the number of closed connections.
+   */
   closeConnections(scope?: Scope): Promise<number>;
-  /** Ends a broker, the first by default, as `kill -9` does; resolves when others lead in its place. Undone, it starts again. */
+  /**
+   * Kills a broker (default: broker 1) like `kill -9`, and resolves when leadership has moved to the other brokers.
+   * Undoing the fault restarts the broker.
+   */
   killBroker(broker?: number): Promise<Fault>;
-  /** Kills a broker if it runs, starts it, and waits until it has caught up. */
+  /** Kills a broker (default: broker 1) if it is running, starts it, and waits until it has caught up. */
   restartBroker(broker?: number): Promise<void>;
-  /** Has another replica lead a partition, the first by default; resolves to its broker. */
+  /**
+   * Moves the leadership of a partition (default: partition 0) to broker `to`, or to any other ISR member. Resolves to
+   * the broker id of the new leader.
+   */
   moveLeader(topic: string, options?: { readonly partition?: number; readonly to?: number }): Promise<number>;
-  /** Takes members out of their group as the end of their session does: all, or those of a client id. Resolves to their number. */
+  /**
+   * Removes members from a group as a session timeout does: all members, or those with the given client id. Resolves to
+   * the number of removed members.
+   */
   expireMember(group: string, options?: { readonly clientId?: string }): Promise<number>;
-  /** Producers are refused with KAFKA_STORAGE_ERROR, by one broker or all; consumers go on. */
+  /**
+   * Simulates a full disk on one broker (default: all). Produce requests fail with KAFKA_STORAGE_ERROR; consumers are
+   * unaffected.
+   */
   fillDisk(broker?: number): Promise<Fault>;
 }

@@ -1,97 +1,126 @@
 import type { Faults } from './faults';
 import type { Duration, KafkaOptions, MessageInput, Topics } from './options';
 
-/** A record as a consumer of committed records gets it. */
+/** A record as a `read_committed` consumer receives it. */
 export interface Message<Body = string> {
   readonly partition: number;
   readonly offset: number;
+  /** Milliseconds since the Unix epoch. */
   readonly timestamp: number;
   readonly key: Body | null;
   readonly value: Body | null;
   readonly headers: Readonly<Record<string, Body | null>>;
 }
 
-/** What to wait for. */
+/** Options of `Kafka.messages`. */
 export interface MessagesOptions<Body = string> {
-  /** At least so many, or until this is true of all there are; without it nothing is waited for. */
+  /**
+   * Wait for at least this many messages, or until this predicate is true of all messages in the topic. Default: do not
+   * wait.
+   */
   readonly until?: number | ((messages: readonly Message<Body>[]) => boolean);
-  /** 4 s by default, a little less than test runners wait. */
+  /** Maximum time to wait. Default: 4 s, slightly below the default timeout of test runners. */
   readonly timeout?: Duration;
 }
 
-/** Where a partition begins and ends. */
+/** The leader, log start offset and log end offset of a partition. */
 export interface PartitionOffsets {
   readonly partition: number;
+  /** Broker id of the leader. */
   readonly leader: number;
+  /** Log start offset. */
   readonly start: number;
-  /** The offset that the next record gets. */
+  /** Log end offset: the offset that the next record will get. */
   readonly end: number;
-  /** Of the group that was asked for, if it has committed any. */
+  /** Committed offset of the group passed to `Kafka.offsets`. Absent if the group has not committed one. */
   readonly committed?: number;
 }
 
-/** A group of consumers, of either protocol. */
+/** A consumer group that uses the classic protocol or the consumer protocol (KIP-848). */
 export interface Group {
-  /** As Kafka's tools show it: `'Stable'`, `'Empty'`, `'PreparingRebalance'` ...; `'Dead'` when there is no such group. */
+  /**
+   * Group state as Kafka's tools show it, such as `'Stable'`, `'Empty'` or `'PreparingRebalance'`. `'Dead'` if the
+   * group does not exist.
+   */
   readonly state: string;
   readonly members: readonly GroupMember[];
-  /** Records behind its committed offsets, in the partitions that it has or has committed to. */
+  /**
+   * Number of records after the committed offsets, summed over the partitions that the group is assigned or has
+   * committed to.
+   */
   readonly lag: number;
 }
 
-/** A consumer in a group. */
+/** A member of a consumer group. */
 export interface GroupMember {
   readonly memberId: string;
   readonly clientId: string;
-  /** By topic. */
+  /** Assigned partitions, by topic name. */
   readonly partitions: Readonly<Record<string, readonly number[]>>;
 }
 
-/** How a group is to be, with no rebalance under way. Without a condition: having a member. */
+/**
+ * The condition that `Kafka.waitForGroup` waits for, in addition to no rebalance being in progress. An empty condition
+ * means at least one member.
+ */
 export interface GroupCondition {
+  /** Exact number of members. */
   readonly members?: number;
-  /** At most. */
+  /** Maximum lag of the group, in records. */
   readonly lag?: number;
 }
 
-/** The time of the brokers. That of the test and its clients stays as it is. */
+/** Controls the brokers' clock. The clock of the test and its clients is not affected. */
 export interface KafkaClock {
   /**
-   * Lets time pass at once, during which no client sends anything. Resolves when expiry, retention and compaction are done.
-   * Unlike in Kafka, a segment whose newest record is older than `segment.ms` is rolled without another write, so that it can be compacted.
+   * Moves the brokers' clock forward instantly, as if no client had sent anything in that time. Resolves when
+   * expiration, retention and compaction have run. Unlike in Kafka, a segment whose newest record is older than
+   * `segment.ms` is rolled without another write, so that it can be compacted.
    */
   advance(by: Duration): Promise<void>;
-  /** Milliseconds since 1970. */
+  /** Returns the brokers' current time in milliseconds since the Unix epoch. */
   now(): Promise<number>;
 }
 
-/** A running cluster. Whatever waits rejects after its timeout with what there was instead. */
+/**
+ * A running cluster. Methods that wait for a condition reject after their timeout, with an error that describes the
+ * actual state.
+ */
 export interface Kafka extends AsyncDisposable {
-  /** `host:port` of broker 1, 2 ... */
+  /** The `host:port` addresses of the brokers, in order of broker id, starting with broker 1. */
   readonly brokers: string[];
-  /** The same with commas. */
+  /** The broker addresses as a comma-separated list, for `bootstrap.servers`. */
   readonly bootstrapServers: string;
+  /** Injects faults: request errors, delays, broker failures and more. */
   readonly faults: Faults;
+  /** Reads and advances the brokers' clock. */
   readonly clock: KafkaClock;
-  /** Resolves when they can be written to. */
+  /** Creates topics, and resolves when they accept writes. */
   createTopics(topics: Topics): Promise<void>;
-  /** Writes records, to a new topic if there is none of that name; resolves to where they are. */
+  /** Writes records to a topic, creating the topic if needed. Resolves to the partition and offset of each record. */
   produce(
     topic: string,
     messages: MessageInput | readonly MessageInput[],
   ): Promise<Pick<Message, 'partition' | 'offset'>[]>;
-  /** What is in a topic, by partition and offset, as bytes or as text. */
+  /** Reads the committed records of a topic as Buffers, ordered by partition and offset. */
   messages(topic: string, options: MessagesOptions<Buffer> & { readonly raw: true }): Promise<Message<Buffer>[]>;
+  /** Reads the committed records of a topic as UTF-8 text, ordered by partition and offset. */
   messages(topic: string, options?: MessagesOptions): Promise<Message[]>;
+  /** Returns the leader and offsets of each partition of a topic, with the committed offsets of `group` if given. */
   offsets(topic: string, options?: { readonly group?: string }): Promise<PartitionOffsets[]>;
+  /** Waits until a group is not rebalancing and meets the condition. Rejects after `timeout` (default: 4 s). */
   waitForGroup(group: string, condition?: GroupCondition & { readonly timeout?: Duration }): Promise<Group>;
   /**
-   * Undoes faults and the clock, and aborts open transactions. The topics that it was started with get their first configuration
-   * and messages, with offsets that go on where they were; all others are deleted, and the groups without members. Clients stay
-   * connected, and leaders where they were moved.
+   * Restores the initial state of the cluster. Undoes faults, resets the clock and aborts open transactions. The
+   * initial topics get their initial configuration and messages back, but their offsets keep increasing. All other
+   * topics, and groups without members, are deleted. Clients stay connected, and moved leaders are not moved back.
    */
   reset(): Promise<void>;
-  /** Another cluster in the same server, with ports, clock and faults of its own. It ends with this one at the latest. */
+  /**
+   * Starts another cluster in the same server, with its own ports, clock and faults. Stopping this cluster also stops
+   * the new one.
+   */
   fresh(options?: KafkaOptions): Promise<Kafka>;
+  /** Stops the cluster. `await using` calls it automatically. */
   stop(): Promise<void>;
 }

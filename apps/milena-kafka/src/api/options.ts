@@ -1,57 +1,74 @@
 /** Milliseconds, or a number with its unit: `'500ms'`, `'30s'`, `'5m'`, `'2h'`, `'7d'`. */
 export type Duration = number | `${number}${'ms' | 's' | 'm' | 'h' | 'd'}`;
 
-/** Kafka's configuration keys with their values. */
+/** Kafka configuration keys and their values. */
 export type Config = Readonly<Record<string, string | number | boolean>>;
 
-/** Text is written as UTF-8, bytes as they are, a Date as its ISO text, anything else as JSON. */
+/**
+ * A record key, value or header value. Strings are written as UTF-8, bytes unchanged, a Date as its ISO string,
+ * anything else as JSON.
+ */
 export type Content = string | Uint8Array | number | boolean | object | null;
 
-/** A record to write. Without a partition its key decides, as in Java's client and kafkajs; without both it goes to the first. */
+/**
+ * A record to write. Without `partition`, the key is hashed as in the Java client and kafkajs. A record with neither
+ * goes to partition 0.
+ */
 export interface NewMessage {
   readonly key?: Content;
   readonly value: Content;
   readonly headers?: Readonly<Record<string, Content>>;
   readonly partition?: number;
-  /** Milliseconds since 1970; the brokers' present by default. */
+  /** Record timestamp in milliseconds since the Unix epoch. Default: the brokers' current time. */
   readonly timestamp?: number;
 }
 
-/** A record to write, or only its value as text or bytes. An object is always a record: write JSON as `{ value: object }`. */
+/**
+ * A record to write, or only its value as a string or bytes. An object is always taken as a record: write a JSON value
+ * as `{ value: object }`.
+ */
 export type MessageInput = NewMessage | string | Uint8Array;
 
 /** A topic to create. */
 export interface TopicOptions {
-  /** `num.partitions` by default, which is 1. */
+  /** Number of partitions. Default: `num.partitions`, which is 1. */
   readonly partitions?: number;
-  /** As many as there are brokers, up to 3, by default. */
+  /** Replication factor. Default: the number of brokers, up to 3. */
   readonly replicationFactor?: number;
+  /** Topic configuration, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly config?: Config;
-  /** What is in it from the beginning. */
+  /** Messages to write when the topic is created. */
   readonly messages?: readonly MessageInput[];
 }
 
-/** Topics by name, or only their names. */
+/** Topics to create: options by topic name, or a list of names. */
 export type Topics = Readonly<Record<string, TopicOptions | null>> | readonly string[];
 
-/** What a cluster is started with. */
+/** Options for starting a cluster. */
 export interface KafkaOptions {
+  /** Topics to create at startup. `reset` restores them. */
   readonly topics?: Topics;
-  /** 1 to 9; 1 by default. */
+  /** Number of brokers, from 1 to 9. Default: 1. */
   readonly brokers?: number;
-  /** Of the first broker, the others follow; any that are free by default. */
+  /** Port of broker 1; the other brokers use the following ports. Default: any free ports. */
   readonly port?: number;
-  /** A folder in which everything is kept for the next start; without one it is in memory, up to 1 GiB a broker. */
+  /** Directory in which data is persisted across restarts. Default: data is held in memory, up to 1 GiB per broker. */
   readonly dataDir?: string;
   /**
-   * Any key of a Kafka broker, except those for listeners, log directories, TLS and ACLs. With `sasl.enabled.mechanisms`,
-   * clients must authenticate, with the security protocol SASL_PLAINTEXT.
+   * Kafka broker configuration, except the keys for listeners, log directories, TLS and ACLs. With
+   * `sasl.enabled.mechanisms`, clients must authenticate, with the security protocol SASL_PLAINTEXT.
    */
   readonly config?: Config;
-  /** The same as `KAFKA_*` or `KAFKA_CFG_*` variables; what does not apply is left out, and `config` holds over them. */
+  /**
+   * Broker configuration as `KAFKA_*` or `KAFKA_CFG_*` environment variables. Variables that do not apply are ignored,
+   * and `config` takes precedence.
+   */
   readonly env?: Readonly<Record<string, string | number | boolean | undefined>>;
-  /** False for Kafka's own times in groups: three seconds until the first rebalance, a session until a dead member is let go. */
+  /**
+   * Set to false to use Kafka's default group timing: the first rebalance is delayed by 3 s, and a disconnected member
+   * is removed only after its session timeout. Default: true.
+   */
   readonly developmentDefaults?: boolean;
-  /** From which level on the brokers' log goes to stderr; nothing does by default. */
+  /** Minimum level of the broker log messages that are written to stderr. Default: nothing is logged. */
   readonly log?: 'debug' | 'info' | 'warn' | 'error';
 }

@@ -1,9 +1,12 @@
 import { nodeTimers } from '@milena/platform-node/portable';
 
-/** For what the cluster does by itself, which takes milliseconds. */
-const PATIENCE_MS = 30_000;
+/** Timeout for the cluster's internal operations, which normally take milliseconds. */
+const INTERNAL_TIMEOUT_MS = 30_000;
 
-/** Whatever happens in a cluster follows on a timer, a message or a request. Who waits for something looks again after those. */
+/**
+ * Waits for conditions without polling. Every state change in a cluster follows a timer, a message or a request, so
+ * waiters re-check their condition after each of those.
+ */
 export class Activity {
   readonly #waiting = new Set<() => void>();
   #count = 0;
@@ -15,13 +18,13 @@ export class Activity {
     this.#waiting.clear();
   }
 
-  /** Nothing more will happen: who waits, now or later, is told why. */
+  /** Rejects all current and future waiters with `failure`. */
   end(failure: Error): void {
     this.#failure ??= failure;
     this.happened();
   }
 
-  /** Looks until `isDone`, or the time is over; resolves to what was seen last. */
+  /** Calls `look` after each event until `isDone` or the timeout. Resolves to the last result. */
   async watch<Seen>(
     look: () => Seen | Promise<Seen>,
     isDone: (seen: Seen) => boolean,
@@ -45,14 +48,23 @@ export class Activity {
     }
   }
 
-  /** Looks until it sees no text. A text says what there is instead, and is thrown when the time is over. */
-  async until<Seen>(look: () => Seen | string | Promise<Seen | string>, timeoutMs = PATIENCE_MS): Promise<Seen> {
+  /**
+   * Calls `look` after each event until it returns a non-string. A string describes the unmet condition, and becomes
+   * the error message at the timeout.
+   */
+  async until<Seen>(
+    look: () => Seen | string | Promise<Seen | string>,
+    timeoutMs = INTERNAL_TIMEOUT_MS,
+  ): Promise<Seen> {
     const seen = await this.watch(look, (each) => typeof each !== 'string', timeoutMs);
     if (typeof seen === 'string') throw new Error(`after ${timeoutMs} ms ${seen}`);
     return seen;
   }
 
-  /** Waits for work that may never end when the cluster does. */
+  /**
+   * Waits for `work`, which may never settle if the cluster stops. Rejects if the cluster stops, or with `what` at the
+   * timeout.
+   */
   async race<Value>(work: Promise<Value>, what: string): Promise<Value> {
     let isSettled = false;
     void Promise.allSettled([work]).then(() => {

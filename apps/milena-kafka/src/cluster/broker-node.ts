@@ -15,16 +15,19 @@ import { clientListenerName, createLogins, SASL_LISTENER } from './sasl-listener
 import { serverConfig } from './server-config';
 
 const CONNECTIONS_MAX = 10_000;
-/** What is said to be free of a full disk: too little for producers, enough for offsets and for what followers lack. */
+/**
+ * Free space reported for a full disk, as a fraction of the reserve: too little for producers, but enough for offset
+ * commits and replication.
+ */
 const SHARE_OF_RESERVE = 0.9;
 
 type Base = Awaited<ReturnType<typeof createNodeBase>>;
 
-/** A broker over all its lives: the same port, the same disk. */
+/** A broker across all its incarnations, which share one port and one disk. */
 export class BrokerNode {
-  /** Set while it serves. */
+  /** The broker server, while it is running and ready. */
   server: BrokerServer | undefined;
-  /** Of its last life. */
+  /** The log directory of the latest incarnation. */
   logs: LogDirectory | undefined;
   isDiskFull = false;
   #port: number;
@@ -44,7 +47,7 @@ export class BrokerNode {
     return endpointText({ host: HOST, port: this.#port });
   }
 
-  /** Resolves when it serves; does nothing while it lives. */
+  /** Starts the broker and resolves when it is ready. Does nothing if it is already running. */
   async start(): Promise<void> {
     if (this.#end !== undefined) return;
     const { around, id: nodeId } = this;
@@ -74,7 +77,7 @@ export class BrokerNode {
     around.activity.happened();
   }
 
-  /** Resolves when its port is free. */
+  /** Kills the broker and resolves when its port is free. */
   async kill(): Promise<void> {
     const end = this.#end;
     this.#end = this.server = undefined;
@@ -113,7 +116,7 @@ export class BrokerNode {
   async #createServer(base: Base, { nodeId, server, life }: NodeStart): Promise<BrokerServer> {
     const { time, clusterId } = this.around;
     const platform = { ...base.platform, clock: time, timers: life.timers(time) };
-    // Nothing is deleted before the topic's own configuration is known.
+    // Disable retention until the topic's own configuration is known.
     const config = { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined };
     const logs = await openLogDirectory({ ...platform, path: base.folder, config });
     if (!logs.ok) throw new Error(logs.error.message);
@@ -122,7 +125,7 @@ export class BrokerNode {
     const logins = createLogins(server, platform.logger);
     const address = { host: HOST, port: this.#port };
     const listeners = [
-      // With SASL this listener has no socket: only the probes of the handle use it, in memory.
+      // With SASL this listener has no socket: only the in-memory requests of the probes use it.
       { name: 'PLAINTEXT', ...address, securityProtocol: 'PLAINTEXT' },
       ...(logins === undefined ? [] : [{ name: SASL_LISTENER, ...address, securityProtocol: SASL_LISTENER } as const]),
       { name: 'INTERNAL', ...base.serviceHost.endpoint, securityProtocol: 'PLAINTEXT' },

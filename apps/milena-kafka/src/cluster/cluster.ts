@@ -20,10 +20,13 @@ import { startController } from './start-controller';
 import { withMovableTime } from './with-movable-time';
 
 const MEMORY_BYTES_MAX = 2 ** 30;
-/** Of each broker; the descriptors are those of the user's process. */
+/** Limit of open files per broker. The file descriptors count against the user's process. */
 const OPEN_FILES_MAX = 200;
 
-/** A controller and its brokers in one thread. Clients reach them over sockets, they reach each other in memory (decision 57). */
+/**
+ * A controller and its brokers in one thread. Clients connect over sockets; the nodes communicate in memory (decision
+ * 57).
+ */
 export class Cluster {
   readonly activity = new Activity();
   readonly trueTime = new MovableTime(() => this.activity.happened());
@@ -55,12 +58,12 @@ export class Cluster {
     await this.untilSettled();
   }
 
-  /** Those that serve. */
+  /** The running brokers. */
   get servers(): readonly BrokerServer[] {
     return this.brokers.flatMap(({ server }) => server ?? []);
   }
 
-  /** One that serves; throws when none does. */
+  /** Any running broker. Throws if there is none. */
   get anyServer(): BrokerServer {
     const [first] = this.servers;
     if (first === undefined) throw new Error('no broker is running');
@@ -73,11 +76,11 @@ export class Cluster {
 
   broker(id: number): BrokerNode {
     const broker = this.brokers[id - 1];
-    if (broker === undefined) throw new Error(`there is no broker ${id}; there are 1 to ${this.brokers.length}`);
+    if (broker === undefined) throw new Error(`broker ${id} does not exist; valid ids are 1 to ${this.brokers.length}`);
     return broker;
   }
 
-  /** Who leads a partition; throws when nobody does. */
+  /** Returns the leader of a partition. Throws if the partition does not exist or has no running leader. */
   leaderOf({ topic, partition }: TopicPartition): BrokerServer {
     const state = this.image().topicByName(topic)?.partition(partition);
     const server = state && this.brokers[state.leader - 1]?.server;
@@ -87,15 +90,19 @@ export class Cluster {
     );
   }
 
-  /** Waits until all brokers know the same and of each other; when all run, until all replicas are in sync too. */
+  /**
+   * Waits until the running brokers have the same metadata and exactly the stopped brokers are fenced. If all brokers
+   * are running, also waits until every replica is in the ISR.
+   */
   async untilSettled(): Promise<void> {
     await this.activity.until(() => {
       const images = this.servers.map(({ context }) => context.image());
       const [image] = images;
       if (image === undefined) return true;
-      if (images.some(({ provenance }) => provenance.offset !== image.provenance.offset)) return 'the brokers disagree';
+      if (images.some(({ provenance }) => provenance.offset !== image.provenance.offset))
+        return 'the brokers are at different metadata offsets';
       const mistaken = this.brokers.find(({ id, server }) => image.broker(id)?.fenced !== (server === undefined));
-      if (mistaken !== undefined) return `the cluster has not heard what became of broker ${mistaken.id}`;
+      if (mistaken !== undefined) return `the metadata does not reflect the start or stop of broker ${mistaken.id}`;
       return images.length < this.brokers.length || outOfSync(image);
     });
   }
@@ -118,14 +125,17 @@ export class Cluster {
     this.#claim = await claimFolder(root);
     if (this.#claim === undefined) throw new Error(`dataDir ${root} is in use by another Kafka`);
     if (claimedDisk.exists(`${root}/node-${brokers + 1}`))
-      throw new Error(`dataDir ${root} is of more brokers than ${brokers}`);
+      throw new Error(
+        `dataDir ${root} contains the data of more than ${brokers} broker(s); increase the brokers option`,
+      );
     return root;
   }
 
   #newDisk(): Disk {
     if (this.#claim !== undefined) return limitOpenFiles(withMovableTime(claimedDisk, this.time), OPEN_FILES_MAX);
     const disk = createMemoryDisk({ clock: this.time });
-    // Told, not enforced: the broker refuses producers in time, and no write has to add up all files.
+    // The limit is reported but not enforced: the broker rejects produce requests in time, and writes need not sum all
+    // file sizes.
     const space = () => ({ totalBytes: MEMORY_BYTES_MAX, freeBytes: MEMORY_BYTES_MAX - disk.usedBytes() });
     return Object.assign(disk, { space });
   }

@@ -1,8 +1,8 @@
 import { DiskError, type Disk, type DiskFile, type DiskLock, type Timers } from '@milena/platform';
 
 /**
- * What the system does for a process that is killed, done for a node that shares its thread with others: its timers never fire,
- * its files are closed and its locks free, and whatever of it still runs reaches no disk.
+ * One incarnation of a node that shares its thread with other nodes. Ending it simulates killing a process: its timers
+ * never fire, its files are closed, its locks are released, and any of its code that still runs cannot access the disk.
  */
 export class Life {
   #isOver = false;
@@ -26,7 +26,9 @@ export class Life {
     };
   }
 
-  /** `changes` take the place of methods of the disk. */
+  /**
+   * Wraps a disk so that it becomes inaccessible when this incarnation ends. `changes` overrides methods of the disk.
+   */
   disk(disk: Disk, changes: Partial<Disk>): Disk {
     return this.#mortal(disk, {
       ...changes,
@@ -46,7 +48,9 @@ export class Life {
     for (const release of this.#held) release();
   }
 
-  /** Gives what releases it, once; the end does so too. */
+  /**
+   * Registers a resource to release when the incarnation ends. Returns an idempotent function that releases it earlier.
+   */
   #hold(release: () => void): () => void {
     const once = (): void => {
       if (this.#held.delete(once)) release();

@@ -8,9 +8,9 @@ interface Pending {
   real?: Timer;
 }
 
-/** Time that runs as the machine's does, and can be put forward. */
+/** A clock and timers that follow real time and can also be advanced. */
 export class MovableTime implements Clock, Timers {
-  /** How far the wall clock is ahead; unlike the other it can be put back. */
+  /** Offset of the wall clock from real time. Unlike the offset of the monotonic clock, it can be reset. */
   wallAheadMs = 0;
   #aheadMs = 0;
   #isOver = false;
@@ -27,7 +27,7 @@ export class MovableTime implements Clock, Timers {
     return nodeClock.monotonicMs() + this.#aheadMs;
   }
 
-  /** Until the next timer; infinite when there is none. */
+  /** Time until the next timer fires; Infinity if there is none. */
   get nextInMs(): number {
     return [...this.#pending].reduce((first, { dueMs }) => Math.min(first, dueMs), Infinity) - this.monotonicMs();
   }
@@ -47,13 +47,13 @@ export class MovableTime implements Clock, Timers {
     return { cancel };
   }
 
-  /** Puts the monotonic clock forward. What falls due fires, in order, at the next turn of the event loop. */
+  /** Advances the monotonic clock. Timers that become due fire in order on the next turn of the event loop. */
   skip(ms: number): void {
     this.#aheadMs += ms;
     for (const pending of [...this.#pending].sort((left, right) => left.dueMs - right.dueMs)) this.#arm(pending);
   }
 
-  /** No timer fires any more. */
+  /** Cancels all timers, including future ones. */
   end(): void {
     this.#isOver = true;
     for (const { real } of this.#pending) real?.cancel();

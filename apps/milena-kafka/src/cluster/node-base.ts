@@ -11,26 +11,29 @@ import type { Life } from './life';
 import type { MovableTime } from './movable-time';
 import { stderrLogger } from './stderr-logger';
 
-/** The id of the one controller. */
+/** Node id of the only controller. */
 export const CONTROLLER_ID = 101;
-/** Where it is on the network in memory; every node serves its peers at this port. */
+/** The controller's endpoint on the in-memory network. Every node serves internal RPCs on this port. */
 export const CONTROLLER = { host: `node-${CONTROLLER_ID}`, port: 9093 };
 
-/** What the nodes of a cluster have in common. */
+/** The environment shared by all nodes of a cluster. */
 export interface Surroundings {
   readonly options: KafkaOptions;
   readonly clusterId: Uuid;
   readonly network: MemoryNetwork;
-  /** The quorum's, and that of the network: no broker's session ends when a test lets a week pass. */
+  /**
+   * Clock of the metadata quorum and the network. Tests do not advance it, so skipping a week expires no broker
+   * session.
+   */
   readonly trueTime: MovableTime;
-  /** The brokers'. */
+  /** Clock of the brokers, which tests can advance. */
   readonly time: MovableTime;
   readonly activity: Activity;
-  /** In which each node has a folder. */
+  /** Parent of the nodes' data directories. */
   readonly root: string;
 }
 
-/** One life of a node. */
+/** The inputs of one incarnation of a node. */
 export interface NodeStart {
   readonly nodeId: number;
   readonly server: ServerConfig;
@@ -38,7 +41,10 @@ export interface NodeStart {
   readonly disk: Disk;
 }
 
-/** What controller and brokers stand on: platform, folder, place in the network and metadata log, which is not started yet. */
+/**
+ * Creates what both controller and brokers need: platform, data directory, network endpoint and metadata log (not yet
+ * started).
+ */
 export async function createNodeBase(around: Surroundings, { nodeId, server, life, disk }: NodeStart) {
   const { options, clusterId, network, trueTime, activity, root } = around;
   const platform: Platform = {
@@ -59,8 +65,8 @@ export async function createNodeBase(around: Surroundings, { nodeId, server, lif
   const [connector, serviceHost] = [place.connector, place.server(CONTROLLER.port)];
   const onFatal = (cause: unknown): void => {
     if (life.isOver) return;
-    platform.logger.error('this node cannot go on', { cause });
-    activity.end(new Error(`node ${nodeId} cannot go on: ${String(cause)}`));
+    platform.logger.error('node failed with a fatal error', { cause });
+    activity.end(new Error(`node ${nodeId} failed with a fatal error: ${String(cause)}`));
   };
   const metadataLog = createRaftDriver({
     ...{ ...storage, platform, connector, onFatal, logFolder: folder, locksLogFolder: false },

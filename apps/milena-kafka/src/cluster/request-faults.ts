@@ -9,10 +9,10 @@ import type { Activity } from './activity';
 import { checkNames, checkWhole } from './check-options';
 import { namesIn, type Names } from './request-names';
 
-/** What befalls a request. */
+/** The effect of a fault on a matching request. */
 export type RequestEffect = { readonly error: string } | { readonly delayMs: number } | { readonly dropsAnswer: true };
 
-/** A request of a client, and its connection. */
+/** A client request and its connection. */
 export interface ClientRequest {
   readonly frame: Buffer;
   readonly broker: BrokerContext;
@@ -29,7 +29,7 @@ interface Rule {
   readonly api: string;
   readonly effect: RequestEffect;
   readonly scope: RequestScope;
-  /** Lets an answer go that it holds back. */
+  /** Callbacks that release the responses that this rule is delaying. */
   readonly held: Set<() => void>;
   hits: number;
   undo(): void;
@@ -37,7 +37,7 @@ interface Rule {
 
 const APIS = new Map(KAFKA_APIS.map((api) => [api.key, api]));
 const SCOPE = ['clientId', 'topic', 'group', 'broker'] as const;
-/** Of each kind that are remembered of a connection. */
+/** Maximum number of topic names, and of group names, tracked per connection. */
 const NAMES_MAX = 10_000;
 
 function fits({ clientId, topic, group, broker }: Scope, sender: Sender): boolean {
@@ -47,7 +47,10 @@ function fits({ clientId, topic, group, broker }: Scope, sender: Sender): boolea
   );
 }
 
-/** Stands between the sockets of a cluster and its brokers. Of several faults that fit a request the oldest befalls it. */
+/**
+ * Intercepts requests between a cluster's sockets and its brokers. If several faults match a request, the oldest
+ * applies.
+ */
 export class RequestFaults {
   readonly #rules = new Set<Rule>();
   readonly #connections = new Map<AbortSignal, Sender & Pick<ClientRequest, 'close'>>();
@@ -58,12 +61,12 @@ export class RequestFaults {
   ) {}
 
   add(api: string, effect: RequestEffect, scope: RequestScope): Pick<Rule, 'hits' | 'undo'> {
-    checkNames(scope, [...SCOPE, 'times'], 'a scope');
+    checkNames(scope, [...SCOPE, 'times'], 'the fault scope');
     checkWhole('times', scope.times, [1, Number.MAX_SAFE_INTEGER]);
     const apis = KAFKA_APIS.map(({ name }) => name);
     if (!apis.includes(api))
-      throw new Error(`Kafka has no API ${api}; it has ${nearestKey(api, apis) ?? apis.join(', ')}`);
-    if ('error' in effect && !isErrorName(effect.error)) throw new Error(`Kafka has no error ${effect.error}`);
+      throw new Error(`unknown Kafka API ${api}; try ${nearestKey(api, apis) ?? apis.join(', ')}`);
+    if ('error' in effect && !isErrorName(effect.error)) throw new Error(`unknown Kafka error ${effect.error}`);
     const undo = (): void => {
       this.#rules.delete(rule);
       for (const release of rule.held) release();
@@ -74,13 +77,16 @@ export class RequestFaults {
   }
 
   closeConnections(scope: Scope): number {
-    checkNames(scope, SCOPE, 'a scope');
+    checkNames(scope, SCOPE, 'the fault scope');
     const meant = [...this.#connections.values()].filter((sender) => fits(scope, sender));
     for (const { close } of meant) close();
     return meant.length;
   }
 
-  /** Answers as a FrameHandler does; `carryOut` is the broker. */
+  /**
+   * Applies the matching fault, if any, and returns the response as a FrameHandler does. `carryOut` passes the request
+   * to the broker.
+   */
   async apply(from: ClientRequest, carryOut: () => Promise<Frame | undefined>): Promise<Frame | undefined> {
     const reader = new ByteReader(from.frame);
     const header = headerOf(reader);
@@ -91,7 +97,8 @@ export class RequestFaults {
     const request = api.decodeRequest(reader, apiVersion);
     const sender = { ...namesIn(request, from.broker.image()), clientId, broker: from.broker.nodeId };
     this.#remember(from, sender);
-    // A fetch changes nothing, and that of an idle consumer is nearly always waiting already when a fault is added.
+    // An idle consumer's fetch is nearly always waiting already when a fault is added. A fetch has no side effects, so
+    // match it again after it completes.
     const isLookedAtAfter = api.name === 'Fetch' && this.#ruleFor(api.name, sender) === undefined;
     const fetched = isLookedAtAfter ? await carryOut() : undefined;
     const rule = from.closed.aborted && isLookedAtAfter ? undefined : this.#ruleFor(api.name, sender);
@@ -100,7 +107,7 @@ export class RequestFaults {
     this.activity.happened();
     const { effect } = rule;
     if ('error' in effect) {
-      // Who wants no answer learns of an error by the end of the connection.
+      // With acks=0 there is no response: closing the connection is the only way to report an error.
       if (request['acks'] === 0) return void from.close();
       return api.encodeResponse(
         apiVersion,

@@ -1,17 +1,17 @@
 import type { MetadataImage } from '@milena/metadata';
 import type { Uuid } from '@milena/model';
 
-/** The topics and groups that requests speak of. */
+/** The topics and groups that a request refers to. */
 export interface Names {
   readonly topics: Set<string>;
   readonly groups: Set<string>;
 }
 
-/** Fields, as `list.field`, by what Kafka's schemas call them. */
+/** Matches the request fields that hold topic names, written as `parent.field` with the names of Kafka's schemas. */
 const TOPIC = /^(\w*[tT]opics|topicData)\.name$|\.(topic|topicName|topicNames|subscribedTopicNames|resourceName)$/;
 const GROUP = /\.(groupId|groupIds|groups|groupsNames|coordinatorKeys)$|^\.key$/;
 
-/** Of a decoded request of any API. */
+/** Collects the topic and group names in a decoded request of any API. */
 export function namesIn(request: object, image: MetadataImage): Names {
   const names: Names = { topics: new Set(), groups: new Set() };
   const visit = (value: unknown, parent: string, field: string): void => {

@@ -9,11 +9,11 @@ import {
 } from '@milena/config-schema';
 import type { Config, KafkaOptions } from '../api/options';
 
-/** Keys that say who a node is, where it listens and writes, and how that is secured. */
+/** Config keys that users cannot set: node identity, listeners, directories and security. */
 const OWN_KEYS =
   /^(process\.roles|(node|broker)\.id|(metadata\.)?log\.dirs?|(zookeeper|ssl|authorizer|audit|controller\.quorum)\..*|.*listener.*)$/;
 
-/** Nobody waits long for a member of KIP-848's groups to hear of a change either. */
+/** The development defaults, plus short intervals so that KIP-848 group members also learn of changes quickly. */
 const BRISK_GROUPS = {
   ...DEVELOPMENT_DEFAULTS,
   'group.consumer.heartbeat.interval.ms': 500,
@@ -21,7 +21,7 @@ const BRISK_GROUPS = {
   'group.consumer.assignment.interval.ms': 0,
 };
 
-/** A cluster that is small, and looks often for what time has brought about. */
+/** Configuration for a small cluster that runs its periodic tasks (compaction, expiration) frequently. */
 function smallCluster(brokers: number): Config {
   const internal = ['offsets.topic', 'transaction.state.log', 'share.coordinator.state.topic'];
   const replicationFactor = Math.min(3, brokers);
@@ -33,7 +33,7 @@ function smallCluster(brokers: number): Config {
     'share.coordinator.state.topic.min.isr': 1,
     'auto.leader.rebalance.enable': false,
     'metadata.max.idle.interval.ms': 0,
-    // A fetch in a session names no topic, and no fault could tell whether it is meant.
+    // Disable fetch sessions: an incremental fetch names no topic, so a fault could not be matched against it.
     'max.incremental.fetch.session.cache.slots': 0,
     'replica.fetch.wait.max.ms': 100,
     'max.connections.per.ip': 10_000,
@@ -51,7 +51,7 @@ function entriesOf(config: Config): readonly ConfigEntry[] {
   return Object.entries(config).map(([key, value]) => ({ key, text: String(value), origin }));
 }
 
-/** The configuration of a node; throws with all that is wrong with the options. */
+/** Builds the configuration of a node. Throws an error that lists all configuration problems. */
 export function serverConfig(options: KafkaOptions, nodeId: number): ServerConfig {
   const { brokers = 1, config = {}, env = {}, developmentDefaults = true } = options;
   const own = Object.keys(config).filter((key) => OWN_KEYS.test(key));

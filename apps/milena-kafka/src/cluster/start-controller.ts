@@ -2,7 +2,10 @@ import { createControllerServer } from '@milena/controller-server';
 import { metadataFolder, readBootstrapCheckpoint } from '@milena/raft-driver';
 import { CONTROLLER, createNodeBase, type NodeStart, type Surroundings } from './node-base';
 
-/** Starts a quorum of one, which lasts as long as its life; resolves when it takes registrations. */
+/**
+ * Starts a single-voter controller quorum that runs until its incarnation ends. Resolves when it accepts broker
+ * registrations.
+ */
 export async function startController(around: Surroundings, start: NodeStart): Promise<void> {
   const base = await createNodeBase(around, start);
   const controller = createControllerServer({

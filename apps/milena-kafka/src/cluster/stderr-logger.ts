@@ -6,7 +6,10 @@ const LEVELS = ['debug', 'info', 'warn', 'error'] as const;
 const shown = (_key: string, value: unknown): unknown =>
   value instanceof Error || typeof value === 'bigint' ? String(value) : value;
 
-/** Lines for people, from a level on; none without one. */
+/**
+ * Creates a logger that writes human-readable lines at level `from` and above to stderr, or nothing if `from` is
+ * undefined.
+ */
 export function stderrLogger(from: KafkaOptions['log'], bound: object = {}): Logger {
   const at = (level: (typeof LEVELS)[number]): Logger['info'] => {
     if (from === undefined || LEVELS.indexOf(level) < LEVELS.indexOf(from)) return () => undefined;

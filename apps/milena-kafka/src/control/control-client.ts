@@ -1,7 +1,10 @@
 import { connect, type Socket } from 'node:net';
 import { HOST, readLines, sendLine, type Call, type Reply, type ServerAddress } from './json-lines';
 
-/** Calls to a server. It keeps the process alive only while one is under way, and sets no timer that a test could fake. */
+/**
+ * Sends control calls to the server. It keeps the process alive only while a call is in flight, and uses no timers,
+ * which a test could fake.
+ */
 export class ControlClient {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (reply: Omit<Reply, 'id'>) => void>();
@@ -10,7 +13,7 @@ export class ControlClient {
 
   constructor({ port, token }: ServerAddress) {
     this.#socket = connect({ host: HOST, port, noDelay: true });
-    this.#socket.on('close', () => this.close('the server of this Kafka has ended')).write(token);
+    this.#socket.on('close', () => this.close('the milena-kafka server has exited')).write(token);
     readLines<Reply>(this.#socket, (reply) => this.#waiting.get(reply.id)?.(reply));
   }
 
@@ -26,7 +29,7 @@ export class ControlClient {
     const { value, error } = await new Promise<Omit<Reply, 'id'>>((resolve) => this.#waiting.set(id, resolve));
     this.#waiting.delete(id);
     if (this.#waiting.size === 0) this.#socket.unref();
-    // Made here, so that its stack leads to the line of the test.
+    // Create the error here, so that its stack trace points to the calling test.
     if (error !== undefined) throw new Error(error);
     return value;
   }

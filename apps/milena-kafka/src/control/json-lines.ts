@@ -2,7 +2,7 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isAnyArrayBuffer } from 'node:util/types';
 
-/** What a test asks of the server: a method of one of its clusters, or `start`, for a new one. */
+/** A control request from a test to the server: a method of one of its clusters, or `start` to create a cluster. */
 export interface Call {
   readonly id: number;
   readonly cluster: number;
@@ -10,24 +10,24 @@ export interface Call {
   readonly args: readonly unknown[];
 }
 
-/** What came of a call. */
+/** The result of a control call: a value or an error message. */
 export interface Reply {
   readonly id: number;
   readonly value?: unknown;
   readonly error?: string;
 }
 
-/** Where a server takes calls. A connection begins with the token: every user of the machine can reach the port. */
+/** The server's control port. A connection must send the token first, because any local user can reach the port. */
 export interface ServerAddress {
   readonly port: number;
   readonly token: string;
 }
 
-/** The only address that anything listens on. */
+/** The only address that the server and its brokers listen on. */
 export const HOST = '127.0.0.1';
 
 function withBytes(this: Readonly<Record<string, unknown>>, key: string, value: unknown): unknown {
-  // Not instanceof: a test runner has classes of its own.
+  // Avoid instanceof: test runners have their own copies of the global classes.
   const original = this[key];
   if (isAnyArrayBuffer(original)) return { $bytes: Buffer.from(original).toString('base64') };
   if (!ArrayBuffer.isView(original)) return value;
@@ -38,21 +38,21 @@ function toBytes(_key: string, value: { readonly $bytes?: unknown } | null): unk
   return typeof value?.$bytes === 'string' ? Buffer.from(value.$bytes, 'base64') : value;
 }
 
-/** Sends a line of JSON that may have bytes in it. */
+/** Sends a message as one line of JSON, with binary values encoded as base64. */
 export function sendLine(socket: Socket, message: Call | Reply): void {
-  // JSON leaves two characters as they are at which the readline of Node 24 ends a line.
+  // JSON.stringify does not escape U+2028 and U+2029, but Node 24's readline treats them as line breaks.
   const line = JSON.stringify(message, withBytes).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029');
   socket.write(`${line}\n`);
 }
 
-/** Reads what `sendLine` has sent. */
+/** Calls `take` for each message sent with `sendLine`. */
 export function readLines<Line extends Call | Reply>(socket: Socket, take: (line: Line) => void): void {
   createInterface({ input: socket })
     .on('line', (line) => {
       try {
         take(JSON.parse(line, toBytes) as Line);
       } catch {
-        // Half a line, of a process that was killed.
+        // A partial line, from a process that was killed.
         socket.destroy();
       }
     })

@@ -4,11 +4,12 @@ import { untilCoordinated } from '../probes/groups';
 import { partitionsOf, topicNames } from '../probes/partitions';
 
 /**
- * The end of a span is gone through timer by timer: a coordinator that finds it was away lets nothing expire for a second, and
- * sweeps come twice a second. A week of all timers would take minutes.
+ * The last part of a clock advance, which is stepped through timer by timer: a coordinator that detects a pause
+ * suspends expiration for a second, and expiration checks run twice a second. Firing every timer of a week would take
+ * minutes.
  */
 const WALKED_MS = 2_000;
-/** Clients that never pause must not hold the clock. */
+/** Maximum event loop turns per step, so that continuously active clients cannot block the clock. */
 const TURNS_MAX = 1_000;
 
 async function untilQuiet({ time, trueTime }: Cluster): Promise<void> {
@@ -28,7 +29,7 @@ function rollIdleSegments(cluster: Cluster): void {
   }
 }
 
-/** Lets time pass for the brokers. */
+/** Advances the brokers' clock and waits for expiration, retention and compaction. */
 export async function advanceClock(cluster: Cluster, ms: number): Promise<void> {
   const { time } = cluster;
   time.wallAheadMs += ms;

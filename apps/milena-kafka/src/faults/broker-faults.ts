@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster/cluster';
 import { untilCoordinated } from '../probes/groups';
 
-/** Resolves, when the others have taken over, to what starts it again. */
+/** Kills a broker and waits until the other brokers have taken over. Resolves to a function that restarts it. */
 export async function killBroker(cluster: Cluster, id: number): Promise<() => Promise<void>> {
   const broker = cluster.broker(id);
   await broker.kill();
@@ -18,7 +18,7 @@ export async function restartBroker(cluster: Cluster, id: number): Promise<void>
   await start();
 }
 
-/** Of one broker or all; gives what makes room again. */
+/** Simulates a full disk on one broker, or on all if `id` is null. Returns a function that undoes it. */
 export function fillDisk(cluster: Cluster, id: number | null): () => void {
   const set = (isFull: boolean): void => {
     for (const broker of id === null ? cluster.brokers : [cluster.broker(id)]) {

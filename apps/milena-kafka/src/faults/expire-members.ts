@@ -4,7 +4,10 @@ import { coordinatorOf } from '../probes/offsets';
 
 const LEAVES = -1;
 
-/** Says goodbye for members, who learn of it as they do of a session's end; resolves to their number. Throws when there is none. */
+/**
+ * Leaves the group on behalf of the matching members, which see the same errors as after a session timeout. Resolves to
+ * their number. Throws if no member matches.
+ */
 export async function expireMembers(
   cluster: Cluster,
   groupId: string,
@@ -14,14 +17,14 @@ export async function expireMembers(
   const members = all.filter(({ clientId }) => clientId === (only.clientId ?? clientId));
   if (members.length === 0)
     throw new Error(
-      `group ${groupId} has no such member; it has: ${all.map(({ clientId }) => clientId).join(', ') || 'none'}`,
+      `group ${groupId} has no such member; client ids of its members: ${all.map(({ clientId }) => clientId).join(', ') || 'none'}`,
     );
   const coordinator = coordinatorOf(cluster, groupId);
   for (const { memberId, clientId } of members) {
     const { error } = await (isClassic
       ? coordinator.leaveGroup({ groupId, members: [{ memberId }] })
       : coordinator.consumerHeartbeat({ groupId, memberId, clientId, clientHost: '', memberEpoch: LEAVES }));
-    if (error !== 'NONE') throw new Error(`cannot take ${memberId} out of ${groupId}: ${error}`);
+    if (error !== 'NONE') throw new Error(`cannot remove member ${memberId} from group ${groupId}: ${error}`);
   }
   return members.length;
 }

@@ -3,7 +3,10 @@ import type { Cluster } from '../cluster/cluster';
 import { ask, granted, TIMEOUT } from '../probes/ask';
 import { untilCoordinated } from '../probes/groups';
 
-/** As an operator does it: the replica is put first, then the preferred leader is elected. Resolves to its broker. */
+/**
+ * Moves a partition's leadership as an operator would: reassigns with the new leader first, then elects the preferred
+ * leader. Resolves to the new leader's broker id.
+ */
 export async function moveLeader(
   cluster: Cluster,
   topic: string,
@@ -14,7 +17,7 @@ export async function moveLeader(
   const { replicas = [], isr = [] } = cluster.image().topicByName(topic)?.partition(partition) ?? {};
   const next = isr.find((id) => id !== leader && id === (to ?? id));
   const what = `move the leader of ${topic}-${partition}`;
-  if (next === undefined) throw new Error(`cannot ${what}: the brokers that have it in sync are ${isr.join(', ')}`);
+  if (next === undefined) throw new Error(`cannot ${what}: no other matching broker is in the ISR [${isr.join(', ')}]`);
   const partitions = [{ partitionIndex: partition, replicas: [...new Set([next, ...replicas])] }];
   const ordered = await ask(cluster.anyServer, alterPartitionReassignments, {
     topics: [{ name: topic, partitions }],

@@ -1,17 +1,17 @@
-/** Something that was made to go wrong. */
+/** An injected fault that can be undone. */
 export interface StandingFault {
   undo(): unknown;
-  /** Requests that it has befallen. */
+  /** Number of requests that the fault has affected. */
   readonly hits?: number;
 }
 
-/** The faults of a cluster since its last reset, by number. */
+/** The faults injected into a cluster since its last reset, by id. */
 export class StandingFaults {
   readonly #faults = new Map<number, StandingFault>();
   readonly #undone = new Map<number, Promise<unknown>>();
   #count = 0;
 
-  /** Gives its number. */
+  /** Registers a fault and returns its id. */
   keep(fault: StandingFault): number {
     this.#faults.set((this.#count += 1), fault);
     return this.#count;
@@ -21,19 +21,19 @@ export class StandingFaults {
     return this.#faults.get(id)?.hits ?? 0;
   }
 
-  /** Once, however often it is asked for. */
+  /** Undoes a fault. Idempotent. */
   async undo(id: number): Promise<void> {
     const fault = this.#faults.get(id);
     if (fault !== undefined && !this.#undone.has(id)) this.#undone.set(id, Promise.resolve(fault.undo()));
     await this.#undone.get(id);
   }
 
-  /** Resolves when nothing is being undone. */
+  /** Resolves when no undo is in progress. */
   async settled(): Promise<void> {
     await Promise.allSettled(this.#undone.values());
   }
 
-  /** Undoes and forgets all. */
+  /** Undoes and removes all faults. */
   async clear(): Promise<void> {
     const ids = [...this.#faults.keys()];
     await Promise.all(ids.filter((id) => !this.#undone.has(id)).map((id) => this.undo(id)));

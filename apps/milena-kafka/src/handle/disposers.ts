@@ -1,5 +1,6 @@
 /**
- * What `using` looks for. Where the runtime, or a test runner's context, has no such symbols, compilers agree on registered ones.
+ * Returns the dispose methods for `using`. Also sets the registered symbols that compilers fall back to when the
+ * runtime, or a test runner's context, lacks `Symbol.dispose`.
  */
 export function disposers<Name extends 'dispose' | 'asyncDispose'>(name: Name, dispose: () => unknown) {
   const symbols = [Symbol[name] ?? Symbol.for(`nodejs.${name}`), Symbol.for(`Symbol.${name}`)];

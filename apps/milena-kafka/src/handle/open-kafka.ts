@@ -7,13 +7,16 @@ import type { Remote } from './remote';
 import { remoteFaults } from './remote-faults';
 import { waitForMessages } from './wait-for-messages';
 
-/** A handle, with what only the hooks of runners call. */
+/** A `Kafka` handle with the extra method that test runner hooks need. */
 export interface OpenKafka extends Kafka {
-  /** Deletes the groups that had members at the last reset, and have none now. */
+  /** Deletes the groups that had members at the last reset and are now empty. */
   finishReset(): Promise<void>;
 }
 
-/** Has a server start a cluster, and gives the test its handle. `onStopped` is waited for when it has stopped. */
+/**
+ * Starts a cluster in the server and returns its handle. `stop` calls and awaits `onStopped` after the cluster has
+ * stopped.
+ */
 export async function openKafka(
   client: ControlClient,
   options: KafkaOptions,

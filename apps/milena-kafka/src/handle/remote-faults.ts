@@ -3,11 +3,11 @@ import type { Fault, Faults, RequestFault } from '../api/faults';
 import { disposers } from './disposers';
 import type { Remote } from './remote';
 
-/** `kafka.faults`. */
+/** Implements `kafka.faults` with calls to the server. */
 export function remoteFaults(remote: Remote): Faults {
   function fault(id: number): Fault {
     const undo = (): Promise<void> => remote('undo', id);
-    // A plain `using` cannot wait; what went wrong shows in the next call.
+    // A synchronous `using` cannot await the undo; a failure shows up in the next call.
     return {
       undo,
       ...disposers('asyncDispose', undo),

@@ -1,6 +1,6 @@
 import type { Commands } from '../server/commands';
 
-/** Has the server carry out a command of one cluster. */
+/** Runs a command of one cluster in the server. */
 export type Remote = <Method extends keyof Commands>(
   method: Method,
   ...args: Parameters<Commands[Method]>

@@ -20,7 +20,10 @@ function whatThereIs(topic: string, all: readonly Message<Body>[]): string {
   return [`${topic} has ${all.length}`, ...lines].join('\n  ');
 }
 
-/** `kafka.messages`: the condition is the test's, so it is asked here, whenever the server has told all that is new. */
+/**
+ * Implements `kafka.messages`. The predicate belongs to the test, so it is evaluated here, each time the server has
+ * returned all new records.
+ */
 export async function waitForMessages(
   remote: Remote,
   topic: string,
@@ -42,7 +45,7 @@ export async function waitForMessages(
     if (until === undefined && missing !== undefined) throw new Error(missing);
     if (typeof until === 'function' ? until(all) : all.length >= (until ?? 0)) return all;
     if (leftMs <= 0) {
-      const wanted = typeof until === 'function' ? `messages of which ${String(until)}` : `${until} messages`;
+      const wanted = typeof until === 'function' ? `messages that satisfy ${String(until)}` : `${until} messages`;
       throw new Error(`waited ${milliseconds(timeout)} ms for ${wanted}; ${missing ?? whatThereIs(topic, all)}`);
     }
     waitMs = leftMs;

@@ -3,12 +3,12 @@ import { joinFrame, type Api, type RequestInputOf, type ResponseOf } from '@mile
 import { errorName } from '@milena/model';
 import { ONLY_TURN } from '@milena/platform';
 
-/** For requests that have a timeout. */
+/** The `timeoutMs` field for requests that have one. */
 export const TIMEOUT = { timeoutMs: 30_000 } as const;
-/** The last versions that call topics by their names. */
+/** The last API versions that identify topics by name instead of id. */
 const VERSIONS: Readonly<Record<string, number>> = { Produce: 11, Fetch: 12, DeleteTopics: 5 };
 
-/** Asks a broker as a client does, past sockets and faults. */
+/** Sends a request directly to a broker's request handler, bypassing sockets and injected faults. */
 export async function ask<A extends Api>(
   server: BrokerServer,
   api: A,
@@ -21,7 +21,7 @@ export async function ask<A extends Api>(
   return api.decodeResponse(apiVersion, joinFrame(answer ?? [])).body as ResponseOf<A>;
 }
 
-/** The part of an answer, unless it has an error: that is thrown, behind `what` could not be done. */
+/** Returns a response entry if its error code is NONE. Otherwise throws `cannot <what>: <error>`. */
 export function granted<Part extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
   what: string,
   part: Part | undefined,

@@ -4,7 +4,7 @@ import type { Cluster } from '../cluster/cluster';
 import { ask, granted, TIMEOUT } from './ask';
 import { partitionsOf } from './partitions';
 
-/** Kafka's number for a topic among the things that have a configuration. */
+/** Kafka's config resource type for topics. */
 const TOPIC = 2;
 
 async function configure(cluster: Cluster, name: string, config: TopicOptions['config'] = {}): Promise<void> {
@@ -17,7 +17,7 @@ async function configure(cluster: Cluster, name: string, config: TopicOptions['c
   await cluster.untilSettled();
 }
 
-/** False when they are kept, as those of a compacted topic are. */
+/** Deletes all records of a topic. Returns false if the broker rejects that, as it does for a compacted topic. */
 async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean> {
   for (const at of partitionsOf(cluster, name)) {
     const topics = [{ name, partitions: [{ partitionIndex: at.partition, offset: -1 }] }];
@@ -28,8 +28,9 @@ async function deleteAllRecords(cluster: Cluster, name: string): Promise<boolean
 }
 
 /**
- * Gives a topic its first configuration and no records, with offsets that go on: a consumer keeps its position, and would skip
- * those of a topic that is made anew. False where only that helps: it is gone, or has more partitions than it had.
+ * Restores a topic's initial configuration and deletes its records. Offsets keep increasing, because a consumer keeps
+ * its position and would skip the records of a re-created topic. Returns false if the topic must be re-created: it was
+ * deleted or has gained partitions.
  */
 export async function emptyTopic(
   cluster: Cluster,

@@ -8,10 +8,11 @@ import { committedBy, coordinatorOf, offsetAt } from './offsets';
 import { partitionsOf } from './partitions';
 import { committedBatches } from './read-messages';
 
-/** Waits until every running broker answers for the groups that are its own. */
+/** Waits until the metadata has settled and every running broker has loaded the groups that it coordinates. */
 export async function untilCoordinated(cluster: Cluster): Promise<void> {
   await cluster.activity.until(async () => {
-    // The question makes the topic of groups. That a partition of it has no leader may be a fault that was asked for.
+    // The lookup creates __consumer_offsets. Once it exists, ignore errors: an injected fault may leave a partition
+    // leaderless.
     const located = await cluster.servers[0]?.context.groups.locate('');
     return located?.ok !== false || cluster.image().topicByName(OFFSETS_TOPIC) !== undefined || located.error.message;
   });
@@ -19,12 +20,12 @@ export async function untilCoordinated(cluster: Cluster): Promise<void> {
   for (const { context } of cluster.servers) {
     const list = () => context.groups.listGroups({ states: [], types: [] });
     await cluster.activity.until(
-      async () => (await list()).error === 'NONE' || `broker ${context.nodeId} still loads groups`,
+      async () => (await list()).error === 'NONE' || `broker ${context.nodeId} is still loading groups`,
     );
   }
 }
 
-/** State and members of a group, and whether it is one of the classic protocol. */
+/** Returns the state and members of a group, and whether it uses the classic protocol. */
 export async function describeGroup(
   cluster: Cluster,
   groupId: string,
@@ -55,7 +56,10 @@ export async function describeGroup(
 
 type Position = TopicPartition & { readonly offset: number };
 
-/** Where a group stands. One without members may be between two of their lives: it has all of the topics that it has read. */
+/**
+ * Returns a group's position in each partition. The members of an empty group may be restarting, so it counts as
+ * assigned all partitions of the topics that it has committed to.
+ */
 async function positionsOf(
   cluster: Cluster,
   groupId: string,
@@ -70,7 +74,7 @@ async function positionsOf(
   return [...new Map([...unread, ...committed].map((at) => [topicPartitionName(at), at])).values()];
 }
 
-/** Counted in records: the marker at the end of a transaction has an offset that many consumers never commit. */
+/** Computes the lag in records, not offsets: a transaction marker takes an offset that many consumers never commit. */
 async function lagOf(cluster: Cluster, positions: readonly Position[]): Promise<number> {
   let lag = 0;
   for (const at of positions) {
@@ -92,22 +96,22 @@ function isMet({ members, lag }: GroupCondition, group: Group, hasPositions: boo
   return isSettled && hasMembers && group.lag <= (lag ?? Infinity);
 }
 
-/** Resolves to the group once it is as asked. */
+/** Waits until a group meets the condition, and resolves to its description. */
 export function waitForGroup(
   cluster: Cluster,
   groupId: string,
   condition: GroupCondition,
   timeoutMs: number,
 ): Promise<Group> {
-  checkNames(condition, ['members', 'lag'], 'a condition of a group');
+  checkNames(condition, ['members', 'lag'], 'the group condition');
   async function look(): Promise<Group | string> {
     const { state, members } = await describeGroup(cluster, groupId);
     const positions = await positionsOf(cluster, groupId, members);
     const group = { state, members, lag: await lagOf(cluster, positions) };
     if (isMet(condition, group, positions.length > 0)) return group;
-    if (state === 'Dead') return `there is no group ${groupId}`;
+    if (state === 'Dead') return `group ${groupId} does not exist`;
     const who = members.map(({ clientId, partitions }) => `\n  ${clientId} ${JSON.stringify(partitions)}`).join('');
-    return `group ${groupId} is not ${JSON.stringify(condition)}: it is ${state} with a lag of ${group.lag} and ${members.length} members${who}`;
+    return `group ${groupId} does not match ${JSON.stringify(condition)}: it is ${state} with a lag of ${group.lag} and ${members.length} members${who}`;
   }
   return cluster.activity.until<Group>(() => look().catch((error: Error) => error.message), timeoutMs);
 }

@@ -9,23 +9,27 @@ import { noSuchTopic, partitionsOf } from './partitions';
 
 const TIMESTAMPS = { start: -2, end: -1 } as const;
 
-/** Where a partition begins or ends. A leader that is new may take a moment to know. */
+/**
+ * Returns the log start offset or log end offset of a partition. Retries while a new leader returns a retriable error.
+ */
 export function offsetAt(cluster: Cluster, at: TopicPartition, which: keyof typeof TIMESTAMPS): Promise<number> {
   const topics = [{ name: at.topic, partitions: [{ partitionIndex: at.partition, timestamp: TIMESTAMPS[which] }] }];
   return cluster.activity.until<number>(async () => {
     const answer = (await ask(cluster.leaderOf(at), listOffsets, { replicaId: -1, topics })).topics[0]?.partitions[0];
     const error = errorName(answer?.errorCode ?? -1);
-    return errorInfo(error).retriable ? `${at.topic} is still ${error}` : granted(`read ${at.topic}`, answer).offset;
+    return errorInfo(error).retriable
+      ? `ListOffsets for ${at.topic} still fails with ${error}`
+      : granted(`read ${at.topic}`, answer).offset;
   });
 }
 
-/** The coordinator of a group; throws when there is none. */
+/** Returns the coordinator of a group. Throws if no running broker coordinates it. */
 export function coordinatorOf(cluster: Cluster, group: string): GroupCoordinators {
   const partition = cluster.anyServer.context.groups.partitionFor(group);
   return cluster.leaderOf({ topic: OFFSETS_TOPIC, partition }).context.groups;
 }
 
-/** All offsets of a group. */
+/** Returns all committed offsets of a group. */
 export async function committedBy(cluster: Cluster, groupId: string): Promise<(TopicPartition & { offset: number })[]> {
   const { topics, error } = await coordinatorOf(cluster, groupId).fetchOffsets({ groupId });
   if (error !== 'NONE') throw new Error(`cannot read the offsets of ${groupId}: ${error}`);
@@ -34,7 +38,7 @@ export async function committedBy(cluster: Cluster, groupId: string): Promise<(T
   );
 }
 
-/** Of every partition of a topic. */
+/** Returns the leader and offsets of every partition of a topic, with the committed offsets of `group` if given. */
 export async function offsetsOf(
   cluster: Cluster,
   topic: string,

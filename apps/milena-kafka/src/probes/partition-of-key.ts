@@ -1,7 +1,7 @@
 const SEED = 0x9747b28c;
 const MIX = 0x5bd1e995;
 
-/** Where Java's producer puts a key: MurmurHash2 without its sign, modulo the partitions. */
+/** The Java producer's default partitioner: the positive MurmurHash2 of the key, modulo the partition count. */
 export function partitionOfKey(key: Buffer, partitions: number): number {
   const tail = key.length % 4;
   let hash = SEED ^ key.length;

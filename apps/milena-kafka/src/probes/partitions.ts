@@ -6,23 +6,26 @@ import { checkNames, checkWhole } from '../cluster/check-options';
 import type { Cluster } from '../cluster/cluster';
 import { ask, TIMEOUT } from './ask';
 
-/** None when there is no such topic. */
+/** Returns the partitions of a topic; empty if the topic does not exist. */
 export function partitionsOf(cluster: Cluster, topic: string): readonly TopicPartition[] {
   const length = cluster.image().topicByName(topic)?.partitionCount ?? 0;
   return Array.from({ length }, (_, partition) => ({ topic, partition }));
 }
 
-/** Those of users. */
+/** Returns the names of all non-internal topics. */
 export function topicNames(cluster: Cluster): readonly string[] {
   return Array.from(cluster.image().topics(), ({ name }) => name).filter((name) => !isInternalTopic(name));
 }
 
-/** What to tell somebody who asks for a topic that is not there. */
+/** Builds the error message for an unknown topic, listing up to 20 existing topics. */
 export function noSuchTopic(cluster: Cluster, topic: string): string {
-  return `there is no topic ${topic}; there are: ${topicNames(cluster).slice(0, 20).join(', ') || 'none'}`;
+  return `there is no topic ${topic}; existing topics: ${topicNames(cluster).slice(0, 20).join(', ') || 'none'}`;
 }
 
-/** Has topics made, without their messages; resolves to what the broker says of each, once every broker knows. */
+/**
+ * Creates topics without their initial messages. Resolves to the CreateTopics result of each, once all brokers have the
+ * metadata.
+ */
 export async function makeTopics(cluster: Cluster, entries: readonly (readonly [string, TopicOptions])[]) {
   const topics = entries.map(([name, options]) => {
     checkNames(options, ['partitions', 'replicationFactor', 'config', 'messages'], `topic ${name}`);

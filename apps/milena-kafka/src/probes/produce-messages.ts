@@ -8,7 +8,7 @@ import { ask, granted, TIMEOUT } from './ask';
 import { partitionOfKey } from './partition-of-key';
 import { makeTopics, partitionsOf } from './partitions';
 
-/** A producer's usual `batch.size`. */
+/** The default `batch.size` of a Kafka producer. */
 const BATCH_BYTES = 16 * 1024;
 
 interface Placed {
@@ -44,12 +44,14 @@ async function append(cluster: Cluster, to: TopicPartition, placed: readonly Pla
   }
   const topicData = [{ name: to.topic, partitionData: [{ index: to.partition, records }] }];
   const answering = ask(cluster.leaderOf(to), produce, { acks: -1, topicData, ...TIMEOUT });
-  const { responses } = await cluster.activity.race(answering, `the leader of ${to.topic} has not answered`);
+  const { responses } = await cluster.activity.race(answering, `the leader of ${to.topic} has not responded`);
   const { baseOffset } = granted(`write to ${to.topic}`, responses[0]?.partitionResponses[0]);
   for (const [index, each] of placed.entries()) each.offset = baseOffset + index;
 }
 
-/** Writes with acks=all; resolves to the place of each message. */
+/**
+ * Produces messages with acks=all, creating the topic if needed. Resolves to the partition and offset of each message.
+ */
 export async function produceMessages(cluster: Cluster, topic: string, messages: readonly MessageInput[]) {
   const [made] = partitionsOf(cluster, topic).length === 0 ? await makeTopics(cluster, [[topic, {}]]) : [];
   const partitions = partitionsOf(cluster, topic);

@@ -12,13 +12,13 @@ const FETCH = { maxWaitMs: 0, minBytes: 0, isolationLevel: 1 } as const;
 const PAGE_BYTES = 2 ** 20;
 const RECORDS_BYTES_MAX = 2 ** 28;
 
-/** The next offset of each partition, and how long the reader still waits. */
+/** A reader's state: the next offset of each partition, and the remaining time to wait. */
 export interface Reading {
   readonly next: readonly number[];
   readonly leftMs: number;
 }
 
-/** The batches of a partition that a reader of committed records takes, from an offset on. */
+/** Yields the batches that a `read_committed` consumer would receive from a partition, starting at offset `from`. */
 export async function* committedBatches(cluster: Cluster, at: TopicPartition, from: number): AsyncGenerator<BatchView> {
   const end = await offsetAt(cluster, at, 'end');
   for (let next = Math.max(from, await offsetAt(cluster, at, 'start')); next < end;) {
@@ -42,7 +42,7 @@ export async function* committedBatches(cluster: Cluster, at: TopicPartition, fr
 async function recordsOf({ header: { compression }, bytes }: BatchView, compressor: Compressor) {
   if (compression === 'none') return decodeRecords(bytes);
   const records = await compressor.decompress(compression, bytes.subarray(BATCH_HEADER_BYTES), RECORDS_BYTES_MAX);
-  if (typeof records === 'string') throw new Error(`a batch of ${compression} is ${records}`);
+  if (typeof records === 'string') throw new Error(`cannot decompress a ${compression} batch: ${records}`);
   return decodeRecords(replaceRecords(bytes, 'none', records));
 }
 
@@ -64,10 +64,10 @@ async function readPage(cluster: Cluster, topic: string, next: Reading['next']) 
   return { messages, hasMore: false };
 }
 
-/** Some of the messages that are new to a reader, waiting for the first; none when the time is over. */
+/** Returns the next page of new messages, waiting for at least one. The page is empty if the timeout expires. */
 export async function readMessages(cluster: Cluster, topic: string, { next, leftMs }: Reading) {
   const endMs = cluster.trueTime.monotonicMs() + leftMs;
-  // While a leader changes, only who cannot wait any longer hears of it.
+  // Errors during a leader change are retried, and thrown only when the timeout expires.
   const look = () => readPage(cluster, topic, next).catch((error: Error) => error);
   const page = await cluster.activity.watch(look, (seen) => 'messages' in seen && seen.messages.length > 0, leftMs);
   if (!('messages' in page)) throw page;

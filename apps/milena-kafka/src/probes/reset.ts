@@ -8,7 +8,10 @@ import { partitionsOf, topicNames } from './partitions';
 import { produceMessages } from './produce-messages';
 import { createTopics, topicEntries } from './topics';
 
-/** One that stayed open would hide from readers all that is written behind it. Its producer is fenced, as after a timeout. */
+/**
+ * Aborts open transactions, which would hide all later records from `read_committed` consumers. Their producers are
+ * fenced, as after a transaction timeout.
+ */
 async function abortTransactions(cluster: Cluster): Promise<void> {
   for (const { context } of cluster.servers) {
     for (const { transactionalId, transaction } of context.transactions.list().transactions) {
@@ -24,13 +27,19 @@ async function abortTransactions(cluster: Cluster): Promise<void> {
   }
 }
 
-/** Retention goes by the newest time in a segment, which is still to come once the clock is set back. */
+/**
+ * Rolls all segments. Retention uses a segment's largest timestamp, which would be in the future once the clock is set
+ * back.
+ */
 function rollLogs(cluster: Cluster): void {
   const partitions = topicNames(cluster).flatMap((name) => partitionsOf(cluster, name));
   for (const { logs } of cluster.brokers) for (const at of partitions) logs?.get(at)?.roll();
 }
 
-/** Deleted records come back when a follower that has not heard of it leads, or a broker that has not written it down restarts. */
+/**
+ * Waits until all replicas agree on the log start offsets, then checkpoints them. Otherwise deleted records would
+ * reappear after a leader change or a broker restart.
+ */
 async function keepLogStarts(cluster: Cluster): Promise<void> {
   const directories = cluster.brokers.flatMap(({ logs }) => logs ?? []);
   const partitions = topicNames(cluster).flatMap((name) => partitionsOf(cluster, name));
@@ -40,16 +49,19 @@ async function keepLogStarts(cluster: Cluster): Promise<void> {
   await Promise.all(directories.map((logs) => logs.checkpoint()));
 }
 
-/** Takes away the records and topics that a test has left, from under clients that stay connected; `first` are the topics of the start. */
+/**
+ * Deletes the records and topics that a test left behind, while clients stay connected. The initial topics, `first`,
+ * are restored.
+ */
 export async function reset(cluster: Cluster, first: Topics | undefined): Promise<void> {
   await abortTransactions(cluster);
   if (cluster.time.wallAheadMs > 0) rollLogs(cluster);
   cluster.time.wallAheadMs = 0;
-  const anew = new Map(topicEntries(first));
+  const toCreate = new Map(topicEntries(first));
   const doomed = new Set(topicNames(cluster));
-  for (const [name, options] of anew) {
+  for (const [name, options] of toCreate) {
     if (!(await emptyTopic(cluster, name, options))) continue;
-    anew.delete(name);
+    toCreate.delete(name);
     doomed.delete(name);
     await produceMessages(cluster, name, options.messages ?? []);
   }
@@ -57,12 +69,14 @@ export async function reset(cluster: Cluster, first: Topics | undefined): Promis
     const { responses } = await ask(cluster.anyServer, deleteTopics, { topicNames: [...doomed], ...TIMEOUT });
     for (const outcome of responses) granted(`delete topic ${outcome.name}`, outcome);
   }
-  await createTopics(cluster, Object.fromEntries(anew));
+  await createTopics(cluster, Object.fromEntries(toCreate));
   await cluster.untilSettled();
   await keepLogStarts(cluster);
 }
 
-/** Deletes the groups without members, of all or of those that are named; gives the others. */
+/**
+ * Deletes the groups without members, optionally only among `only`. Returns the ids of the groups that are not empty.
+ */
 export async function forgetGroups(cluster: Cluster, only?: readonly string[]): Promise<readonly string[]> {
   const kept: string[] = [];
   for (const { context } of cluster.servers) {

@@ -4,14 +4,15 @@ import { granted } from './ask';
 import { makeTopics } from './partitions';
 import { produceMessages } from './produce-messages';
 
-/** Each name with its options, however they were given. */
+/** Normalizes `Topics` to pairs of name and options. */
 export function topicEntries(topics: Topics = []): readonly (readonly [string, TopicOptions])[] {
   if (Array.isArray(topics)) return topics.map((name) => [String(name), {}]);
-  if (typeof topics !== 'object') throw new Error('topics must be a list of names, or options by name');
+  if (typeof topics !== 'object')
+    throw new Error('topics must be an array of names, or an object of options by topic name');
   return Object.entries(topics ?? {}).map(([name, options]) => [name, (options ?? {}) as TopicOptions]);
 }
 
-/** Makes topics with their first messages; throws for the first that cannot be made. */
+/** Creates topics and produces their initial messages. Throws for the first topic that cannot be created. */
 export async function createTopics(cluster: Cluster, topics: Topics): Promise<void> {
   const entries = topicEntries(topics);
   if (entries.length === 0) return;

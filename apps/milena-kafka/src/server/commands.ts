@@ -14,10 +14,10 @@ import { readMessages } from '../probes/read-messages';
 import { forgetGroups, reset } from '../probes/reset';
 import { createTopics, topicEntries } from '../probes/topics';
 
-/** What tests can have done with a cluster. Arguments and results travel as JSON. */
+/** The commands that a test can run on a cluster. Arguments and results are sent as JSON. */
 export type Commands = ReturnType<typeof commandsOf>;
 
-/** Starts a cluster; resolves when its topics can be written and its groups joined. */
+/** Starts a cluster. Resolves when its topics accept writes and its group coordinators are ready. */
 export async function startCommands(options: KafkaOptions): Promise<Commands> {
   const cluster = new Cluster(options);
   try {
@@ -56,7 +56,7 @@ function commandsOf(cluster: Cluster, { topics }: KafkaOptions) {
     async hit(id: number, times: number, timeoutMs: number): Promise<void> {
       const hits = (): number => faults.hits(id);
       await activity.until(
-        () => hits() >= times || `the fault has befallen ${hits()} requests, not ${times}`,
+        () => hits() >= times || `the fault has affected ${hits()} requests, expected ${times}`,
         timeoutMs,
       );
     },

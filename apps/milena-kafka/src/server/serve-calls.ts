@@ -4,7 +4,9 @@ import type { KafkaOptions } from '../api/options';
 import { readLines, sendLine, type Call } from '../control/json-lines';
 import { startCommands, type Commands } from './commands';
 
-/** Serves a connection that begins with the token. The clusters that it starts end with it. */
+/**
+ * Serves a control connection after it has sent the token. Closing the connection stops the clusters that it started.
+ */
 export function serveCalls(socket: Socket, token: string): void {
   socket.on('error', () => socket.destroy());
   socket.on('readable', function admit() {
@@ -31,7 +33,7 @@ function serveAdmitted(socket: Socket): void {
     const commands = clusters.get(cluster);
     if (commands === undefined) throw new Error('this Kafka was stopped');
     if (method === 'stop') clusters.delete(cluster);
-    // A plain `using` cannot wait until its fault is undone, so whatever comes next does.
+    // A synchronous `using` cannot await the undo of its fault, so the next call waits for it.
     if (method !== 'undo') await commands.settled();
     return Reflect.apply(commands[method as keyof Commands], undefined, args);
   }

@@ -199,7 +199,7 @@ describe('a Kafka', () => {
   /** @type {[() => Promise<unknown>, RegExp][]} */
   const mistakes = [
     [() => kafka.messages('prices', { until: 2, timeout: 20 }), /2 messages; prices has 1\n.*tea/],
-    [() => kafka.messages('order', { until: 1, timeout: 20 }), /no topic order; there are: .*orders/],
+    [() => kafka.messages('order', { until: 1, timeout: 20 }), /no topic order; existing topics: .*orders/],
     [() => kafka.waitForGroup('nobody', { timeout: 20 }), /there is no group nobody/],
     [() => kafka.createTopics(['orders']), /TOPIC_ALREADY_EXISTS/],
     // @ts-expect-error misspelt option, on purpose
@@ -207,20 +207,20 @@ describe('a Kafka', () => {
     [() => kafka.produce('a b', { value: '' }), /INVALID_TOPIC/],
     [() => kafka.produce('orders', { value: '', partition: 7 }), /from 0 to 6/],
     // @ts-expect-error not a message object, on purpose
-    [() => kafka.produce('orders', { id: 7 }), /a message has no id/],
+    [() => kafka.produce('orders', { id: 7 }), /unknown property id in a message/],
     [() => kafka.fresh({ brokers: 0 }), /brokers must be/],
     [() => kafka.fresh({ port: Number(kafka.brokers[0].split(':')[1]) }), /taken|in use/],
     [() => kafka.fresh({ config: { 'num.partition': 2 } }), /did you mean num.partitions/],
     [() => kafka.fresh({ config: { listeners: 'A://:1' } }), /listeners cannot be set/],
     // @ts-expect-error misspelt API, on purpose
-    [() => kafka.faults.error('produce', 'NONE'), /no API produce; it has Produce/],
+    [() => kafka.faults.error('produce', 'NONE'), /unknown Kafka API produce; try Produce/],
     // @ts-expect-error unknown error, on purpose
-    [() => kafka.faults.error('Produce', 'OOPS'), /no error OOPS/],
-    [() => kafka.faults.dropAnswer('Produce', { times: 0 }), /times must be a whole number/],
-    [() => kafka.faults.killBroker(2), /no broker 2/],
-    [() => kafka.faults.moveLeader('orders'), /in sync are 1/],
+    [() => kafka.faults.error('Produce', 'OOPS'), /unknown Kafka error OOPS/],
+    [() => kafka.faults.dropAnswer('Produce', { times: 0 }), /times must be an integer/],
+    [() => kafka.faults.killBroker(2), /broker 2 does not exist/],
+    [() => kafka.faults.moveLeader('orders'), /no other matching broker is in the ISR/],
     // @ts-expect-error not a duration, on purpose
-    [() => kafka.clock.advance('a week'), /no duration/],
+    [() => kafka.clock.advance('a week'), /invalid duration/],
   ];
   for (const [ask, told] of mistakes) test(`says ${told}`, () => assert.rejects(ask, told));
 });
