@@ -1,10 +1,13 @@
 /**
- * Exit codes of the command line: 1 refused or failed, 2 wrong usage or configuration, 3 not found, 124 not within its
- * time (as timeout(1) has it).
+ * Exit codes of the CLI: 1 rejected or failed, 2 invalid usage or configuration, 3 not found, 124 timed out (as in
+ * timeout(1)).
  */
 export type FailureExitCode = 1 | 2 | 3 | 124;
 
-/** Ends a command: the message, which says what to do next where that is known, goes to stderr in one line, the code to the shell. */
+/**
+ * An error that ends a command. The message is printed to stderr and should say what to do next; `exitCode` is the
+ * process exit code.
+ */
 export class CommandFailure extends Error {
   override readonly name = 'CommandFailure';
 

@@ -1,8 +1,9 @@
 import { MILENA_VERSION } from '@milena/model';
-import { Command } from 'commander';
+import { Command, Help } from 'commander';
 import { addBroker, addConfig, addFeatures, addGroup, addTopic } from './definitions/cluster-definitions';
 import { addCompletion } from './definitions/completion-definition';
 import { addDev } from './definitions/dev-definition';
+import { addExamples } from './definitions/examples';
 import { addLab } from './definitions/lab-definition';
 import { addMetadata } from './definitions/metadata-definitions';
 import type { ProgramContext } from './definitions/program-context';
@@ -11,11 +12,17 @@ import { addRecords } from './definitions/record-definitions';
 import { addSecurity } from './definitions/security-definitions';
 import { addServer } from './definitions/server-definition';
 
-/** The command line. What a command needs is loaded when it is run, because most commands need little. */
+/** Defines the CLI. Each command imports its implementation when it runs, which keeps startup fast. */
 export function createProgram(context: ProgramContext): Command {
   const program = new Command('milena')
-    .description('A Kafka-compatible event-streaming platform: run it, and look into it.')
-    .version(MILENA_VERSION)
+    .description('Run and manage Milena, a Kafka-compatible event streaming platform')
+    .version(MILENA_VERSION, '-V, --version', 'Print the version')
+    .helpOption('-h, --help', 'Show this help')
+    .helpCommand('help [command]', 'Show the help of a command')
+    .configureHelp({
+      // The default of a flag or a repeatable option is obvious.
+      optionDescription: (option) => new Help().optionDescription(option).replace(/ \(default: (\[\]|false)\)$/, ''),
+    })
     .configureOutput({ outputError: (text, write) => write(usageLine(text)) })
     .exitOverride();
   addDev(program, context);
@@ -31,15 +38,16 @@ export function createProgram(context: ProgramContext): Command {
   addMetadata(program);
   addServer(program, context);
   addCompletion(program);
+  addExamples(program);
   return program;
 }
 
-/** What commander says is wrong with the arguments, as one line. */
+/** Reformats a usage error from commander as one line. */
 function usageLine(text: string): string {
   const [problem = '', ...rest] = text
     .trim()
     .replace(/^error: /, '')
     .split('\n');
   const said = [problem.replace(/\.$/, ''), ...rest.map((line) => line.replace(/^\(Did(.*)\)$/, 'did$1'))].join(', ');
-  return `milena: ${said}${said.endsWith('?') ? '' : ';'} --help shows what is possible\n`;
+  return `milena: ${said}${said.endsWith('?') ? '' : ';'} see --help for usage\n`;
 }

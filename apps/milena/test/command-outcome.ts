@@ -1,15 +1,15 @@
 import { CommandFailure } from '../src/command-failure';
 
-/** What a command wrote to stdout, and how it ended. */
+/** The stdout, exit code and error message of a command. */
 export interface CommandOutcome {
-  /** 0, or that of the failure. */
+  /** Exit code: 0, or the code of the CommandFailure. */
   readonly code: number;
   readonly stdout: string;
   /** The failure's message; empty when there is none. */
   readonly message: string;
 }
 
-/** Runs a command in this process, whose stdout is its own meanwhile; anything it throws that is no CommandFailure is thrown on. */
+/** Runs a command in this process and captures its stdout. Errors other than CommandFailure are rethrown. */
 export async function commandOutcome(command: () => Promise<void>): Promise<CommandOutcome> {
   let stdout = '';
   const { stdout: stream } = process;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 
-/** The project's root, where bundles are found and processes are started. */
+/** The repository root, which contains the bundles and is the working directory of started processes. */
 export const ROOT = join(__dirname, '..', '..', '..');
 const BUNDLES = join(ROOT, 'dist', 'apps');
 
@@ -15,24 +15,24 @@ export function buildBundles(): void {
   execFileSync(process.execPath, [join(ROOT, 'tools', 'build', 'if-changed.mjs')], { cwd: ROOT, stdio: 'ignore' });
 }
 
-/** Outcome of a command that ran to its end. */
+/** The result of a process that has exited. */
 export interface Finished {
   readonly code: number;
   readonly stdout: string;
   readonly stderr: string;
 }
 
-/** Runs a bundle to its end. */
+/** Runs a bundle until it exits. */
 export function run(app: string, ...args: readonly string[]): Promise<Finished> {
   return runWithInput('', app, ...args);
 }
 
-/** Runs a bundle to its end, with `input` on its stdin. */
+/** Runs a bundle until it exits, with `input` on its stdin. */
 export function runWithInput(input: string, app: string, ...args: readonly string[]): Promise<Finished> {
   return runToEnd({ cwd: ROOT, input }, app, args);
 }
 
-/** Runs a bundle to its end in a folder. */
+/** Runs a bundle until it exits, in the working directory `cwd`. */
 export function runIn(cwd: string, app: string, ...args: readonly string[]): Promise<Finished> {
   return runToEnd({ cwd, input: '' }, app, args);
 }
@@ -73,10 +73,10 @@ export interface ReadyLine {
   }[];
 }
 
-/** A process under way, with everything it wrote. */
+/** A running process and its captured output. */
 export class Running {
   readonly #output = { stdout: '', stderr: '' };
-  /** Its exit code, once it has ended and all it wrote is here. */
+  /** Resolves to the exit code when the process has exited and all its output has been read. */
   readonly ended: Promise<number | null>;
 
   constructor(readonly child: ChildProcess) {
@@ -101,7 +101,7 @@ export class Running {
     return this.#output.stderr;
   }
 
-  /** The first line on stdout; rejects with what stderr says when the process ends before. */
+  /** Resolves to the first line of stdout; rejects with stderr if the process exits first. */
   async firstLine(): Promise<string> {
     const line = once(createInterface({ input: this.child.stdout! }), 'line').then(([text]) => text as string);
     const ended = this.ended.then((code) => Promise.reject(new Error(`ended with ${code}: ${this.stderr}`)));
@@ -120,14 +120,14 @@ export class Running {
     });
   }
 
-  /** Sends SIGTERM; the exit code. */
+  /** Sends SIGTERM and resolves to the exit code. */
   async stop(): Promise<number | null> {
     this.child.kill('SIGTERM');
     return this.ended;
   }
 }
 
-/** Starts `milena dev --json --any-port`; gives it with its ready line. */
+/** Starts `milena dev --json --any-port`, and resolves to the process and its ready line. */
 export async function startDev(data: string, ...args: readonly string[]): Promise<{ dev: Running; ready: ReadyLine }> {
   const dev = Running.start([
     process.execPath,

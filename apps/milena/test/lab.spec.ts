@@ -18,28 +18,28 @@ describe('milena lab', () => {
     running = Running.start(argv);
   };
 
-  it('measures both modes, draws what it found, and leaves nothing behind', async () => {
+  it('measures both modes, writes the chart, and cleans up', async () => {
     const plot = join(folder, 'lab.svg');
     lab('--experiment', 'topic-created', '-o', 'json', '--plot', plot);
     expect([await running.ended, running.stderr.match(/milena: .*/)]).toEqual([0, null]);
     const [zookeeper, kraft] = JSON.parse(running.stdout) as Record<string, unknown>[];
     const both = { experiment: 'topic-created', partitions: 3, completeMs: expect.any(Number) as number };
     expect(zookeeper).toMatchObject({ ...both, mode: 'zookeeper' });
-    // The topic, its configuration and the znode above its partitions; and for each partition its own and its state.
+    // The topic znode, its config and the parent of its partitions, plus a partition and a state znode per partition.
     expect(zookeeper?.['znodes']).toBe(2_003);
     expect(kraft).toMatchObject({ ...both, mode: 'kraft', znodes: 0 });
     expect(readFileSync(plot, 'utf8')).toMatch(/^<svg [^]*<circle class="kraft"[^]*<\/svg>\n$/);
     expect(readdirSync(folder)).toEqual(['lab.svg']);
   });
 
-  it('ends its processes and removes their folders when it is interrupted', async () => {
+  it('kills its processes and removes their directories when it is interrupted', async () => {
     lab('--mode', 'kraft');
     await new Promise<void>((resolve) => {
       running.child.stderr?.on('data', () => running.stderr.includes('growing') && resolve());
     });
     running.child.kill('SIGINT');
     expect(await running.ended).toBe(1);
-    expect(running.stderr).toContain('milena: the lab was stopped before its end\n');
+    expect(running.stderr).toContain('milena: the lab was interrupted before it finished\n');
     expect([readdirSync(folder), running.stdout]).toEqual([[], '']);
   });
 });

@@ -18,13 +18,13 @@ function tailing(path: string, ...args: readonly string[]): Running {
   return tail;
 }
 
-/** What the complete lines of JSON on stdout say under a key. */
+/** Returns the value of `key` in each complete JSON line of stdout. */
 function told(tail: Running, key: string): readonly unknown[] {
   const lines = tail.stdout.split('\n').slice(0, -1);
   return lines.map((line) => (JSON.parse(line) as Readonly<Record<string, unknown>>)[key]);
 }
 
-/** Stops what only a signal ends; it has nothing to complain of. */
+/** Interrupts a command that runs until a signal, and checks that it reported no error. */
 async function interrupt(tail: Running): Promise<void> {
   tail.child.kill('SIGINT');
   await until(() => tail.child.exitCode !== null || tail.child.signalCode !== null);
@@ -32,13 +32,13 @@ async function interrupt(tail: Running): Promise<void> {
   expect([tail.child.exitCode, tail.child.signalCode, tail.stderr]).toEqual([null, 'SIGINT', '']);
 }
 
-describe('a metadata log that is written while somebody reads it', () => {
+describe('metadata tail --follow on a log that is being written', () => {
   let log: MetadataLogFolder;
   beforeAll(buildBundles);
   beforeEach(() => (log = new MetadataLogFolder()));
   afterEach(() => log.remove());
 
-  it('is followed from its last records on, once each, over a half written batch and segments, until a signal', async () => {
+  it('prints each record once, across a partially written batch and segment boundaries, until a signal', async () => {
     const halved = batch({ at: 3 }, topic('d'), topic('e'));
     log.append(0, batch({ at: 0 }, topic('a'), topic('b'), topic('c')), halved.subarray(0, 70));
     const tail = tailing(log.path, '-n', '2', '-o', 'json');
@@ -53,7 +53,7 @@ describe('a metadata log that is written while somebody reads it', () => {
     expect(told(tail, 'offset')).toEqual([1, 2, 3, 4, 5, 6]);
   });
 
-  it('is followed from the snapshot on that it begins with, and into another one', async () => {
+  it('starts at the initial snapshot and continues after the log is replaced by another snapshot', async () => {
     log.addSnapshot(100, snapshot(WRITTEN, topic('old')));
     log.append(100);
     const tail = tailing(log.path, '-o', 'json');
@@ -69,7 +69,7 @@ describe('a metadata log that is written while somebody reads it', () => {
     expect(tail.stderr).toBe('');
   });
 
-  it('is followed from now on with -n 0, and shows its last ten records without -n', async () => {
+  it('prints only new records with -n 0, and the last ten without -n', async () => {
     const names = Array.from({ length: 12 }, (_, at) => `t${at}`);
     log.append(0, batch({ at: 0 }, ...names.map(topic)));
     const { stdout } = await run('milena', 'metadata', 'tail', log.path, '-o', 'ndjson');
@@ -84,7 +84,7 @@ describe('a metadata log that is written while somebody reads it', () => {
     expect(new Set(told(tail, 'name'))).toEqual(new Set(['new']));
   });
 
-  it('ends its reader with code 1 at a batch that is damaged', async () => {
+  it('exits with 1 at a corrupt batch', async () => {
     log.append(0, batch({ at: 0 }, topic('a')));
     const tail = tailing(log.path, '-o', 'json');
     await until(() => told(tail, 'name').length === 1);
@@ -98,13 +98,13 @@ describe('a metadata log that is written while somebody reads it', () => {
   });
 });
 
-describe('the metadata log of a controller that runs', () => {
+describe('the metadata log of a running controller', () => {
   let folder: string;
   beforeAll(buildBundles);
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-metadata-'))));
   afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-  it('is followed as topics are made, and asked why and what was', async () => {
+  it('can be read with tail, why and at while topics are created', async () => {
     const { dev, ready } = await startDev(join(folder, '.milena', 'dev'), '--gateways', '0', '--shims', '0');
     const path = join(folder, '.milena', 'dev', 'controller-101');
     const tail = tailing(path, '-n', '1', '-o', 'json');
@@ -120,7 +120,7 @@ describe('the metadata log of a controller that runs', () => {
     expect(await run('milena', 'why', 'nothing-0', path)).toEqual({
       code: 3,
       stdout: '',
-      stderr: 'milena: nothing-0: the log has no record of it\n',
+      stderr: 'milena: nothing-0: not found in the metadata log\n',
     });
     const before = await run('milena', 'metadata', 'at', `${made - 1}`, path);
     const then = await run('milena', 'metadata', 'at', new Date().toISOString(), path);

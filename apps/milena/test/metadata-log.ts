@@ -5,10 +5,10 @@ import { encodeMetadataRecord, type MetadataRecord } from '@milena/metadata';
 import { offset, timestampMs } from '@milena/model';
 import { encodeBatch, encodeControlBatch } from '@milena/record-batch';
 
-/** When a batch was written that says nothing else. */
+/** Default timestamp of a batch. */
 export const WRITTEN = Date.parse('2026-11-22T07:00:00Z');
 
-/** Where a batch stands, when it was written, and what caused it. */
+/** The base offset, timestamp and trace context of a batch. */
 export interface BatchPlace {
   readonly at: number;
   readonly time?: number;
@@ -24,7 +24,7 @@ export function batch({ at, time = WRITTEN, traceparent }: BatchPlace, ...record
   });
 }
 
-/** The bytes of a snapshot that holds what the log said up to `time`. */
+/** Encodes a snapshot whose last contained record has the timestamp `time`. */
 export function snapshot(time: number, ...records: readonly MetadataRecord[]): Buffer {
   const lastContainedLogTimestamp = timestampMs(time);
   return Buffer.concat([
@@ -38,17 +38,17 @@ function place(at: number, time: number) {
   return { baseOffset: offset(at), partitionLeaderEpoch: 2, timestamp: timestampMs(time) };
 }
 
-/** That a topic was made; the id is that of its name. */
+/** A TopicRecord whose id is derived from the name. */
 export function topic(name: string): MetadataRecord {
   return { type: 'TopicRecord', name, topicId: topicId(name) };
 }
 
-/** A topic id that follows from a name of at most 21 letters and digits. */
+/** Derives a topic id from a name of at most 21 letters and digits. */
 export function topicId(name: string): string {
   return `${name.padEnd(21, '0')}A`;
 }
 
-/** A metadata log in a folder of its own under the system's temporary one. */
+/** A metadata log in a new temporary directory. */
 export class MetadataLogFolder {
   readonly path = mkdtempSync(join(tmpdir(), 'milena-log-'));
   readonly #files = join(this.path, '__cluster_metadata-0');
@@ -57,17 +57,20 @@ export class MetadataLogFolder {
     mkdirSync(this.#files);
   }
 
-  /** Appends to the segment that begins at `first`. */
+  /** Appends to the segment with base offset `first`. */
   append(first: number, ...bytes: readonly Buffer[]): void {
     appendFileSync(join(this.#files, `${String(first).padStart(20, '0')}.log`), Buffer.concat(bytes));
   }
 
-  /** Adds the snapshot of what was before `end`. */
+  /** Adds a snapshot with end offset `end`. */
   addSnapshot(end: number, bytes: Buffer): void {
     appendFileSync(join(this.#files, `${String(end).padStart(20, '0')}-0000000002.checkpoint`), bytes);
   }
 
-  /** Begins anew at the snapshot of what was before `end`, as a replica does that gets one from its leader. */
+  /**
+   * Replaces the log with a snapshot with end offset `end`, as a replica does when it fetches a snapshot from its
+   * leader.
+   */
   replace(end: number, bytes: Buffer): void {
     const before = readdirSync(this.#files);
     this.addSnapshot(end, bytes);

@@ -51,7 +51,7 @@ const CONTROLLER = [
   'kafka_server_raftmetrics_commit_latency_avg',
 ];
 
-describe('what separate processes tell of themselves', () => {
+describe('traces and metrics of separate processes', () => {
   let folder: string;
   let receiver: OtlpReceiver;
   let dev: Running;
@@ -89,7 +89,7 @@ describe('what separate processes tell of themselves', () => {
     expect([response.status, await response.text()]).toEqual([200, expect.stringContaining(name)]);
   }
 
-  /** Produces one record with acks=all; the exit code. */
+  /** Produces one record with acks=all and resolves to the exit code. */
   async function produce(topic: string): Promise<number | null> {
     const argv = [bundle('milena'), 'produce', topic, '--bootstrap-server', ready.bootstrap];
     const child = spawn(process.execPath, argv, { cwd: ROOT, stdio: ['pipe', 'ignore', 'inherit'] });
@@ -98,7 +98,7 @@ describe('what separate processes tell of themselves', () => {
     return code;
   }
 
-  it('follows a call from the gateway to the controller and on to everybody who applies it', async () => {
+  it('traces a call from the gateway to the controller and to every node that applies the change', async () => {
     await createTopic('traced');
     const call = await receiver.span(({ name }) => name === 'milena.admin.v1.TopicService/CreateTopic');
     const inTrace = (service: string, name: string, instance?: string) => (span: ReceivedSpan) =>
@@ -159,7 +159,7 @@ describe('what separate processes tell of themselves', () => {
     expect(rows.map((row) => row.split(/ +/)[2])).toEqual(['VERSION', ...ready.processes.map(() => MILENA_VERSION)]);
   });
 
-  it('offers metrics of every process in the strict text format, under the names that dashboards read', async () => {
+  it('serves the metrics of every process in valid Prometheus text format, under the names that dashboards use', async () => {
     await createTopic('measured');
     expect(await produce('measured')).toBe(0);
     const controller = await scrape(nodes('controller')[0]?.listeners['monitor']);

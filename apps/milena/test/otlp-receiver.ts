@@ -2,7 +2,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** A span as a collector got it. */
+/** A span received by the collector. */
 export interface ReceivedSpan {
   readonly service: string;
   readonly instance: string;
@@ -25,7 +25,7 @@ interface TraceRequest {
   }[];
 }
 
-/** A collector that speaks OTLP over HTTP with JSON bodies and keeps what it gets. */
+/** A collector that accepts OTLP over HTTP with JSON bodies and stores the spans. */
 export class OtlpReceiver {
   readonly spans: ReceivedSpan[] = [];
   readonly #server: Server;
@@ -46,7 +46,7 @@ export class OtlpReceiver {
     return new Promise((resolve) => receiver.#server.listen(0, '127.0.0.1', () => resolve(receiver)));
   }
 
-  /** What OTEL_* must say for spans to come here soon. */
+  /** The OTEL_* variables that make a process export its spans to this collector promptly. */
   get environment(): Readonly<Record<string, string>> {
     return {
       OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`,
@@ -55,7 +55,7 @@ export class OtlpReceiver {
     };
   }
 
-  /** The first span that matches, as soon as it is there. */
+  /** Waits for the first span that matches. */
   async span(matches: (span: ReceivedSpan) => boolean, withinMs = 10_000): Promise<ReceivedSpan> {
     const deadline = performance.now() + withinMs;
     for (;;) {

@@ -24,8 +24,9 @@ const SUFFIXES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Reads Prometheus' text format 0.0.4 as strictly as its description allows: HELP and TYPE before the series, the series of
- * a metric together, names and labels well formed, no series twice, histograms that add up. Throws with the line at fault.
+ * Parses the Prometheus text format 0.0.4 strictly: HELP and TYPE precede the series, the series of a metric are
+ * contiguous, names and labels are well formed, no series is duplicated, and histograms are consistent. Throws with the
+ * offending line.
  */
 export function parsePrometheusText(text: string): ReadonlyMap<string, ScrapedFamily> {
   if (!text.endsWith('\n')) throw new Error('the last line has no end');

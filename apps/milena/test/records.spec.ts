@@ -47,7 +47,7 @@ describe('records and groups from the command line', () => {
     expect(await dev.stop()).toBe(0);
   });
 
-  it('consumes as a member of a group that goes on where it was, and shows its lag', async () => {
+  it('consumes in a group, resumes from the committed offsets, and shows the lag', async () => {
     const { dev, ready } = await startDev(
       folder,
       ...['--gateways', '0', '--shims', '0', '--set', 'group.initial.rebalance.delay.ms=0'],

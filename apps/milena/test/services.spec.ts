@@ -7,7 +7,7 @@ import { until } from './until';
 
 jest.setTimeout(60_000);
 
-describe('the command line and the services, as built', () => {
+describe('the bundled CLI and services', () => {
   let folder: string;
   beforeAll(buildBundles);
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-services-'))));
@@ -25,12 +25,12 @@ describe('the command line and the services, as built', () => {
     expect(beside('LICENSE')).toBe(readFileSync(join(ROOT, 'LICENSE'), 'utf8'));
     const notices = beside('THIRD-PARTY-NOTICES.txt');
     expect(notices).toMatch(/^commander \S+: MIT\s+\(The MIT License\)/m);
-    // This package is in a bundle of its own, and the next has no licence file.
+    // The first package is in a separate bundle, and the second has no license file.
     expect(notices).toMatch(/^@platformatic\/kafka \S+: Apache-2.0\s+Apache License/m);
     expect(notices).toMatch(/^@bufbuild\/protobuf .*\s+Copyright 2008 Google Inc/m);
   });
 
-  it('runs a cluster in one process that a topic can be created in at once, and stops with code 0', async () => {
+  it('runs a single-process cluster that accepts a topic immediately, and exits with code 0', async () => {
     const { dev, ready } = await startDev(folder);
     const [controller, broker, gateway, shim] = ready.processes;
     expect(ready).toMatchObject({
@@ -85,7 +85,7 @@ describe('the command line and the services, as built', () => {
     expect(types).toEqual(expect.arrayContaining(['leader-change', 'voters', 'RegisterBrokerRecord', 'TopicRecord']));
   });
 
-  it('runs each service as a process that its argv starts again', async () => {
+  it('runs each service in its own process, which can be restarted with its argv', async () => {
     const { dev, ready } = await startDev(folder, '--brokers', '2', '--set', 'default.replication.factor=2');
     expect(new Set([dev.child.pid, ...ready.processes.map(({ pid }) => pid)]).size).toBe(6);
     const address = ['--bootstrap-server', ready.bootstrap, '-o', 'json'];
@@ -96,7 +96,7 @@ describe('the command line and the services, as built', () => {
     process.kill(broker.pid, 'SIGKILL');
     await until(() => dev.stderr.includes('broker 2'));
     expect(dev.stderr).toContain(
-      `broker 2 (pid ${broker.pid}) ended (SIGKILL); start it again with: ${broker.argv[0]}`,
+      `broker 2 (pid ${broker.pid}) exited (SIGKILL); start it again with: ${broker.argv[0]}`,
     );
     const restarted = Running.start(broker.argv);
     await until(() => restarted.stderr.includes('"broker serves"'));
@@ -104,51 +104,58 @@ describe('the command line and the services, as built', () => {
     expect(await dev.stop()).toBe(0);
   });
 
-  it.each(['controller-quorum', 'broker'])('%s names a bad key in one line and ends with code 2', async (app) => {
-    const role = app === 'broker' ? 'broker' : 'controller';
-    const file = join(folder, 'server.properties');
-    const good = `process.roles=${role}\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\n`;
-    const outcomes = [];
-    for (const content of [`${good}log.segmnt.bytes=1\n`, good.replace('=1', '=one'), good.replace('node.id=1', '')]) {
-      writeFileSync(file, content);
-      outcomes.push(await run(app, '--config', file));
-    }
-    expect(outcomes).toEqual([
-      {
-        code: 2,
-        stdout: '',
-        stderr: `${app}: ${file}:5: log.segmnt.bytes: unknown key, did you mean log.segment.bytes?\n`,
-      },
-      {
-        code: 2,
-        stdout: '',
-        stderr: `${app}: ${file}:2: node.id: must be an integer of 0 or more, or -1 (got "one")\n`,
-      },
-      { code: 2, stdout: '', stderr: `${app}: node.id: is required but not set\n` },
-    ]);
-  });
+  it.each(['controller-quorum', 'broker'])(
+    '%s reports an invalid config key in one line and exits with code 2',
+    async (app) => {
+      const role = app === 'broker' ? 'broker' : 'controller';
+      const file = join(folder, 'server.properties');
+      const good = `process.roles=${role}\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\n`;
+      const outcomes = [];
+      for (const content of [
+        `${good}log.segmnt.bytes=1\n`,
+        good.replace('=1', '=one'),
+        good.replace('node.id=1', ''),
+      ]) {
+        writeFileSync(file, content);
+        outcomes.push(await run(app, '--config', file));
+      }
+      expect(outcomes).toEqual([
+        {
+          code: 2,
+          stdout: '',
+          stderr: `${app}: ${file}:5: log.segmnt.bytes: unknown key, did you mean log.segment.bytes?\n`,
+        },
+        {
+          code: 2,
+          stdout: '',
+          stderr: `${app}: ${file}:2: node.id: must be an integer of 0 or more, or -1 (got "one")\n`,
+        },
+        { code: 2, stdout: '', stderr: `${app}: node.id: is required but not set\n` },
+      ]);
+    },
+  );
 
-  it('says in one line what is wrong with a command', async () => {
+  it('reports a usage error in one line', async () => {
     const outcome = async (...args: readonly string[]) => {
       const { code, stdout, stderr } = await run('milena', ...args);
       expect({ code, stdout }).toEqual({ code: 2, stdout: '' });
       return stderr;
     };
     expect(await outcome('topic', 'lst')).toBe(
-      "milena: unknown command 'lst', did you mean list? --help shows what is possible\n",
+      "milena: unknown command 'lst', did you mean list? see --help for usage\n",
     );
     expect(await outcome('topic', 'list', '-o', 'xml')).toBe(
-      "milena: option '-o, --output <format>' argument 'xml' is invalid. Allowed choices are table, json, yaml, ndjson; --help shows what is possible\n",
+      "milena: option '-o, --output <format>' argument 'xml' is invalid. Allowed choices are table, json, yaml, ndjson; see --help for usage\n",
     );
     expect(await outcome('topic', 'list', '-b', 'nowhere')).toBe(
       'milena: --bootstrap-server nowhere: must be host:port,...\n',
     );
     const refused = await run('milena', 'topic', 'list', '-b', '127.0.0.1:1');
     expect(refused).toMatchObject({ code: 1, stdout: '' });
-    expect(refused.stderr).toMatch(/^milena: cannot connect to broker .* --bootstrap-server says where one is\n$/);
+    expect(refused.stderr).toMatch(/^milena: cannot connect to broker .* start a local cluster with milena dev\n$/);
   });
 
-  it('refuses a folder that was not formatted, with the command to run', async () => {
+  it('rejects an unformatted log directory and suggests the command to run', async () => {
     const file = join(folder, 'server.properties');
     const content = `process.roles=broker\nnode.id=1\ncontroller.listener.names=CONTROLLER\ncontroller.quorum.bootstrap.servers=localhost:1\nlog.dirs=${folder}/data\n`;
     writeFileSync(file, content);
@@ -161,7 +168,7 @@ describe('the command line and the services, as built', () => {
     expect(JSON.parse(info.stdout)).toMatchObject({ clusterId: '5L6g3nShT-eMCtK--X86sw', nodeId: 1 });
   });
 
-  it('starts a node of all roles from one file', async () => {
+  it('starts a node with all roles from one config file', async () => {
     const { dev, ready } = await startDev(folder); // for free ports
     await dev.stop();
     const [controller, broker] = ready.processes;
@@ -190,7 +197,7 @@ describe('the command line and the services, as built', () => {
   });
 });
 
-/** Whether `/readyz` of a monitor address says yes. */
+/** Whether `/readyz` at a monitor address reports ready. */
 async function isReady(address: string): Promise<boolean> {
   return fetch(`http://${address}/readyz`).then(
     ({ status }) => status === 200,

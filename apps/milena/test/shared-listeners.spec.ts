@@ -246,7 +246,7 @@ describe('the controller listener serves admin clients (KIP-919)', () => {
     const resources = [{ resourceType: 4, resourceName: '1', configs }];
     const altered = await admin.request(incrementalAlterConfigs, { resources, validateOnly: false });
     expect(altered.responses).toMatchObject([{ errorCode: 0 }]);
-    await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('speaks no version of Metadata');
+    await expect(admin.request(metadata, { topics: [] })).rejects.toThrow('supports no version of Metadata');
   });
 
   it('requires the operator role if the controller has no authorizer', async () => {

@@ -38,7 +38,7 @@ describe('a controller formatted from the command line', () => {
   it.each([
     ['--standalone', () => ['--standalone']],
     ['--initial-controllers', () => ['--initial-controllers', `1@${address}:${DIRECTORY}`]],
-  ])('leads the quorum that %s made it the voter of', async (option, args) => {
+  ])('leads the quorum after %s made it a voter', async (option, args) => {
     const formatted = await format(...args(), '-o', 'json');
     expect(formatted).toMatchObject({ code: 0, stderr: '' });
     const [{ directoryId }] = JSON.parse(formatted.stdout) as [{ readonly directoryId: string }];
@@ -55,7 +55,7 @@ describe('a controller formatted from the command line', () => {
     expect(await controller.stop()).toBe(0);
   });
 
-  it('is not started with static voters beside its own (KAFKA-19489)', async () => {
+  it('fails to start if static voters are also configured (KAFKA-19489)', async () => {
     await format('--standalone');
     const server = await run('milena', 'server', '--config', config, '--set', `controller.quorum.voters=1@${address}`);
     expect(server).toMatchObject({ code: 1, stdout: '' });
@@ -67,16 +67,16 @@ describe('a controller formatted from the command line', () => {
   it.each([
     [['--initial-controllers', `1@one.example:9093:${DIRECTORY}`], "'--initial-controllers <voters>'"],
     [['--no-initial-controllers'], "'--no-initial-controllers'"],
-  ])('is not formatted with --standalone beside %j', async (args, named) => {
+  ])('is not formatted with --standalone combined with %j', async (args, named) => {
     expect(await format('--standalone', ...args)).toEqual({
       code: 2,
       stdout: '',
-      stderr: `milena: option '--standalone' cannot be used with option ${named}; --help shows what is possible\n`,
+      stderr: `milena: option '--standalone' cannot be used with option ${named}; see --help for usage\n`,
     });
     expect(existsSync(join(folder, 'data'))).toBe(false);
   });
 
-  it('says in one line why it is not formatted again', async () => {
+  it('reports in one line that it is already formatted', async () => {
     await format('--standalone');
     const stderr = `milena: log folder ${folder}/data is already formatted for node.id 1\n`;
     expect(await format('--standalone')).toEqual({ code: 1, stdout: '', stderr });

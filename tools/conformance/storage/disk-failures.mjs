@@ -144,7 +144,7 @@ async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, saidSinc
   const code = await cluster.exited(role, id, endsWithinMs).catch((error) => {
     throw new Error(`${error.message}; its disk: ${facts()}\n${saidSince().slice(-3000)}`);
   });
-  const toldByDev = (line) => line.includes(`(pid ${pid}) ended (code 1)`);
+  const toldByDev = (line) => line.includes(`(pid ${pid}) exited (code 1)`);
   if (code === undefined) await lastWords(`code 1 of ${role} ${id}`, saidSince, toldByDev);
   else expect(code === 1, `${role} ${id} ended with code ${code}`);
   const own = disk.calls().filter((call) => call.pid === pid);

@@ -12,13 +12,13 @@ interface DescribedBroker {
   readonly port: number;
   readonly rack: string | null;
   readonly state: 'live' | 'fenced';
-  /** Partitions it leads. */
+  /** Number of partitions that the broker leads. */
   readonly leads: number;
-  /** Partitions it has a replica of. */
+  /** Number of partitions that the broker has a replica of. */
   readonly replicas: number;
-  /** Those replicas that are in their partition's ISR. */
+  /** Number of the broker's replicas that are in the ISR. */
   readonly inSync: number;
-  /** Of its logs; `unknown` when it does not answer. */
+  /** State of the disks of the broker's log directories; `unknown` if the broker does not respond. */
   readonly disk: BrokerDisk['state'] | 'unknown';
   readonly diskFreeBytes: number | null;
 }
@@ -46,7 +46,7 @@ export async function describeBrokers(ids: readonly string[], options: ClusterOp
   const chosen = ids.map((id) => {
     const found = brokers.find((broker) => `${broker.id}` === id);
     if (found !== undefined) return found;
-    throw new CommandFailure(3, `broker ${id}: there is no such broker; milena broker list shows them`);
+    throw new CommandFailure(3, `broker ${id}: there is no such broker; run milena broker list to see the brokers`);
   });
   if (options.output !== 'table') {
     process.stdout.write(await dataText(options.output, chosen));
@@ -80,7 +80,7 @@ async function describedBrokers(options: ClusterOptions): Promise<readonly Descr
   });
 }
 
-/** The disks of those brokers that answer. */
+/** Returns the disk state of each unfenced broker that responds, by broker id. */
 async function disksOf(
   cluster: ClusterClient,
   brokers: readonly ClusterBroker[],

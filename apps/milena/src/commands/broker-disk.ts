@@ -2,21 +2,21 @@ import { DISK_REFILLED, diskReserveBytes } from '@milena/config-schema';
 import { describeConfigs, describeLogDirs } from '@milena/kafka-protocol';
 import type { KafkaClient } from '../kafka/kafka-client';
 
-/** Kafka's number for a broker's configuration. */
+/** Kafka's config resource type for brokers. */
 const BROKER = 4;
 const RESERVE_KEY = 'log.dir.reserve.bytes';
 
 /**
- * The disk under a broker's logs. `full`: producers are refused; `nearly full`: perhaps still, when it was full before;
- * `failed`: its log directory is offline.
+ * The state of a broker's fullest log directory. `full`: produce requests are rejected. `nearly full`: they may still
+ * be rejected if the disk was full before. `failed`: a log directory is offline.
  */
 export interface BrokerDisk {
   readonly state: 'ok' | 'nearly full' | 'full' | 'failed';
-  /** Null when the broker does not say. */
+  /** Free space in bytes; null if the broker does not report it. */
   readonly freeBytes: number | null;
 }
 
-/** Asks a broker for its disk. */
+/** Gets a broker's disk state with DescribeLogDirs. */
 export async function brokerDisk(broker: KafkaClient, id: number): Promise<BrokerDisk> {
   const { results } = await broker.request(describeLogDirs, { topics: [] });
   if (results.some(({ errorCode }) => errorCode !== 0)) return { state: 'failed', freeBytes: null };
@@ -26,7 +26,7 @@ export async function brokerDisk(broker: KafkaClient, id: number): Promise<Broke
   return { state: stateOf(least.usableBytes, reserveBytes), freeBytes: least.usableBytes };
 }
 
-/** What the broker is told to keep free; nothing where it does not know the key. */
+/** Returns the broker's `log.dir.reserve.bytes`, or 0 if the broker does not know that key. */
 async function configuredReserve(broker: KafkaClient, id: number): Promise<number> {
   const resource = { resourceType: BROKER, resourceName: `${id}`, configurationKeys: [RESERVE_KEY] };
   const { results } = await broker.request(describeConfigs, { resources: [resource] });

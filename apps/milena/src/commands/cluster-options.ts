@@ -1,9 +1,9 @@
 import type { CommandConfig } from '../kafka/client-security';
 import type { OutputFormat } from '../output/printer';
 
-/** Options of every command that asks brokers. */
+/** Options of every command that connects to brokers. */
 export interface ClusterOptions extends CommandConfig {
-  /** `host:port,...`. */
+  /** Bootstrap brokers, as `host:port,...`. */
   readonly bootstrapServer: string;
   readonly output: OutputFormat;
 }

@@ -8,10 +8,10 @@ import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 import { keyValues } from './key-value';
 
-/** What has a configuration; Kafka's numbers for it. */
+/** Kafka's config resource types. */
 const RESOURCE_TYPES = { topic: 2, broker: 4 } as const;
 const OPERATIONS = { set: 0, delete: 1 } as const;
-/** Kafka's numbers for where a value comes from; `default` is what the software brings. */
+/** Display names of Kafka's config sources; `default` is the built-in default. */
 const SOURCES = new Map([
   [1, 'topic'],
   [2, 'broker (dynamic)'],
@@ -20,29 +20,29 @@ const SOURCES = new Map([
   [5, 'default'],
 ]);
 const DEFAULT_SOURCE = 5;
-/** A change goes by way of the controller. */
+/** Timeout of a config change, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 20_000;
 
-/** A kind of thing that has a configuration. */
+/** A type of resource that has a configuration. */
 export type ConfigResource = keyof typeof RESOURCE_TYPES;
 
 /** Options of `config get`. */
 export interface ConfigGetOptions extends ClusterOptions {
-  /** Only what somebody has set. */
+  /** Show only the keys whose source is not the built-in default. */
   readonly changed?: true;
 }
 
 /** Options of `config set`. */
 export interface ConfigSetOptions extends ClusterOptions {
-  /** Keys to give back to their default. */
+  /** Keys to reset to their defaults. */
   readonly delete: readonly string[];
-  /** Check the change and do not carry it out. */
+  /** Validate the change without applying it. */
   readonly validateOnly?: true;
 }
 
 interface ConfigRow {
   readonly key: string;
-  /** Null when it is sensitive. */
+  /** Null if the value is sensitive. */
   readonly value: string | null;
   readonly source: string;
   readonly readOnly: boolean;
@@ -82,12 +82,15 @@ export async function getConfig(
   });
   const missing = keys.find((key) => options.changed !== true && !rows.some((row) => row.key === key));
   if (missing !== undefined) {
-    throw new CommandFailure(3, `${subject}: ${missing}: no such key; milena config get ${subject} shows them`);
+    throw new CommandFailure(
+      3,
+      `${subject}: ${missing}: no such key; run milena config get ${subject} to see the keys`,
+    );
   }
   await printRows(options.output, rows, COLUMNS);
 }
 
-/** `milena config set topic|broker <name> [key=value...] [--delete key]`: changes these keys and no others. */
+/** `milena config set topic|broker <name> [key=value...] [--delete key]`: changes only the given keys. */
 export async function setConfig(
   resource: ConfigResource,
   name: string,
@@ -98,7 +101,7 @@ export async function setConfig(
     ...keyValues(settings, 'setting').map((each) => ({ ...each, change: 'set' as const })),
     ...options.delete.map((key) => ({ name: key, value: null, change: 'delete' as const })),
   ];
-  if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: give key=value, or --delete key');
+  if (changes.length === 0) throw new CommandFailure(2, 'nothing to change: specify key=value or --delete key');
   await withCluster(options, async (cluster) => {
     const client = await whoKnows(cluster, resource, name);
     const configs = changes.map(({ name: key, value, change }) => {
@@ -122,9 +125,11 @@ export async function setConfig(
   ]);
 }
 
-/** A broker answers for its own configuration itself; topics are known to all. */
+/**
+ * Returns the broker to send a config request to: the named broker for a broker config, any broker for a topic config.
+ */
 async function whoKnows(cluster: ClusterClient, resource: ConfigResource, name: string): Promise<KafkaClient> {
   if (resource === 'topic') return cluster.any;
-  if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be the id of a broker`);
+  if (!/^\d{1,9}$/.test(name)) throw new CommandFailure(2, `broker ${name}: must be a numeric broker id`);
   return cluster.broker(Number(name));
 }

@@ -8,13 +8,13 @@ import { recordPrinter } from '../records/record-format';
 import { createRecordSink, type RecordSink } from '../records/record-sink';
 import { parseStartOffset } from '../records/start-offset';
 
-/** A consumer that joins no group must still have a name for one. */
+/** Placeholder group id: the client library requires one even if the consumer joins no group. */
 const NO_GROUP = 'milena-cli';
 
 /** Options of `consume`. */
 export interface ConsumeOptions extends CommandConfig {
   readonly bootstrapServer: string;
-  /** `start`, `end`, `N`, `-N` or `+N`. */
+  /** Start position: `start`, `end`, `N`, `-N` or `+N`. */
   readonly offset: string;
   readonly partition: readonly number[];
   readonly group?: string;
@@ -24,7 +24,7 @@ export interface ConsumeOptions extends CommandConfig {
   readonly timeout?: number;
 }
 
-/** `milena consume <topic>...`: prints records until told to stop by a signal, or by `--count`, `--exit` or `--timeout`. */
+/** `milena consume <topic>...`: prints records until a signal, `--count`, `--exit` or `--timeout` stops it. */
 export async function consumeRecords(topics: readonly string[], options: ConsumeOptions): Promise<void> {
   const sink = createRecordSink(process.stdout, recordPrinter(options.format), options.count ?? Infinity);
   const stopped = new AbortController();
@@ -44,7 +44,7 @@ export async function consumeRecords(topics: readonly string[], options: Consume
     clearTimeout(timer);
     process.off('SIGINT', stop).off('SIGTERM', stop);
   }
-  if (isLate) throw new CommandFailure(124, `not done within ${options.timeout} ms; give it a longer --timeout`);
+  if (isLate) throw new CommandFailure(124, `timed out after ${options.timeout} ms; increase --timeout`);
 }
 
 async function consume(
@@ -59,7 +59,7 @@ async function consume(
   if (group !== undefined && (!isPlain || options.partition.length > 0))
     throw new CommandFailure(
       2,
-      'with --group the group decides: only --offset start or end goes with it, and no --partition',
+      '--group cannot be combined with --partition, or with an --offset other than start or end',
     );
   const { Consumer } = await import('@platformatic/kafka');
   const consumer = new Consumer({

@@ -30,12 +30,12 @@ const COLUMNS: readonly Column<ElectionRow>[] = [
 ];
 
 /**
- * `milena topic elect-leader [topic]`: has the preferred replicas elected, or with --unclean any replica for partitions
- * without a leader. Partitions that need no election are not mentioned unless they were named.
+ * `milena topic elect-leader [topic]`: elects the preferred leaders, or with --unclean any replica for partitions
+ * without a leader. Partitions that need no election are printed only if they were named.
  */
 export async function electLeader(topic: string | undefined, options: ElectLeaderOptions): Promise<void> {
   const named = options.partition.map((text) => partitionNumber(text, '--partition'));
-  if (topic === undefined && named.length > 0) throw new CommandFailure(2, '--partition: say of which topic');
+  if (topic === undefined && named.length > 0) throw new CommandFailure(2, '--partition requires a topic');
   await withCluster(options, async ({ any: client }) => {
     const partitions = topic === undefined || named.length > 0 ? named : await partitionsOf(client, topic);
     const response = await client.request(

@@ -10,7 +10,7 @@ import { keyValues } from './key-value';
 
 const TIMEOUT_MS = 15_000;
 const BOUNDS = { timeoutMs: TIMEOUT_MS + 5_000 };
-/** Kafka's numbers of the ways a level may go. */
+/** The `UpgradeType` values of Kafka's UpdateFeatures request. */
 const UPGRADE_TYPES = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const;
 
 /** Options of `features upgrade` and `features downgrade`. */
@@ -35,12 +35,12 @@ const COLUMNS: readonly Column<FeatureRow>[] = [
   },
 ];
 
-/** `milena features describe`: the level in force of every feature, and what the asked broker supports. */
+/** `milena features describe`: prints the finalized level of every feature, and the range that the broker supports. */
 export async function describeFeatures(options: ClusterOptions): Promise<void> {
   await withCluster(options, async ({ any }) => printFeatures(any, options));
 }
 
-/** `milena features upgrade|downgrade <feature=level>...`: all of them or none; prints the features afterwards. */
+/** `milena features upgrade|downgrade <feature=level>...`: applies all changes atomically, then prints the features. */
 export async function changeFeatures(
   direction: 'upgrade' | 'downgrade',
   words: readonly string[],
@@ -49,7 +49,8 @@ export async function changeFeatures(
   const upgradeType =
     UPGRADE_TYPES[direction === 'upgrade' ? direction : options.unsafe === true ? 'unsafeDowngrade' : 'safeDowngrade'];
   const featureUpdates = keyValues(words, 'feature').map(({ name, value }) => {
-    if (!/^\d{1,4}$/.test(value)) throw new CommandFailure(2, `${name}=${value}: the level must be a number from 0`);
+    if (!/^\d{1,4}$/.test(value))
+      throw new CommandFailure(2, `${name}=${value}: the level must be a non-negative integer`);
     return { feature: name, maxVersionLevel: Number(value), upgradeType };
   });
   await withCluster(options, async ({ any }) => {

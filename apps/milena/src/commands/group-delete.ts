@@ -3,7 +3,9 @@ import { withCluster } from '../kafka/cluster-client';
 import { printRows } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 
-/** `milena group delete <group>...`: forgets groups without members and their offsets; the first that cannot be ends it. */
+/**
+ * `milena group delete <group>...`: deletes inactive groups and their committed offsets. Stops at the first failure.
+ */
 export async function deleteGroupsCommand(groupIds: readonly string[], options: ClusterOptions): Promise<void> {
   await withCluster(options, async (cluster) => {
     const deleted: { readonly groupId: string }[] = [];

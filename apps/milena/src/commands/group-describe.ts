@@ -7,7 +7,7 @@ import { partitionEnds } from '../kafka/partition-ends';
 import { dataText, printObject, printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 
-/** Topics have names up to here; later versions name them by id. */
+/** The last version of OffsetFetch that identifies topics by name instead of id. */
 const OFFSETS_BY_NAME_VERSION = 9;
 const CONSUMER = 'consumer';
 
@@ -22,13 +22,13 @@ interface GroupMember {
 interface GroupOffset {
   readonly topic: string;
   readonly partition: number;
-  /** Null while nothing was committed. Decimal text for an offset beyond 2^53, which a JSON number would round. */
+  /** Committed offset, or null if there is none. A decimal string above 2^53, which a JSON number would round. */
   readonly committed: number | string | null;
-  /** Null while the partition's leader is not to be had. */
+  /** Log end offset, or null if the partition's leader is unavailable. */
   readonly end: number | null;
   readonly lag: number | null;
   readonly metadata: string;
-  /** Member the partition is assigned to. */
+  /** The member that the partition is assigned to, if any. */
   readonly memberId: string | null;
 }
 
@@ -38,7 +38,7 @@ interface DescribedGroup {
   readonly protocolType: string;
   readonly protocol: string;
   readonly coordinator: number;
-  /** Sum over the partitions whose lag is known. */
+  /** Total lag of the partitions whose lag is known. */
   readonly lag: number;
   readonly members: readonly GroupMember[];
   readonly offsets: readonly GroupOffset[];
@@ -64,7 +64,7 @@ const OFFSET_COLUMNS: readonly Column<GroupOffset>[] = [
   { heading: 'MEMBER', cell: ({ memberId }) => memberId ?? '-' },
 ];
 
-/** `milena group describe <group>...`: members, what they are assigned, offsets and lag. */
+/** `milena group describe <group>...`: prints members, assignments, committed offsets and lag. */
 export async function describeGroupsCommand(groupIds: readonly string[], options: ClusterOptions): Promise<void> {
   const groups = await withCluster(options, (cluster) =>
     Promise.all(groupIds.map((groupId) => describeGroup(cluster, groupId))),
@@ -90,7 +90,7 @@ async function describeGroup(cluster: ClusterClient, groupId: string): Promise<D
     if (described !== undefined) return described;
     throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
   });
-  // Brokers of before KIP-1043 have no error for a group that is not there.
+  // Before KIP-1043, brokers report an unknown group as Dead instead of returning an error.
   if (group.groupState === 'Dead') throw kafkaFailure(`group ${groupId}`, 'GROUP_ID_NOT_FOUND');
   const members = group.members.map((member) => groupMember(member, group.protocolType));
   const offsets = await groupOffsets(cluster, groupId, members);
@@ -114,7 +114,7 @@ function groupMember(member: ProtocolMember, protocolType: string): GroupMember 
   return { memberId, instanceId, clientId, host, assignment };
 }
 
-/** What only clients agree on among themselves; a broker knows it as bytes, which may be anything. */
+/** Decodes a member assignment. It is opaque to the broker and may be malformed, in which case the result is empty. */
 function assignedPartitions(bytes: Buffer): GroupMember['assignment'] {
   if (bytes.length === 0) return [];
   try {

@@ -4,7 +4,7 @@ import { retryPassingErrors } from '../kafka/retry-passing-errors';
 import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 
-/** A group as the broker that coordinates it lists it. */
+/** A group as listed by its coordinator. */
 export interface ListedGroup {
   readonly groupId: string;
   readonly state: string;
@@ -25,7 +25,7 @@ export async function listGroupsCommand(options: ClusterOptions): Promise<void> 
   await printRows(options.output, await withCluster(options, allGroups), COLUMNS);
 }
 
-/** The groups of every live broker, by name. */
+/** Lists the groups of all unfenced brokers, sorted by group id. */
 export async function allGroups(cluster: ClusterClient): Promise<readonly ListedGroup[]> {
   const live = (await cluster.brokers()).filter(({ isFenced }) => !isFenced);
   const lists = await Promise.all(

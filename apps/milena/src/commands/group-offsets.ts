@@ -8,10 +8,10 @@ import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 import { partitionNumber } from './partition-numbers';
 
-/** The last version of OffsetCommit that calls topics by their names. */
+/** The last version of OffsetCommit that identifies topics by name instead of id. */
 const BY_NAME_VERSION = 9;
 
-/** The offsets that a command is about: those of all partitions unless some are named. */
+/** Selects a group's offsets in a topic. An empty `partitions` means all partitions. */
 export interface OffsetsOf {
   readonly groupId: string;
   readonly topic: string;
@@ -20,7 +20,7 @@ export interface OffsetsOf {
 
 /** Options of `milena group reset-offsets`. */
 export interface ResetOffsetsOptions extends ClusterOptions {
-  /** `start`, `end`, an offset, or a time of ISO 8601. */
+  /** The new position: `start`, `end`, an offset, or an ISO 8601 time. */
   readonly to: string;
   readonly dryRun?: boolean;
 }
@@ -30,7 +30,7 @@ const COLUMNS: readonly Column<{ readonly topic: string; readonly partition: num
   { heading: 'PARTITION', cell: ({ partition }) => partition },
 ];
 
-/** Where a group is to go on: at an offset, or the end of the log that is nearest to it; or at a time. */
+/** Parses `--to` as an offset, which is later clamped to the range of the log, or as a timestamp. */
 function parseTarget(text: string): { readonly offset: number } | { readonly timestamp: number } {
   if (text === 'start' || text === 'end') return { offset: text === 'start' ? 0 : Infinity };
   if (/^\d{1,15}$/.test(text)) return { offset: Number(text) };
@@ -47,7 +47,7 @@ async function partitionsOf(cluster: ClusterClient, { topic, partitions }: Offse
   const all = (found?.partitions ?? []).map(({ partitionIndex }) => partitionIndex);
   const stray = [...named].find((partition) => partition >= all.length);
   if (stray !== undefined)
-    throw new CommandFailure(3, `topic ${topic}: there is no partition ${stray}; it has ${all.length}`);
+    throw new CommandFailure(3, `topic ${topic}: there is no partition ${stray}; the partition count is ${all.length}`);
   return [...(named.size > 0 ? named : all)].sort((left, right) => left - right);
 }
 
@@ -55,7 +55,8 @@ async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnTy
   const { topic } = of;
   const partitions = await partitionsOf(cluster, of);
   const at = async (timestamp: number) => (await partitionEnds(cluster, [topic], timestamp)).get(topic);
-  // The ends first: what is written in between is then found, or lies behind them.
+  // Read the end offsets first: a record written in between is then either found by the second lookup or after the end
+  // offset.
   const [ends, firsts] = [await at(LOG_ENDS.end), await at('timestamp' in target ? target.timestamp : LOG_ENDS.start)];
   return partitions.map((partition) => {
     const [end, first] = [ends?.get(partition), firsts?.get(partition)];
@@ -68,7 +69,7 @@ async function offsetsAt(cluster: ClusterClient, of: OffsetsOf, target: ReturnTy
 const firstError = (topics: readonly { readonly partitions: readonly { readonly errorCode: number }[] }[]) =>
   topics.flatMap(({ partitions }) => partitions).find(({ errorCode }) => errorCode !== 0) ?? { errorCode: 0 };
 
-/** `milena group reset-offsets`: says where a group without members goes on in a topic (KIP-122). */
+/** `milena group reset-offsets`: resets the committed offsets of an inactive group in a topic (KIP-122). */
 export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions): Promise<void> {
   const { groupId, topic: name } = of;
   const target = parseTarget(options.to);
@@ -93,7 +94,10 @@ export async function resetOffsets(of: OffsetsOf, options: ResetOffsetsOptions):
   });
 }
 
-/** `milena group delete-offsets`: forgets what a group committed in a topic that none of its members reads (KIP-496). */
+/**
+ * `milena group delete-offsets`: deletes a group's committed offsets for a topic that it is not subscribed to
+ * (KIP-496).
+ */
 export async function deleteOffsets(of: OffsetsOf, options: ClusterOptions): Promise<void> {
   const { groupId, topic } = of;
   await withCluster(options, async (cluster) => {

@@ -1,12 +1,14 @@
 import { CommandFailure } from '../command-failure';
 
-/** A key of a configuration and its text. */
+/** A configuration key and its unparsed value. */
 export interface KeyValue {
   readonly name: string;
   readonly value: string;
 }
 
-/** Parses `key=value` texts; throws CommandFailure naming the option or argument that is not one. */
+/**
+ * Parses `key=value` strings. Throws a CommandFailure that names `place`, the option or argument, if one is malformed.
+ */
 export function keyValues(texts: readonly string[], place: string): readonly KeyValue[] {
   return texts.map((text) => {
     const split = text.indexOf('=');

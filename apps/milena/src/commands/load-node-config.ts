@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { loadConfig, type NodeConfig } from '@milena/config';
 import { CommandFailure } from '../command-failure';
 
-/** Reads a node's configuration; throws CommandFailure with everything that is wrong with it. */
+/** Loads a node's configuration. Throws a CommandFailure that lists all problems. */
 export function loadNodeConfig(
   file: string | undefined,
   environment: NodeJS.ProcessEnv,

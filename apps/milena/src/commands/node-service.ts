@@ -6,7 +6,7 @@ import { createObserverNode, type ServiceNode, type ServiceParts } from '@milena
 import type { Service } from '@milena/telemetry';
 import { createZookeeperProcess } from '@milena/zookeeper-process';
 
-/** What starts first, and stops last, in a node: its metadata log, by itself or as part of its controller. */
+/** The part of a node that starts first and stops last: its metadata log, alone or as part of the controller. */
 interface NodeBase {
   readonly node: ServiceNode;
   readonly controller: Service | undefined;
@@ -15,9 +15,9 @@ interface NodeBase {
 }
 
 /**
- * The roles of a configuration as one service under one node id: one metadata log, of which a controller is a voter and
- * everybody else a reader. Gateway and shim listen at once; the broker follows when its logs are recovered. In ZooKeeper mode
- * there is nothing but the broker.
+ * Combines the configured roles into one service with one node id and one metadata log. The node is a voter if it has
+ * the controller role, otherwise an observer. The gateway and the shim listen immediately; the broker listens after log
+ * recovery. In ZooKeeper mode the service is only the broker.
  */
 export function createNodeService(parts: ServiceParts): Service {
   const { roles, zookeeper } = parts.config;
@@ -35,7 +35,7 @@ export function createNodeService(parts: ServiceParts): Service {
     isReady: () => services.every((service) => service.isReady()),
     whyNotReady: () => services.find((service) => !service.isReady())?.whyNotReady?.(),
     async start() {
-      // A broker's lock on the folder covers the metadata log in it.
+      // The broker's lock on the log directory also protects the metadata log in it.
       await broker?.open();
       await Promise.all(askers.map((service) => service.start()));
       if (isStopping) return;
@@ -65,7 +65,8 @@ function createNodeBase(parts: ServiceParts): NodeBase {
     node,
     controller: undefined,
     async start() {
-      // Where the folder is new this lasts until the quorum has told which cluster it is; only a broker must wait for it.
+      // With an unformatted directory, this waits until the quorum has reported the cluster id. Only a broker must wait
+      // for that.
       starting = metadataLog.start();
       if (config.roles.broker) await starting;
       else starting.catch(parts.onFatal);

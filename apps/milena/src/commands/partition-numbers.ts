@@ -1,18 +1,18 @@
 import { CommandFailure } from '../command-failure';
 
-/** Where one partition is to be. */
+/** The target replica assignment of one partition. */
 export interface Placement {
   readonly partition: number;
   readonly brokerIds: readonly number[];
 }
 
-/** Parses a partition's number; throws CommandFailure naming the argument that is none. */
+/** Parses a partition number. Throws a CommandFailure that names `place`, the option or argument, if it is invalid. */
 export function partitionNumber(text: string, place: string): number {
-  if (!/^\d{1,9}$/.test(text)) throw new CommandFailure(2, `${place} ${text}: must be the number of a partition`);
+  if (!/^\d{1,9}$/.test(text)) throw new CommandFailure(2, `${place} ${text}: must be a partition number`);
   return Number(text);
 }
 
-/** Parses `partition=broker,broker...`; throws CommandFailure naming the argument that is none. */
+/** Parses `partition=broker,broker...`. Throws a CommandFailure if it is malformed. */
 export function placement(text: string): Placement {
   const [, partition = '', brokers = ''] = /^(\d{1,9})=(\d{1,9}(?:,\d{1,9})*)$/.exec(text) ?? [];
   if (partition === '') {

@@ -7,18 +7,18 @@ import { recordClientFailure } from '../records/record-client-failure';
 import { bootstrapEndpoints } from '../kafka/bootstrap-endpoints';
 import type { ClusterOptions } from './cluster-options';
 
-/** After this many tries of the client, a second apart, a batch has failed. */
+/** Number of retries, one second apart, before a batch fails. */
 const RETRIES = 5;
 const ACKS = { '0': 0, '1': 1, all: -1 } as const;
 
-/** How records are compressed. */
+/** Compression codec of produced batches. */
 export type Compression = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
 /** Options of `produce`. */
 export interface ProduceOptions extends ClusterOptions {
-  /** Divides each line into key and value. */
+  /** Separator between the key and the value in each line. */
   readonly keySeparator?: string;
-  /** `name:value` texts, on every record. */
+  /** Headers to add to every record, as `name:value`. */
   readonly header: readonly string[];
   readonly partition?: number;
   readonly acks: keyof typeof ACKS;
@@ -29,7 +29,7 @@ interface ProducedRow {
   readonly topic: string;
   readonly partition: number;
   readonly records: number;
-  /** Null where nobody was asked to confirm. */
+  /** Offset of the first record; null with acks=0. */
   readonly firstOffset: number | null;
   readonly lastOffset: number | null;
 }
@@ -44,7 +44,10 @@ const COLUMNS: readonly Column<ProducedRow>[] = [
 
 type Message = MessageToProduce<Buffer, Buffer, Buffer, Buffer>;
 
-/** `milena produce <topic>`: a record per line of standard input, sent as soon as it came; prints where they went. */
+/**
+ * `milena produce <topic>`: produces one record per line of standard input as it arrives, then prints the offsets per
+ * partition.
+ */
 export async function produceLines(
   topic: string,
   options: ProduceOptions,
@@ -56,7 +59,7 @@ export async function produceLines(
     clientId: 'milena-cli',
     bootstrapBrokers: bootstrapEndpoints(options.bootstrapServer),
     ...recordClientSecurity(options),
-    // A retry must not write a record twice; only brokers that confirm can tell.
+    // Idempotence prevents duplicates on retry, and requires acks=all.
     idempotent: options.acks === 'all',
     retries: RETRIES,
     acks: ACKS[options.acks],
@@ -67,7 +70,7 @@ export async function produceLines(
     const count = await partitionCount(producer, topic, options.partition);
     let turn = 0;
     for await (const lines of readLines(input)) {
-      // Records without a key go together, a batch to each partition in turn, as Kafka's own producer has it.
+      // Like Kafka's sticky partitioner: records without a key share a batch, and batches rotate over the partitions.
       const unkeyed = turn++ % count;
       const messages = lines.map((line): Message => {
         const { key, value } = keyAndValue(line, options.keySeparator);

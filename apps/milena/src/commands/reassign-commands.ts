@@ -8,10 +8,10 @@ import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 import { partitionNumber, placement } from './partition-numbers';
 
-/** How long a broker may take to have the controller begin the moves, and we for hearing of it. */
+/** Timeout of the AlterPartitionReassignments request. The client waits 5 s longer for the response. */
 const CHANGE_TIMEOUT_MS = 15_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + 5_000 };
-/** Pause between two looks at moves under way. */
+/** Poll interval of `--wait`. */
 const LOOK_MS = 500;
 
 /** Options of `topic reassign`. */
@@ -37,10 +37,16 @@ const COLUMNS: readonly Column<MovingRow>[] = [
   { heading: 'REMOVING', cell: ({ removing }) => removing.join(',') || '-' },
 ];
 
-/** `milena topic reassign <topic> [partition=broker,...]...`: prints what is on the move in the topic afterwards. */
+/**
+ * `milena topic reassign <topic> [partition=broker,...]...`: starts or cancels reassignments, then prints the topic's
+ * reassignments in progress.
+ */
 export async function reassignTopic(topic: string, words: readonly string[], options: ReassignOptions): Promise<void> {
   if (options.cancel !== true && words.length === 0) {
-    throw new CommandFailure(2, `topic ${topic}: say where partitions are to be, as 0=1,2,3, or --cancel`);
+    throw new CommandFailure(
+      2,
+      `topic ${topic}: specify the new replicas of each partition, such as 0=1,2,3, or --cancel`,
+    );
   }
   const asked = words.map((word) =>
     options.cancel === true ? { partition: partitionNumber(word, 'partition') } : placement(word),
@@ -78,7 +84,7 @@ export async function reassignTopic(topic: string, words: readonly string[], opt
   });
 }
 
-/** `milena topic reassignments [topic...]`: what is on the move. */
+/** `milena topic reassignments [topic...]`: prints the reassignments in progress. */
 export async function listReassignments(topics: readonly string[], options: ClusterOptions): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
     const all = await moving(client);
@@ -87,7 +93,7 @@ export async function listReassignments(topics: readonly string[], options: Clus
   });
 }
 
-/** The partitions on the move by topic and number; those of one topic when it is named. */
+/** Lists the reassignments in progress, optionally of one topic, sorted by topic and partition. */
 async function moving(client: KafkaClient, topic?: string): Promise<readonly MovingRow[]> {
   const response = await client.request(listPartitionReassignments, { topics: null });
   throwOnError('reassignments', response.errorCode, response.errorMessage);

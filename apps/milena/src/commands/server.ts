@@ -11,7 +11,7 @@ export interface ServerOptions {
   readonly pretty: boolean;
 }
 
-/** `milena server`: runs the roles of a configuration in this process until it is told to stop. */
+/** `milena server`: runs the configured roles in this process until it receives a stop signal. */
 export function runServer(options: ServerOptions, environment: NodeJS.ProcessEnv): void {
   const { config, warnings } = loadNodeConfig(options.config, environment, options.set);
   const { pretty } = options;

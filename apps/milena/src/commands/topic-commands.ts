@@ -15,9 +15,9 @@ import { printRows, type Column } from '../output/printer';
 import type { ClusterOptions } from './cluster-options';
 import { keyValues } from './key-value';
 
-/** How long a broker may take to have the controller carry a change out. */
+/** Timeout of a topic change request, which the broker forwards to the controller. */
 const CHANGE_TIMEOUT_MS = 15_000;
-/** Added where we wait for the broker's own timeout to speak first. */
+/** Extra time that the client waits, so that the broker's own timeout error arrives first. */
 const GRACE_MS = 5_000;
 const CHANGE_BOUNDS = { timeoutMs: CHANGE_TIMEOUT_MS + GRACE_MS };
 
@@ -52,7 +52,8 @@ export async function createTopic(name: string, options: CreateOptions): Promise
     const body = { topics, timeoutMs: CHANGE_TIMEOUT_MS };
     const response = await client.request(createTopics, body, CHANGE_BOUNDS);
     const [topic] = response.topics;
-    if (topic === undefined) throw new CommandFailure(1, `topic ${name}: the broker did not answer for it`);
+    if (topic === undefined)
+      throw new CommandFailure(1, `topic ${name}: missing from the broker's CreateTopics response`);
     const exists = errorName(topic.errorCode) === 'TOPIC_ALREADY_EXISTS';
     if (exists && options.ifNotExists === true) {
       const found = await describe(client, [name]);
@@ -141,7 +142,7 @@ export async function removeTopics(names: readonly string[], options: ClusterOpt
   });
 }
 
-/** `milena topic add-partitions <name>`: `total` is their number afterwards. */
+/** `milena topic add-partitions <name>`. `total` is the new partition count. */
 export async function addPartitions(name: string, options: ClusterOptions & { readonly total: number }): Promise<void> {
   await withCluster(options, async ({ any: client }) => {
     const topics = [{ name, count: options.total, assignments: null }];

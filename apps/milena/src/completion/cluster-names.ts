@@ -3,10 +3,10 @@ import { allGroups } from '../commands/group-list';
 import { withCluster, type ClusterClient } from '../kafka/cluster-client';
 import type { NameKind, NameSource } from './completions';
 
-/** Whoever presses Tab waits for this. */
+/** Lookup timeout; it is short because the user is waiting for tab completion. */
 const WITHIN_MS = 1_000;
 
-/** Names from a live cluster; none when it does not answer in a second. */
+/** Looks up names in a running cluster. Returns none if the cluster does not respond within a second. */
 export const clusterNames: NameSource = {
   names: (kind, bootstrapServer) =>
     Promise.race([

@@ -1,14 +1,14 @@
 import { commandLine } from '../dev/command-line';
 
-/** A shell whose completion we know how to teach. */
+/** A shell for which a completion script is available. */
 export type CompletionShell = 'bash' | 'zsh' | 'fish';
 
-/** The shells, for the command line's help. */
+/** The supported shells. */
 export const COMPLETION_SHELLS: readonly CompletionShell[] = ['bash', 'zsh', 'fish'];
 
 /**
- * What a shell is to evaluate: it teaches it to complete `milena`, which it makes a command if there is none, run as `argv`.
- * Candidates are asked of the program itself; where it has none, the shell offers files.
+ * Returns the shell script that installs completion for `milena`. If there is no such command, the script defines it as
+ * a function that runs `argv`. Candidates come from `milena __complete`; without any, the shell completes file names.
  */
 export function completionScript(shell: CompletionShell, argv: readonly string[]): string {
   const milena = commandLine(argv);

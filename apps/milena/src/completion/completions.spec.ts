@@ -3,7 +3,7 @@ import { completions, type NameKind } from './completions';
 
 const program = createProgram({ environment: {} });
 
-/** What is offered, and of whom names were asked. */
+/** Returns the completions, and the name lookups that were made. */
 async function complete(...words: readonly string[]): Promise<{ words: string[]; asked: string[] }> {
   const asked: string[] = [];
   const source = {
@@ -17,7 +17,7 @@ async function complete(...words: readonly string[]): Promise<{ words: string[];
 }
 
 describe('completion', () => {
-  it('offers commands, and none of those that are not for people', async () => {
+  it('offers commands, except hidden ones', async () => {
     expect((await complete('')).words).toEqual(
       expect.arrayContaining(['dev', 'produce', 'topic', 'group', 'completion']),
     );
@@ -26,7 +26,7 @@ describe('completion', () => {
     expect((await complete('topic', 'describ', '')).words).toContain('list');
   });
 
-  it('offers options, and the choices of one that waits for its value', async () => {
+  it('offers options, and the choices of an option that needs a value', async () => {
     expect((await complete('group', 'list', '--')).words).toEqual([
       '--bootstrap-server',
       '--command-config',
@@ -38,7 +38,7 @@ describe('completion', () => {
     expect(await complete('produce', '--partition', '')).toEqual({ words: [], asked: [] });
   });
 
-  it('asks the named cluster for names', async () => {
+  it('looks up names in the cluster given on the command line', async () => {
     expect(await complete('consume', 'topic-a', '-n', '1', '')).toEqual({
       words: ['topic-a', 'topic-b'],
       asked: ['topic@127.0.0.1:9092'],

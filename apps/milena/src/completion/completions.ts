@@ -1,23 +1,25 @@
 import type { Argument, Command, Option } from 'commander';
 
-/** A word that may stand where the cursor is. */
+/** A completion candidate for the word at the cursor. */
 export interface Candidate {
   readonly word: string;
   readonly description: string;
 }
 
-/** Names only a cluster knows, asked of its brokers; never rejects, and gives up soon. */
+/** Looks up topic, group or broker names in a cluster. Never rejects, and has a short timeout. */
 export interface NameSource {
   names(kind: NameKind, bootstrapServer: string): Promise<readonly string[]>;
 }
 
-/** What the names are of. Arguments and options of these names are completed with them. */
+/** A kind of cluster resource. Arguments and options with one of these names are completed from the cluster. */
 export type NameKind = 'topic' | 'group' | 'broker';
 
 const NAME_KINDS: readonly NameKind[] = ['topic', 'group', 'broker'];
 const BOOTSTRAP = '--bootstrap-server';
 
-/** The words typed so far, understood: in which command, which option waits for its value, which arguments are there. */
+/**
+ * The parsed words typed so far: the command, the option that is waiting for its value, and the positional arguments.
+ */
 interface Typed {
   readonly command: Command;
   readonly waiting: Option | undefined;
@@ -25,7 +27,7 @@ interface Typed {
   readonly bootstrapServer: string | undefined;
 }
 
-/** What the last of `words` (those after the program's name; it may be empty) can be completed to. */
+/** Returns the completions of the last of `words`, which may be empty. `words` excludes the program name. */
 export async function completions(
   program: Command,
   words: readonly string[],
@@ -62,7 +64,7 @@ async function valuesOf(
   source: NameSource,
 ): Promise<readonly Candidate[]> {
   if (choices !== undefined) return choices.map((choice) => plain(choice, ''));
-  // `config get <resource> <name>`: the first argument says what the second is the name of.
+  // In `config get <resource> <name>`, the first argument determines what kind of name the second is.
   const meant = name === 'name' ? given[0] : name;
   const kind = NAME_KINDS.find((each) => each === meant);
   const option = command.options.find(({ long }) => long === BOOTSTRAP);

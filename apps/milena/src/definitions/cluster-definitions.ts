@@ -8,7 +8,7 @@ import type { ReassignOptions } from '../commands/reassign-commands';
 import type { CreateOptions } from '../commands/topic-commands';
 import { bootstrapServerOption, commandConfigOption, count, outputOption, repeated } from './option-kinds';
 
-/** A command that asks brokers and prints what they say. */
+/** Adds a subcommand with the options for connecting to brokers and for the output format. */
 export function clusterCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)
@@ -20,57 +20,60 @@ export function clusterCommand(parent: Command, name: string, description: strin
 
 /** `milena topic`. */
 export function addTopic(program: Command): void {
-  const topic = program.command('topic').description('create, describe, move and delete topics');
+  const topic = program.command('topic').description('Manage topics, partitions and replica assignments');
   const commands = () => import('../commands/topic-commands.js');
-  clusterCommand(topic, 'create', 'create a topic')
-    .argument('<name>', 'name of the new topic')
-    .option('--partitions <n>', "number of partitions; the cluster's default without it", count)
-    .option('--replication-factor <n>', "replicas of each partition; the cluster's default without it", count)
-    .option('--config <key=value>', 'a topic key; may be repeated', repeated, [])
-    .option('--if-not-exists', 'succeed when the topic is there already')
+  clusterCommand(topic, 'create', 'Create a topic')
+    .argument('<name>', 'Name of the new topic')
+    .option('--partitions <n>', "Number of partitions (default: the broker's num.partitions)", count)
+    .option(
+      '--replication-factor <n>',
+      "Replicas per partition (default: the broker's default.replication.factor)",
+      count,
+    )
+    .option('--config <key=value>', 'Topic config; repeatable', repeated, [])
+    .option('--if-not-exists', 'Succeed if the topic already exists')
     .action(async (name: string, options: CreateOptions) => (await commands()).createTopic(name, options));
-  clusterCommand(topic, 'list', 'list the topics').action(async (options: ClusterOptions) =>
+  clusterCommand(topic, 'list', 'List topics').action(async (options: ClusterOptions) =>
     (await commands()).listTopics(options),
   );
-  clusterCommand(topic, 'describe', 'show leader, replicas and ISR of every partition')
-    .argument('<topic...>')
+  clusterCommand(topic, 'describe', 'Show the leader, replicas and ISR of each partition')
+    .argument('<topic...>', 'Topic names')
     .action(async (names: string[], options: ClusterOptions) => (await commands()).describeTopics(names, options));
-  clusterCommand(topic, 'add-partitions', 'give a topic more partitions')
-    .argument('<topic>')
-    .requiredOption('--total <n>', 'their number afterwards', count)
+  clusterCommand(topic, 'add-partitions', 'Increase the partition count of a topic')
+    .argument('<topic>', 'Topic name')
+    .requiredOption('--total <n>', 'New total number of partitions', count)
     .action(async (name: string, options: ClusterOptions & { total: number }) =>
       (await commands()).addPartitions(name, options),
     );
   addPlacement(topic);
-  clusterCommand(topic, 'delete', 'delete topics and all their records')
-    .argument('<topic...>')
+  clusterCommand(topic, 'delete', 'Delete topics and all their records')
+    .argument('<topic...>', 'Topic names')
     .action(async (names: string[], options: ClusterOptions) => (await commands()).removeTopics(names, options));
 }
 
 function addPlacement(topic: Command): void {
   const reassigning = () => import('../commands/reassign-commands.js');
-  clusterCommand(topic, 'reassign', 'move replicas of a topic to other brokers, or take that back')
-    .argument('<topic>')
-    .argument('[partition=brokers...]', 'where partitions are to be, as 0=1,2,3; with --cancel their numbers alone')
-    .option('--cancel', 'take back what is under way: of the partitions named, or of all')
-    .option('--keep-replication-factor', 'refuse to add or remove replicas on balance')
-    .option('--wait', 'go on until nothing of the topic is on the move any more')
+  clusterCommand(topic, 'reassign', 'Start or cancel a partition reassignment')
+    .argument('<topic>', 'Topic name')
+    .argument(
+      '[partition=brokers...]',
+      'New replicas, preferred leader first, such as 0=1,2,3; with --cancel, partition numbers',
+    )
+    .option('--cancel', 'Cancel the reassignments of the given partitions, or of the whole topic')
+    .option('--keep-replication-factor', 'Reject a reassignment that changes the replication factor')
+    .option('--wait', "Wait until the topic's reassignments have completed")
     .action(async (name: string, words: string[], options: ReassignOptions) =>
       (await reassigning()).reassignTopic(name, words, options),
     );
-  clusterCommand(topic, 'reassignments', 'show which partitions are on the move')
-    .argument('[topic...]')
+  clusterCommand(topic, 'reassignments', 'List partition reassignments in progress')
+    .argument('[topic...]', 'Topic names (default: all topics)')
     .action(async (names: string[], options: ClusterOptions) =>
       (await reassigning()).listReassignments(names, options),
     );
-  clusterCommand(
-    topic,
-    'elect-leader',
-    'elect the preferred replicas, or with --unclean leaders for offline partitions',
-  )
-    .argument('[topic]', 'whose partitions; those of all topics without it')
-    .option('--partition <n>', 'only this one; may be repeated', repeated, [])
-    .option('--unclean', 'elect the longest available log of each offline partition, although records may be lost')
+  clusterCommand(topic, 'elect-leader', 'Run a preferred or unclean leader election')
+    .argument('[topic]', 'Topic name (default: all topics)')
+    .option('--partition <n>', 'Partition number (default: all partitions); repeatable', repeated, [])
+    .option('--unclean', 'Elect the replica with the longest log for each offline partition; records may be lost')
     .action(async (name: string | undefined, options: ElectLeaderOptions) =>
       (await import('../commands/elect-leader.js')).electLeader(name, options),
     );
@@ -78,21 +81,21 @@ function addPlacement(topic: Command): void {
 
 /** `milena features`. */
 export function addFeatures(program: Command): void {
-  const features = program.command('features').description('show and change the levels of versioned features');
+  const features = program.command('features').description('Manage feature levels, such as metadata.version');
   const commands = () => import('../commands/feature-commands.js');
-  clusterCommand(features, 'describe', 'show levels in force and supported').action(async (options: ClusterOptions) =>
-    (await commands()).describeFeatures(options),
+  clusterCommand(features, 'describe', 'Show the finalized and supported feature levels').action(
+    async (options: ClusterOptions) => (await commands()).describeFeatures(options),
   );
-  clusterCommand(features, 'upgrade', 'raise levels, all or none')
-    .argument('<feature=level...>')
-    .option('--validate-only', 'check the change and do not carry it out')
+  clusterCommand(features, 'upgrade', 'Upgrade feature levels atomically')
+    .argument('<feature=level...>', 'Features and their new levels')
+    .option('--validate-only', 'Validate the change without applying it')
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('upgrade', words, options),
     );
-  clusterCommand(features, 'downgrade', 'lower levels, all or none; 0 puts a feature out of force')
-    .argument('<feature=level...>')
-    .option('--unsafe', 'even if metadata is lost by it')
-    .option('--validate-only', 'check the change and do not carry it out')
+  clusterCommand(features, 'downgrade', 'Downgrade feature levels atomically')
+    .argument('<feature=level...>', 'Features and their new levels; level 0 disables a feature')
+    .option('--unsafe', 'Allow a downgrade that loses metadata')
+    .option('--validate-only', 'Validate the change without applying it')
     .action(async (words: string[], options: FeatureChangeOptions) =>
       (await commands()).changeFeatures('downgrade', words, options),
     );
@@ -100,35 +103,33 @@ export function addFeatures(program: Command): void {
 
 /** `milena group`. */
 export function addGroup(program: Command): void {
-  const group = program
-    .command('group')
-    .description('list, describe and delete consumer groups, and change their offsets');
-  clusterCommand(group, 'list', 'list the groups of all coordinators').action(async (options: ClusterOptions) =>
+  const group = program.command('group').description('Manage consumer groups and their committed offsets');
+  clusterCommand(group, 'list', 'List groups').action(async (options: ClusterOptions) =>
     (await import('../commands/group-list.js')).listGroupsCommand(options),
   );
-  clusterCommand(group, 'describe', 'show members, assignments, offsets and lag')
-    .argument('<group...>')
+  clusterCommand(group, 'describe', 'Show members, assignments, committed offsets and lag')
+    .argument('<group...>', 'Group ids')
     .action(async (ids: string[], options: ClusterOptions) =>
       (await import('../commands/group-describe.js')).describeGroupsCommand(ids, options),
     );
-  clusterCommand(group, 'delete', 'forget groups without members, and their offsets')
-    .argument('<group...>')
+  clusterCommand(group, 'delete', 'Delete inactive groups and their committed offsets')
+    .argument('<group...>', 'Group ids')
     .action(async (ids: string[], options: ClusterOptions) =>
       (await import('../commands/group-delete.js')).deleteGroupsCommand(ids, options),
     );
   const offsets = () => import('../commands/group-offsets.js');
   const ofOffsets = (name: string, description: string) =>
     clusterCommand(group, name, description)
-      .argument('<group>')
-      .argument('<topic>')
-      .argument('[partition...]', 'only these');
-  ofOffsets('reset-offsets', 'say where a group without members goes on')
-    .requiredOption('--to <where>', 'start, end, an offset, or a time such as 2026-01-31T12:00:00Z')
-    .option('--dry-run', 'only show the offsets')
+      .argument('<group>', 'Group id')
+      .argument('<topic>', 'Topic name')
+      .argument('[partition...]', 'Partition numbers (default: all partitions)');
+  ofOffsets('reset-offsets', 'Reset the committed offsets of an inactive consumer group')
+    .requiredOption('--to <position>', 'New position: start, end, an offset, or a time such as 2026-01-31T12:00:00Z')
+    .option('--dry-run', 'Print the new offsets without committing them')
     .action(async (groupId: string, topic: string, partitions: string[], options: ResetOffsetsOptions) =>
       (await offsets()).resetOffsets({ groupId, topic, partitions }, options),
     );
-  ofOffsets('delete-offsets', 'forget what a group committed in a topic that it reads no more').action(
+  ofOffsets('delete-offsets', 'Delete the committed offsets of a topic that the group no longer subscribes to').action(
     async (groupId: string, topic: string, partitions: string[], options: ClusterOptions) =>
       (await offsets()).deleteOffsets({ groupId, topic, partitions }, options),
   );
@@ -136,35 +137,35 @@ export function addGroup(program: Command): void {
 
 /** `milena broker`. */
 export function addBroker(program: Command): void {
-  const broker = program.command('broker').description('list and describe brokers');
+  const broker = program.command('broker').description('List and describe brokers');
   const commands = () => import('../commands/broker-commands.js');
-  clusterCommand(broker, 'list', 'list the brokers and how many replicas each has').action(
+  clusterCommand(broker, 'list', 'List brokers with their state, replica counts and disk state').action(
     async (options: ClusterOptions) => (await commands()).listBrokers(options),
   );
-  clusterCommand(broker, 'describe', 'show brokers one by one')
-    .argument('<broker...>')
+  clusterCommand(broker, 'describe', 'Show the details of brokers')
+    .argument('<broker...>', 'Broker ids')
     .action(async (ids: string[], options: ClusterOptions) => (await commands()).describeBrokers(ids, options));
 }
 
 /** `milena config`. */
 export function addConfig(program: Command): void {
-  const config = program.command('config').description('show and change the configuration of topics and brokers');
-  const resource = () => new Argument('<resource>', 'whose configuration').choices(['topic', 'broker']);
+  const config = program.command('config').description('Show and change the configuration of topics and brokers');
+  const resource = () => new Argument('<resource>', 'Resource type').choices(['topic', 'broker']);
   const commands = () => import('../commands/config-commands.js');
-  clusterCommand(config, 'get', 'show keys, their values and where these come from')
+  clusterCommand(config, 'get', 'Show config values and their sources')
     .addArgument(resource())
-    .argument('<name>', 'name of the topic, id of the broker')
-    .argument('[key...]', 'only these')
-    .option('--changed', 'only what somebody has set')
+    .argument('<name>', 'Topic name or broker id')
+    .argument('[key...]', 'Config keys (default: all keys)')
+    .option('--changed', 'Show only keys that override the built-in default')
     .action(async (kind: ConfigResource, name: string, keys: string[], options: ConfigGetOptions) =>
       (await commands()).getConfig(kind, name, keys, options),
     );
-  clusterCommand(config, 'set', 'change keys and leave the others')
+  clusterCommand(config, 'set', 'Set or delete config keys; other keys are not changed')
     .addArgument(resource())
-    .argument('<name>', 'name of the topic, id of the broker')
-    .argument('[key=value...]', 'what to set')
-    .option('--delete <key>', 'give a key back to its default; may be repeated', repeated, [])
-    .option('--validate-only', 'check the change and do not carry it out')
+    .argument('<name>', 'Topic name or broker id')
+    .argument('[key=value...]', 'Config values to set')
+    .option('--delete <key>', 'Reset a key to its default; repeatable', repeated, [])
+    .option('--validate-only', 'Validate the change without applying it')
     .action(async (kind: ConfigResource, name: string, settings: string[], options: ConfigSetOptions) =>
       (await commands()).setConfig(kind, name, settings, options),
     );

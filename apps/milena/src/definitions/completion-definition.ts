@@ -1,12 +1,12 @@
 import { Argument, type Command } from 'commander';
 import { COMPLETION_SHELLS, type CompletionShell } from '../completion/completion-script';
 
-/** `milena completion`, and what the shell asks when Tab is pressed. */
+/** Adds `milena completion`, and the hidden `__complete` command that the shell runs when Tab is pressed. */
 export function addCompletion(program: Command): void {
   program
     .command('completion')
-    .description('print what teaches a shell to complete: source <(milena completion bash)')
-    .addArgument(new Argument('<shell>').choices(COMPLETION_SHELLS))
+    .description('Print a shell completion script')
+    .addArgument(new Argument('<shell>', 'Shell to print the script for').choices(COMPLETION_SHELLS))
     .action(async (shell: CompletionShell) => {
       const { completionScript } = await import('../completion/completion-script.js');
       process.stdout.write(completionScript(shell, [process.execPath, process.argv[1] ?? 'milena']));
@@ -19,7 +19,7 @@ export function addCompletion(program: Command): void {
       const { clusterNames } = await import('../completion/cluster-names.js');
       const candidates = await completions(program, words, clusterNames);
       const text = candidates.map(({ word, description }) => `${word}\t${description}\n`).join('');
-      // A cluster that is asked in vain may still hold a socket open.
+      // Exit explicitly: a lookup that timed out may still have an open socket.
       process.stdout.write(text, () => process.exit(0));
     });
 }

@@ -9,17 +9,24 @@ import type { ProgramContext } from './program-context';
 export function addDev(program: Command, { environment }: ProgramContext): void {
   program
     .command('dev')
-    .description('run a cluster for development on this machine')
-    .option('--controllers <n>', 'number of controllers; more than one of a kind runs every service apart', count, 1)
-    .option('--brokers <n>', 'number of brokers', count, 1)
-    .option('--gateways <n>', 'number of admin gateways', countOrNone, 1)
-    .option('--shims <n>', 'number of ZooKeeper shims', countOrNone, 1)
-    .option('--data <folder>', 'where the data goes', DEV_DATA)
-    .option('--any-port', 'listen on any ports that are free', false)
-    .option('--demo', 'example topics with traffic and consumer groups, one of which lags', false)
-    .addOption(new Option('--secure', 'TLS, logins, ACLs and an audit log on every port').conflicts('demo'))
-    .option('--set <key=value>', 'a configuration key for every node; may be repeated', repeated, [])
-    .option('--json', 'logs on stderr, one line on stdout when ready', false)
+    .description('Run a local development cluster')
+    .option(
+      '--controllers <n>',
+      'Number of controllers; if any count is above 1, each service runs in its own process',
+      count,
+      1,
+    )
+    .option('--brokers <n>', 'Number of brokers', count, 1)
+    .option('--gateways <n>', 'Number of admin gateways', countOrNone, 1)
+    .option('--shims <n>', 'Number of ZooKeeper shims', countOrNone, 1)
+    .option('--data <directory>', 'Data directory; with --secure, the default ends in -secure', DEV_DATA)
+    .option('--any-port', 'Listen on free ports instead of the default ports', false)
+    .option('--demo', 'Create example topics with traffic and two consumer groups, one of which lags', false)
+    .addOption(
+      new Option('--secure', 'Enable TLS, authentication, ACLs and the audit log on all listeners').conflicts('demo'),
+    )
+    .option('--set <key=value>', 'Set a config key on every node; repeatable', repeated, [])
+    .option('--json', 'Print one JSON line to stdout when ready instead of the banner, and info logs to stderr', false)
     .action(async (options: DevOptions, command: Command) => {
       const { runDev } = await import('../dev/dev-command.js');
       const isApart = options.secure === true && command.getOptionValueSource('data') === 'default';

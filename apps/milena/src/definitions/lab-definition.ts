@@ -11,14 +11,22 @@ const PARTITIONS_MAX = 100_000;
 export function addLab(program: Command, { environment }: ProgramContext): void {
   program
     .command('lab')
-    .description('measure ZooKeeper mode and KRaft side by side on this machine; about two minutes')
-    .addOption(listOption('--partitions <n,...>', 'sizes of the cluster', sizes, [100, 1_000]))
-    .option('--rounds <n>', 'how often each experiment is done; medians are shown', count, 1)
-    .addOption(listOption('--experiment <name,...>', 'what is measured', listOf(EXPERIMENTS), EXPERIMENTS))
-    .addOption(listOption('--mode <name,...>', 'where', listOf(LAB_MODES), LAB_MODES))
-    .option('--zookeeper <host:port/chroot>', 'a real ZooKeeper in place of one of our own; the znodes stay there')
-    .option('--data <folder>', 'where the clusters have their data while they run', tmpdir())
-    .option('--plot <file.svg>', 'write the times as a picture too')
+    .description('Benchmark ZooKeeper mode against KRaft on this machine (about two minutes)')
+    .addOption(listOption('--partitions <n,...>', 'Cluster sizes to measure, in partitions', sizes, [100, 1_000]))
+    .option('--rounds <n>', 'Runs per experiment; the median is reported', count, 1)
+    .addOption(listOption('--experiment <name,...>', 'Experiments to run', listOf(EXPERIMENTS), EXPERIMENTS))
+    .addOption(listOption('--mode <name,...>', 'Metadata modes to measure', listOf(LAB_MODES), LAB_MODES))
+    .option(
+      '--zookeeper <host:port/chroot>',
+      'Use an external ZooKeeper instead of the shim; the znodes are not cleaned up',
+    )
+    .addOption(
+      new Option('--data <directory>', 'Directory for temporary cluster data').default(
+        tmpdir(),
+        'the system temporary directory',
+      ),
+    )
+    .option('--plot <file.svg>', 'Also write the results as an SVG chart')
     .addOption(outputOption())
     .action(async (options: LabOptions) => {
       const { runLab } = await import('../lab/lab-command.js');
@@ -47,7 +55,7 @@ function listOf<Name extends string>(known: readonly Name[]): (text: string) => 
   return (text) => {
     const wanted = text.split(',');
     const unknown = wanted.find((each) => !known.some((name) => name === each));
-    if (unknown !== undefined) throw new InvalidArgumentError(`${unknown} is none of ${known.join(', ')}.`);
+    if (unknown !== undefined) throw new InvalidArgumentError(`${unknown} is not one of ${known.join(', ')}.`);
     return known.filter((name) => wanted.includes(name));
   };
 }

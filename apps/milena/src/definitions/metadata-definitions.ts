@@ -12,30 +12,30 @@ const LINES = 10;
 export function addMetadata(program: Command): void {
   const metadata = program
     .command('metadata')
-    .description('the metadata log on disk, read without touching it, also while its node runs');
+    .description('Inspect the metadata log on disk; read-only, and safe while the node is running');
   metadata
     .command('dump')
-    .description('print every record of a metadata log')
+    .description('Print all records of a metadata log')
     .addArgument(pathArgument())
-    .option('--from <offset>', 'first offset to print', wholeNumber, 0)
+    .option('--from <offset>', 'First offset to print', wholeNumber, 0)
     .addOption(outputOption())
     .action(async (path: string, options: DumpOptions) =>
       (await import('../commands/metadata/metadata-dump.js')).dumpMetadata(path, options),
     );
   metadata
     .command('tail')
-    .description('print the last records of a metadata log, and those that come')
+    .description('Print the last records of a metadata log')
     .addArgument(pathArgument())
-    .option('-n, --lines <n>', 'how many of the last records', wholeNumber, LINES)
-    .option('-f, --follow', 'go on with what is written, until stopped')
+    .option('-n, --lines <n>', 'Number of records to print', wholeNumber, LINES)
+    .option('-f, --follow', 'Keep printing new records until interrupted')
     .addOption(outputOption())
     .action(async (path: string, options: TailOptions) =>
       (await import('../commands/metadata/metadata-tail.js')).tailMetadata(path, options),
     );
   metadata
     .command('at')
-    .description('print all metadata as it was at an offset or a time')
-    .argument('<point>', 'an offset, milliseconds since 1970, or a time as in 2026-11-22T07:00:00Z')
+    .description('Print the cluster metadata as of an offset or a time')
+    .argument('<point>', 'An offset, milliseconds since the Unix epoch, or a time such as 2026-11-22T07:00:00Z')
     .addArgument(pathArgument())
     .addOption(outputOption())
     .action(async (point: string, path: string, options: { output: OutputFormat }) =>
@@ -43,10 +43,10 @@ export function addMetadata(program: Command): void {
     );
   program
     .command('why')
-    .description('print the records that led to the present state of something, and what caused them')
+    .description('Print the metadata records that explain the state of a partition, broker, znode or config')
     .argument(
       '<subject>',
-      'a partition (orders-3), broker:ID, znode:/PATH, or configuration (topic:NAME/KEY, broker:ID/KEY)',
+      'A partition (orders-3), broker:ID, znode:/PATH, or a config (topic:NAME/KEY, broker:ID/KEY)',
     )
     .addArgument(pathArgument())
     .addOption(outputOption())
@@ -55,9 +55,12 @@ export function addMetadata(program: Command): void {
     );
 }
 
-/** Where the log is: of the first controller `milena dev` runs from the same folder, unless told otherwise. */
+/**
+ * The path of the metadata log. Defaults to the first controller of a `milena dev` cluster in the working directory.
+ */
 function pathArgument(): Argument {
-  return new Argument('[path]', 'a log folder, its __cluster_metadata-0, or one segment or snapshot of that').default(
-    nodeFolder(DEV_DATA, 'controller', devKind('controller').firstId),
-  );
+  return new Argument(
+    '[path]',
+    'A log directory, its __cluster_metadata-0 directory, or one segment or snapshot file',
+  ).default(nodeFolder(DEV_DATA, 'controller', devKind('controller').firstId));
 }

@@ -1,4 +1,4 @@
-/** What the program takes from the process. */
+/** The process state that commands depend on. */
 export interface ProgramContext {
   readonly environment: NodeJS.ProcessEnv;
 }

@@ -9,41 +9,44 @@ const TIMEOUT_MS = 30_000;
 
 /** `milena quorum`. */
 export function addQuorum(program: Command, { environment }: ProgramContext): void {
-  const quorum = program.command('quorum').description('the metadata quorum: who votes, who leads, how far they are');
+  const quorum = program.command('quorum').description('Manage the KRaft metadata quorum');
   const voters = () => import('../commands/quorum/quorum-voters.js');
-  quorumCommand(quorum, 'describe', 'show leader, epoch, high watermark, voters and observers')
-    .option('--status', 'only who leads, how far, and who votes')
-    .option('--replication', 'only how far every replica is')
+  quorumCommand(quorum, 'describe', 'Show the leader, epoch, high watermark, voters and observers')
+    .option('--status', 'Show only the quorum summary')
+    .option('--replication', 'Show only the replication progress of each node')
     .action(async (options: DescribeOptions) =>
       (await import('../commands/quorum/quorum-describe.js')).describeQuorum(options),
     );
-  quorumCommand(quorum, 'add-controller', 'make a controller that follows the log a voter; run it beside its folder')
-    .option('--config <file>', 'the server.properties of that controller; KAFKA_* variables alone without it')
+  quorumCommand(quorum, 'add-controller', "Add a running controller to the voters; run this on that controller's host")
+    .option('--config <file>', 'server.properties of the new controller (default: only KAFKA_* variables)')
     .addOption(timeoutOption())
     .action(async (options: AddControllerOptions) => (await voters()).addController(options, environment));
-  quorumCommand(quorum, 'remove-controller', 'take a voter out of the quorum, be it running or gone')
-    .requiredOption('--controller-id <id>', 'its node id', wholeNumber)
-    .requiredOption('--controller-directory-id <id>', 'its directory id, as quorum describe shows it')
+  quorumCommand(quorum, 'remove-controller', 'Remove a controller from the voters, whether or not it is running')
+    .requiredOption('--controller-id <id>', 'Node id of the controller', wholeNumber)
+    .requiredOption('--controller-directory-id <id>', 'Directory id of the controller, as shown by quorum describe')
     .addOption(timeoutOption())
     .action(async (options: RemoveControllerOptions) => (await voters()).removeController(options));
   quorum
     .command('recover')
-    .description('go on without a majority: make this stopped controller the only voter, with the log it has')
-    .option('--config <file>', 'the server.properties of that controller; KAFKA_* variables alone without it')
-    .option('--yes-i-accept-data-loss <cluster-id>', 'do it; without this, only show what would be done')
+    .description('Recover from the loss of a majority by making this stopped controller the only voter')
+    .option('--config <file>', 'server.properties of the surviving controller (default: only KAFKA_* variables)')
+    .option(
+      '--yes-i-accept-data-loss <cluster-id>',
+      'Perform the recovery, which may lose metadata; without this option, only print the plan',
+    )
     .addOption(outputOption())
     .action(async (options: RecoverOptions) =>
       (await import('../commands/quorum/quorum-recover.js')).recoverQuorumCommand(options, environment),
     );
 }
 
-/** A command that asks controllers. */
+/** Adds a subcommand with the options for connecting to controllers and for the output format. */
 function quorumCommand(parent: Command, name: string, description: string): Command {
   return parent
     .command(name)
     .description(description)
     .addOption(
-      new Option('--bootstrap-controller <host:port>', 'controllers to ask, separated by commas').default(
+      new Option('--bootstrap-controller <host:port>', 'Controllers to connect to, comma-separated').default(
         '127.0.0.1:9093',
       ),
     )
@@ -52,5 +55,5 @@ function quorumCommand(parent: Command, name: string, description: string): Comm
 }
 
 function timeoutOption(): Option {
-  return new Option('--timeout <ms>', 'how long the quorum may take').argParser(wholeNumber).default(TIMEOUT_MS);
+  return new Option('--timeout <ms>', 'Timeout of the voter change').argParser(wholeNumber).default(TIMEOUT_MS);
 }

@@ -7,14 +7,18 @@ import { bootstrapServerOption, commandConfigOption, outputOption, repeated, who
 export function addRecords(program: Command): void {
   program
     .command('produce')
-    .description('write a record per line of standard input')
-    .argument('<topic>')
-    .option('-k, --key-separator <text>', 'divides each line into key and value')
-    .option('-H, --header <name:value>', 'a header of every record; may be repeated', repeated, [])
-    .option('-p, --partition <n>', 'the partition; by key, or in turn, without it', wholeNumber)
-    .addOption(new Option('--acks <n>', 'who confirms').choices(['0', '1', 'all']).default('all'))
+    .description('Produce one record per line of standard input')
+    .argument('<topic>', 'Topic name')
+    .option('-k, --key-separator <text>', 'Split each line into key and value at the first occurrence of this text')
+    .option('-H, --header <name:value>', 'Add a header to every record; repeatable', repeated, [])
+    .option(
+      '-p, --partition <n>',
+      'Target partition (default: by key hash, or round-robin per batch without a key)',
+      wholeNumber,
+    )
+    .addOption(new Option('--acks <n>', 'Required acknowledgments').choices(['0', '1', 'all']).default('all'))
     .addOption(
-      new Option('-z, --compression <codec>', 'how batches are compressed')
+      new Option('-z, --compression <codec>', 'Compression codec')
         .choices(['none', 'gzip', 'snappy', 'lz4', 'zstd'])
         .default('none'),
     )
@@ -26,15 +30,23 @@ export function addRecords(program: Command): void {
     );
   program
     .command('consume')
-    .description('print records as they come')
-    .argument('<topic...>')
-    .option('-o, --offset <where>', 'start, end, N, -N (the last N) or +N (skip N)', 'start')
-    .option('-p, --partition <n>', 'only this partition; may be repeated', partitions, [])
-    .option('-g, --group <group>', 'share the partitions in a consumer group, and commit what was printed')
-    .option('-n, --count <n>', 'end after so many records', wholeNumber)
-    .option('-f, --format <format>', 'json, ndjson, or text with %t %p %o %k %v %T %h, \\n ...', '%v\\n')
-    .option('-e, --exit', 'end at what is the end now', false)
-    .option('--timeout <ms>', 'give up after this long, with exit code 124', wholeNumber)
+    .description('Consume records and print them to standard output')
+    .argument('<topic...>', 'Topic names')
+    .option(
+      '-o, --offset <position>',
+      'Start position: start, end, N (offset N), -N (the last N records) or +N (skip N records)',
+      'start',
+    )
+    .option('-p, --partition <n>', 'Partition to read (default: all partitions); repeatable', partitions, [])
+    .option('-g, --group <group>', 'Join this consumer group and commit the offsets of printed records')
+    .option('-n, --count <n>', 'Exit after this many records', wholeNumber)
+    .option(
+      '-f, --format <format>',
+      'json, ndjson, or a template with %t topic, %p partition, %o offset, %k key, %v value, %T timestamp, %h headers',
+      '%v\\n',
+    )
+    .option('-e, --exit', 'Exit at the current end of the partitions', false)
+    .option('--timeout <ms>', 'Fail with exit code 124 after this time', wholeNumber)
     .addOption(bootstrapServerOption())
     .addOption(commandConfigOption())
     .action(async (topics: string[], options: ConsumeOptions) =>

@@ -2,45 +2,47 @@ import { Option, type Command } from 'commander';
 import { clusterCommand } from './cluster-definitions';
 import { count, repeated } from './option-kinds';
 
-const HOSTS = 'a name or address under which it is reached; may be repeated';
+const HOSTS = 'Host name or IP address of the node; repeatable';
 
 /** `milena init`, `certificate`, `user`, `acl` and `audit`. */
 export function addSecurity(program: Command): void {
   const init = () => import('../commands/security/init.js');
   program
     .command('init')
-    .description('make a secured cluster of one node: authority, certificates, an administrator, files for clients')
-    .argument('<folder>', 'where all of it goes')
+    .description('Create a secured single-node cluster: CA, certificates, admin user and config files')
+    .argument('<directory>', 'New or empty directory to write the files to')
     .option('--host <host>', HOSTS, repeated, [])
     .option(
       '--replication-factor <n>',
-      'replicas of the internal topics; groups and transactions wait for that many brokers',
+      'Replication factor of the internal topics; groups and transactions need that many brokers',
       count,
     )
-    .option('--no-server', 'create only the certificate authority (CA) and the files of the administrator')
-    .action(async (folder, options) => (await init()).initCommand(folder, options));
+    .option('--no-server', 'Create only the certificate authority (CA) and the admin client files')
+    .action(async (directory, options) => (await init()).initCommand(directory, options));
   program
     .command('certificate')
-    .description('make or renew <folder>/<name>.pem, with the authority that init has left there')
-    .argument('<folder>')
-    .argument('<name>', 'of a user, or of a node')
-    .option('--host <host>', `of a node: ${HOSTS}`, repeated, [])
-    .option('--role <role>', 'controller, broker, gateway, zookeeper or operator; may be repeated', repeated, [])
-    .option('--days <n>', 'how long it counts', count, 365)
-    .option('--force', 'replace <name>.pem if it exists, as when you renew a certificate')
-    .action(async (folder, name, options) => (await init()).certificateCommand(folder, name, options));
-  addUser(program.command('user').description('users with passwords'));
-  addAcl(program.command('acl').description('who may do what'));
+    .description('Issue or renew a TLS certificate with the CA created by init')
+    .argument('<directory>', 'Directory created by init, which contains the CA')
+    .argument('<name>', 'User or node name; the key and certificate are written to <directory>/<name>.pem')
+    .option('--host <host>', HOSTS, repeated, [])
+    .option(
+      '--role <role>',
+      'Role to grant: controller, broker, gateway, zookeeper or operator; repeatable',
+      repeated,
+      [],
+    )
+    .option('--days <n>', 'Validity period in days', count, 365)
+    .option('--force', 'Replace an existing <name>.pem, for example to renew the certificate')
+    .action(async (directory, name, options) => (await init()).certificateCommand(directory, name, options));
+  addUser(program.command('user').description('Manage SCRAM users'));
+  addAcl(program.command('acl').description('Manage access control lists (ACLs)'));
   program
     .command('audit')
-    .description('the audit log')
+    .description('Verify the audit log')
     .command('verify')
-    .description('check that no line was changed or taken out, and show the hash of the last')
-    .argument('<file...>', 'oldest first')
-    .option(
-      '--since <hash>',
-      'require every line after this hash, printed by an earlier run; older lines may be missing',
-    )
+    .description('Check that no audit record was changed or removed, and print the last hash')
+    .argument('<file...>', 'Audit log files, oldest first')
+    .option('--since <hash>', 'Require all records after this hash from an earlier run; older records may be missing')
     .action(async (files, options) =>
       (await import('../commands/security/audit-verify.js')).verifyAuditCommand(files, options),
     );
@@ -48,39 +50,42 @@ export function addSecurity(program: Command): void {
 
 function addUser(user: Command): void {
   const commands = () => import('../commands/security/user-commands.js');
-  clusterCommand(user, 'set', 'make a user, or give one a new password; it is printed once')
-    .argument('<user>')
-    .option('--password-stdin', 'read the password from standard input instead')
+  clusterCommand(user, 'set', 'Create a user or change its password; a generated password is printed once')
+    .argument('<user>', 'User name')
+    .option('--password-stdin', 'Read the password from standard input instead of generating one')
     .option(
       '--mechanism <list>',
       "SCRAM-SHA-256, SCRAM-SHA-512 or both; the user's other credential is deleted (default: the user's current mechanisms, or SCRAM-SHA-512)",
     )
     .action(async (name, options) => (await commands()).setUser(name, options));
-  clusterCommand(user, 'list', 'list the users').action(async (options) => (await commands()).listUsers(options));
-  clusterCommand(user, 'delete', 'let a user log in no more')
-    .argument('<user>')
+  clusterCommand(user, 'list', 'List users and their SCRAM mechanisms').action(async (options) =>
+    (await commands()).listUsers(options),
+  );
+  clusterCommand(user, 'delete', 'Delete all SCRAM credentials of a user')
+    .argument('<user>', 'User name')
     .action(async (name, options) => (await commands()).deleteUser(name, options));
 }
 
 function addAcl(acl: Command): void {
   const commands = () => import('../commands/security/acl-commands.js');
-  const sentence = (verb: 'allow' | 'deny' | 'remove' | 'why', description: string, host: string): Command =>
+  const aclCommand = (verb: 'allow' | 'deny' | 'remove' | 'why', description: string, host: string): Command =>
     clusterCommand(acl, verb, description)
-      .argument('<user>', "alice, or '*' for everybody")
-      .argument('<operations>', 'READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, ALL ...; separated by commas')
-      .argument('<type>', 'topic, group, transactional-id or cluster')
-      .argument('[resource]', "its name; 'shop.*' for all that begin so, '*' for all")
+      .argument('<user>', "User name, or '*' for all users")
+      .argument(
+        '<operations>',
+        'Comma-separated operations, such as READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE or ALL',
+      )
+      .argument('<type>', 'Resource type: topic, group, transactional-id or cluster')
+      .argument('[resource]', "Resource name, a prefix such as 'shop.*', or '*' for all; omit it for cluster")
       .addOption(
-        new Option('--host <address>', `the client's IP address${verb === 'why' ? '' : ', or a CIDR range'}`).default(
-          host,
-        ),
+        new Option('--host <address>', `Client IP address${verb === 'why' ? '' : ' or CIDR range'}`).default(host),
       )
       .action(async (user, operations, type, name, options) =>
         (await commands())[verb]({ user, operations, type, name }, options),
       );
-  sentence('allow', 'let a user do something', '*');
-  sentence('deny', 'forbid it, whatever allows it', '*');
-  sentence('remove', 'take back what allow or deny has said', '*');
-  sentence('why', 'name the rule that decides whether a user may do something', '127.0.0.1');
-  clusterCommand(acl, 'list', 'list the ACLs').action(async (options) => (await commands()).list(options));
+  aclCommand('allow', 'Add ACLs that allow operations', '*');
+  aclCommand('deny', 'Add ACLs that deny operations; deny overrides allow', '*');
+  aclCommand('remove', 'Remove matching allow and deny ACLs', '*');
+  aclCommand('why', 'Show whether an operation is authorized, and which ACL or config decides it', '127.0.0.1');
+  clusterCommand(acl, 'list', 'List ACLs').action(async (options) => (await commands()).list(options));
 }

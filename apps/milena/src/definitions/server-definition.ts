@@ -3,46 +3,48 @@ import type { ServerOptions } from '../commands/server';
 import { outputOption, repeated } from './option-kinds';
 import type { ProgramContext } from './program-context';
 
-/** `milena server` and `milena storage`: nodes by their configuration file. */
+/** Adds `milena server` and `milena storage`, which work from a node's configuration file. */
 export function addServer(program: Command, { environment }: ProgramContext): void {
   program
     .command('server')
-    .description('run the roles of a configuration file in one process')
-    .option('--config <file>', 'a server.properties; KAFKA_* variables alone without it')
-    .option('--set <key=value>', 'over the file and the environment; may be repeated', repeated, [])
-    .option('--pretty', 'log lines for people even when stderr is no terminal', false)
+    .description('Run a node with the roles in its configuration')
+    .option('--config <file>', 'Path of server.properties (default: only KAFKA_* variables)')
+    .option('--set <key=value>', 'Override a config key of the file and the environment; repeatable', repeated, [])
+    .option('--pretty', 'Write human-readable logs even if stderr is not a terminal', false)
     .action(async (options: ServerOptions) => (await import('../commands/server.js')).runServer(options, environment));
-  const storage = program.command('storage').description('prepare and inspect log folders');
+  const storage = program.command('storage').description('Format and inspect log directories');
   storage
     .command('format')
-    .description('prepare the log folder of a node, once, before its first start')
-    .option('--config <file>', 'the server.properties of the node; KAFKA_* variables alone without it')
-    .requiredOption('--cluster-id <id>', 'id of the cluster: any text, such as the output of storage random-uuid')
-    .option('--set <key=value>', 'over the file and the environment; may be repeated', repeated, [])
-    .addOption(new Option('--standalone', 'first and only voter of a new quorum').conflicts('initialControllers'))
-    .option('--initial-controllers <voters>', 'first voters of a new quorum: id@host:port:directoryId,...')
-    .option('--no-initial-controllers', 'a controller that joins a quorum')
-    .option('--feature <name=level>', 'level a new cluster starts with; may be repeated', repeated, [])
+    .description('Format the log directories of a node before its first start')
+    .option('--config <file>', 'Path of server.properties (default: only KAFKA_* variables)')
+    .requiredOption('--cluster-id <id>', 'Cluster id: any text, such as the output of storage random-uuid')
+    .option('--set <key=value>', 'Override a config key of the file and the environment; repeatable', repeated, [])
+    .addOption(
+      new Option('--standalone', 'Make this controller the only voter of a new quorum').conflicts('initialControllers'),
+    )
+    .option('--initial-controllers <voters>', 'Voters of a new quorum, as id@host:port:directoryId,...')
+    .option('--no-initial-controllers', 'Format a controller that will join an existing quorum')
+    .option('--feature <name=level>', 'Initial feature level of a new cluster; repeatable', repeated, [])
     .option(
       '--add-scram <credential>',
-      'a first user, as SCRAM-SHA-512=[name=admin,password=...]; may be repeated',
+      'Initial SCRAM user, such as SCRAM-SHA-512=[name=admin,password=...]; repeatable',
       repeated,
       [],
     )
-    .option('--release-version <version>', 'the metadata.version of a release of Kafka, as in 4.1')
-    .option('--ignore-formatted', 'leave a folder that is already formatted as it is')
+    .option('--release-version <version>', 'Use the metadata.version of this Kafka release, such as 4.1')
+    .option('--ignore-formatted', 'Skip directories that are already formatted')
     .addOption(outputOption())
     .action(async (options) =>
       (await import('../commands/storage/storage.js')).formatStorageCommand(options, environment),
     );
   storage
     .command('info')
-    .description('show whose log folder it is')
-    .option('--config <file>', 'the server.properties of the node; KAFKA_* variables alone without it')
+    .description("Show the cluster id, node id and directory ids of a node's log directories")
+    .option('--config <file>', 'Path of server.properties (default: only KAFKA_* variables)')
     .addOption(outputOption())
     .action(async (options) => (await import('../commands/storage/storage-info.js')).storageInfo(options, environment));
   storage
     .command('random-uuid')
-    .description('make an id for a cluster or a folder')
+    .description('Generate a random cluster id or directory id')
     .action(async () => (await import('../commands/storage/storage.js')).printRandomUuid());
 }

@@ -1,9 +1,9 @@
-/** A topic of the demo and what is written to it. */
+/** A demo topic and the records that are produced to it. */
 export interface DemoTopic {
   readonly name: string;
   readonly partitions: number;
   readonly recordsPerSecond: number;
-  /** A record's key and value; `number` counts the records of this run. */
+  /** Generates a record's key and value. `number` is its sequence number in this run. */
   readonly record: (number: number) => { readonly key: string; readonly value: Readonly<Record<string, unknown>> };
 }
 
@@ -11,7 +11,7 @@ export interface DemoTopic {
 export interface DemoGroup {
   readonly groupId: string;
   readonly topic: string;
-  /** How long it works on each record. */
+  /** Simulated processing time per record. */
   readonly workMs: number;
 }
 
@@ -24,7 +24,7 @@ function pick<Item>(items: readonly Item[], otherwise: Item): Item {
 
 const customer = () => `customer-${1 + Math.floor(Math.random() * CUSTOMERS)}`;
 
-/** What the demo writes. */
+/** The topics that the demo produces to. */
 export const DEMO_TOPICS: readonly DemoTopic[] = [
   {
     name: 'demo-orders',
@@ -43,13 +43,18 @@ export const DEMO_TOPICS: readonly DemoTopic[] = [
   },
 ];
 
-/** Who reads it: one group that keeps up, and one that takes twice as long per record as it has. */
+/**
+ * The demo's consumer groups: one keeps up, the other processes records at half the rate at which they are produced.
+ */
 export const DEMO_GROUPS: readonly DemoGroup[] = [
   { groupId: 'demo-billing', topic: 'demo-orders', workMs: 0 },
   { groupId: 'demo-analytics', topic: 'demo-clicks', workMs: 200 },
 ];
 
-/** Old records go, so that the demo may run for as long as it likes: about 6000 records a topic stay, which bounds the lag too. */
+/**
+ * Short retention, so that the demo can run indefinitely. About 6000 records per topic are retained, which also bounds
+ * the lag.
+ */
 export const DEMO_TOPIC_CONFIG: Readonly<Record<string, string>> = {
   'retention.ms': '600000',
   'retention.bytes': `${8 * 1024 * 1024}`,

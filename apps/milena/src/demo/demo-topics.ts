@@ -7,7 +7,7 @@ import { DEMO_TOPIC_CONFIG, DEMO_TOPICS } from './demo-plan';
 const REPLICAS_MAX = 3;
 const WITHIN_MS = 15_000;
 
-/** Creates the demo's topics; those of an earlier run stay as they are. */
+/** Creates the demo topics, unless they exist from an earlier run. */
 export async function createDemoTopics(bootstrap: string): Promise<void> {
   await withCluster({ bootstrapServer: bootstrap }, async (cluster) => {
     const live = (await cluster.brokers()).filter(({ isFenced }) => !isFenced);

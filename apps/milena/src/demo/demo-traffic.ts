@@ -9,14 +9,14 @@ import { createDemoTopics } from './demo-topics';
 const CLIENT_ID = 'milena-demo';
 const SEND_INTERVAL_MS = 500;
 const COMMIT_INTERVAL_MS = 1_000;
-/** Pause before a client that failed starts again. */
+/** Delay before a failed client is restarted. */
 const AGAIN_AFTER_MS = 2_000;
 const STOP_WITHIN_MS = 4_000;
-/** Little is read ahead: what a slow group has not worked on should be in the log, not here. */
+/** Limits prefetching, so that the backlog of a slow group stays in the log and not in this process. */
 const READ_AHEAD = { highWaterMark: 20, maxBytes: 16 * 1024 };
 const SESSION_TIMEOUT_MS = 10_000;
 
-/** Writes and reads the demo's topics until told to stop, or until the parent process ends. */
+/** Produces to and consumes from the demo topics until this process is stopped or its parent exits. */
 export function runDemoTraffic(bootstrapServer: string): void {
   const stopped = new AbortController();
   const { signal } = stopped;
@@ -38,7 +38,7 @@ export function runDemoTraffic(bootstrapServer: string): void {
   runService(() => service, { name: 'milena demo', logger: silentLogger, stopWithinMs: STOP_WITHIN_MS });
 }
 
-/** Clients come back after whatever happens to the cluster: people stop brokers to see what it does. */
+/** Restarts a client after every failure, because users stop brokers to see how the cluster reacts. */
 async function repeated(who: string, signal: AbortSignal, run: () => Promise<void>): Promise<void> {
   while (!signal.aborted) {
     try {

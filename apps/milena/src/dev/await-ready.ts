@@ -5,26 +5,26 @@ import type { ClientSecurity } from '../kafka/client-security';
 import { connectToBroker, type KafkaClient } from '../kafka/kafka-client';
 import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
-import { until, type Patience } from './until';
+import { until, type WaitLimits } from './until';
 
 const ATTEMPT_TIMEOUT_MS = 1_000;
 
-/** What has to be known of a service to see whether it is ready. */
+/** The properties of a service that are needed to check its readiness. */
 export type AwaitedService = Pick<DevNode, 'role' | 'id' | 'listeners'>;
 
-/** Services that make up a cluster, and how to ask each of them. */
+/** The services of a cluster, with a readiness probe for each. */
 export interface AwaitedCluster<Service extends AwaitedService> {
   readonly processes: readonly Service[];
   probe(service: Service, security?: ClientSecurity): ReadinessProbe;
 }
 
 /**
- * Resolves once the whole cluster serves: every service says that it is ready, and every broker tells its clients of all brokers, unfenced, and of a controller, so that a topic with that replication factor can be created and written.
- * Throws CommandFailure when the time is up.
+ * Resolves when every service is ready and every broker reports a controller and all brokers as unfenced, so that a
+ * fully replicated topic can be created and written to. Throws a CommandFailure at the timeout.
  */
 export async function awaitReady<Service extends AwaitedService>(
   cluster: AwaitedCluster<Service>,
-  patience: Patience,
+  waitLimits: WaitLimits,
   { admin, operator }: Partial<Record<'admin' | 'operator', ClientSecurity>> = {},
 ): Promise<void> {
   const { processes } = cluster;
@@ -33,9 +33,9 @@ export async function awaitReady<Service extends AwaitedService>(
     processes.map(async (node) => {
       const probe = cluster.probe(node, operator);
       const isReady = async () => (await probe.isReady()) || undefined;
-      await until(`${node.role} ${node.id} to be ready`, patience, isReady).finally(() => probe.close());
-      // Not before: a broker closes the connections of clients that come too early, and warns of them.
-      if (node.role === 'broker') await brokerSeesCluster(node, brokers, patience, admin);
+      await until(`${node.role} ${node.id} to be ready`, waitLimits, isReady).finally(() => probe.close());
+      // Connect only after the broker is ready: it closes earlier client connections and logs a warning for each.
+      if (node.role === 'broker') await brokerSeesCluster(node, brokers, waitLimits, admin);
     }),
   );
 }
@@ -43,13 +43,13 @@ export async function awaitReady<Service extends AwaitedService>(
 async function brokerSeesCluster(
   broker: AwaitedService,
   count: number,
-  patience: Patience,
+  waitLimits: WaitLimits,
   admin?: ClientSecurity,
 ): Promise<void> {
   const endpoint = parseEndpoint(broker.listeners['PLAINTEXT'] ?? '') ?? { host: '', port: 0 };
   let client: KafkaClient | undefined;
   try {
-    await until(`broker ${broker.id} to know all brokers`, patience, async () => {
+    await until(`broker ${broker.id} to see all brokers`, waitLimits, async () => {
       try {
         client ??= await connectToBroker(endpoint, ATTEMPT_TIMEOUT_MS, admin);
         return (await seesCluster(client, count)) || undefined;

@@ -17,7 +17,7 @@ const PROCESSES = [
 const FACTS = { data: '/data', milena: 'milena', readyAfterMs: 499.6, demo: false };
 
 describe('the ready line', () => {
-  it('says where clients of each kind connect, and where every process is monitored', () => {
+  it('lists the address of each protocol and the monitor address of each process', () => {
     const line = readyLine(PROCESSES);
     expect(line.endsWith('}\n')).toBe(true);
     expect(JSON.parse(line)).toMatchObject({
@@ -35,7 +35,7 @@ describe('the ready line', () => {
 });
 
 describe('the banner', () => {
-  it('gives lines to paste that name an address only where a command would not find it', () => {
+  it('suggests commands that specify an address only if it is not the default', () => {
     const text = banner(PROCESSES, FACTS);
     expect(text).toContain('ready after 500 ms');
     expect(text).toContain('\n  milena topic create quickstart-events --partitions 3\n');
@@ -46,9 +46,11 @@ describe('the banner', () => {
     expect(banner(elsewhere, FACTS)).toContain('--partitions 3 --bootstrap-server 127.0.0.1:1234\n');
   });
 
-  it('leaves out what nobody serves, and says what the demo does', () => {
+  it('omits services that are not running, and describes the demo', () => {
     const plain = banner(PROCESSES.slice(0, 3), FACTS);
     for (const word of ['grpcurl', 'zkCli', 'curl', 'demo']) expect(plain).not.toContain(word);
-    expect(banner(PROCESSES, { ...FACTS, demo: true })).toContain('demo-analytics (lags on purpose); ends with this');
+    expect(banner(PROCESSES, { ...FACTS, demo: true })).toContain(
+      'demo-analytics (lags on purpose); stops with the cluster',
+    );
   });
 });

@@ -2,23 +2,23 @@ import { DEVELOPMENT_DEFAULTS } from '@milena/config-schema';
 import { DEMO_GROUPS, DEMO_TOPICS } from '../demo/demo-plan';
 import { addressesOf, monitorOf, type DevAddresses, type DevProcess } from './ready-line';
 
-/** Addresses that commands try by themselves; they need not be told. */
+/** The CLI's default addresses, which the suggested commands can omit. */
 const BY_DEFAULT = { broker: '127.0.0.1:9092', controller: '127.0.0.1:9093' };
-/** Monitor addresses shown; the ready line has them all. */
+/** Maximum number of metrics URLs in the banner. The `--json` ready line lists all of them. */
 const MONITORS_SHOWN = 3;
 
-/** What the banner says beside addresses. */
+/** The content of the banner other than addresses. */
 export interface BannerFacts {
   readonly data: string;
-  /** How people run another command of this program. */
+  /** The shell command that runs this CLI. */
   readonly milena: string;
   readonly readyAfterMs: number;
   readonly demo: boolean;
-  /** The folder of certificates and of the administrator's files, where it is secured. */
+  /** Directory of the certificates and admin client configs, if the cluster is secured. */
   readonly security?: string | undefined;
 }
 
-/** What people see when a cluster is ready: where it listens, and what to type next. */
+/** Renders the banner of a ready cluster: its addresses and commands to try. */
 export function banner(processes: readonly DevProcess[], facts: BannerFacts): string {
   const addresses = addressesOf(processes);
   const scheme = facts.security === undefined ? 'http' : 'https';
@@ -35,7 +35,7 @@ export function banner(processes: readonly DevProcess[], facts: BannerFacts): st
     ['metrics', shown.concat(more).join(', ')],
     ['demo', facts.demo ? demoText() : ''],
     ['defaults', `for development (--set changes them): ${defaults.join(', ')}`],
-    ['data', `${facts.data} (kept; Ctrl-C stops)`],
+    ['data', `${facts.data} (kept after Ctrl-C stops the cluster)`],
   ];
   const lines = places.filter(([, place]) => place !== '').map(([name, place]) => `  ${name.padEnd(14)}${place}`);
   const next = whatToType(addresses, facts).map((line) => `  ${line}`);
@@ -47,7 +47,7 @@ function demoText(): string {
   const groups = DEMO_GROUPS.map(
     ({ groupId, workMs }) => `${groupId} (${workMs > 0 ? 'lags on purpose' : 'keeps up'})`,
   );
-  return `${[...topics, ...groups].join(', ')}; ends with this`;
+  return `${[...topics, ...groups].join(', ')}; stops with the cluster`;
 }
 
 function whatToType(addresses: DevAddresses, { milena, demo, security }: BannerFacts): string[] {

@@ -3,13 +3,13 @@ import type { DevNode } from './dev-node';
 import type { ReadinessProbe } from './readiness-probe';
 import type { DevProcess } from './ready-line';
 
-/** The services of a dev cluster, however they are run. */
+/** The services of a dev cluster, running in this process or in child processes. */
 export interface DevCluster {
   readonly processes: readonly DevProcess[];
-  /** Resolves never in good times; rejects when a service ends or cannot start before the cluster was ready. */
+  /** Never resolves. Rejects if a service fails to start or exits before the cluster is ready. */
   readonly failed: Promise<never>;
-  /** How to ask one of its services whether it is ready. */
+  /** Creates a readiness probe for one service. */
   probe(node: DevNode, security?: ClientSecurity): ReadinessProbe;
-  /** Gateways and shims first, then brokers, then controllers; bounded. */
+  /** Stops gateways and shims, then brokers, then controllers, each with a timeout. */
   stop(): Promise<void>;
 }

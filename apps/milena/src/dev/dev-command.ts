@@ -15,10 +15,13 @@ import { formatNodes } from './format-nodes';
 import { addressesOf, readyLine } from './ready-line';
 
 const READY_WITHIN_MS = 60_000;
-/** The demo, gateways and shims, brokers, controllers: each kind may take its time. */
+/**
+ * Total shutdown timeout: enough for the demo, gateways and shims, brokers and controllers to use their own timeouts in
+ * turn.
+ */
 const STOP_WITHIN_MS = 27_000;
 
-/** `milena dev`: runs a whole cluster for development until it is told to stop. */
+/** `milena dev`: runs a development cluster until it receives a stop signal. */
 export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): void {
   const began = performance.now();
   const aborted = new AbortController();
@@ -68,7 +71,7 @@ export function runDev(options: DevOptions, environment: NodeJS.ProcessEnv): voi
   runService(() => service, { name: 'milena', logger: silentLogger, stopWithinMs: STOP_WITHIN_MS });
 }
 
-/** How people run another command: as they ran this one. */
+/** Returns the shell command that runs this CLI in the way it was started: through npm or directly. */
 function commandWord(environment: NodeJS.ProcessEnv): string {
   if (environment['npm_lifecycle_event'] !== undefined) return 'npm run --silent milena --';
   return commandLine([process.execPath, process.argv[1] ?? 'milena']);
@@ -79,7 +82,7 @@ async function startCluster(
   options: DevOptions,
   environment: NodeJS.ProcessEnv,
 ): Promise<DevCluster> {
-  // Beside a banner for people only warnings are of interest; whoever reads JSON wants the whole story on stderr.
+  // Log only warnings next to the banner, and the full info log with --json.
   const logLevel = environment['MILENA_LOG_LEVEL'] ?? (options.json ? 'info' : 'warn');
   const env = { ...environment, MILENA_LOG_LEVEL: logLevel };
   if (DEV_KINDS.every(({ group }) => options[group] <= 1)) {

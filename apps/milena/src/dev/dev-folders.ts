@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { DevRole } from './dev-kinds';
 
-/** Where a dev cluster keeps its data unless told otherwise, below the folder it is run in. */
+/** Default data directory of a dev cluster, relative to the working directory. */
 export const DEV_DATA = join('.milena', 'dev');
 
-/** Where one service of a dev cluster keeps its logs. */
+/** Returns the log directory of one service of a dev cluster. */
 export function nodeFolder(data: string, role: DevRole, id: number): string {
   return join(data, `${role}-${id}`);
 }

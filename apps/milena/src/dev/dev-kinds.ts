@@ -1,7 +1,7 @@
-/** What a service of a dev cluster does, by the name `process.roles` has for it. */
+/** The role of a dev cluster service, as named in `process.roles`. */
 export type DevRole = 'controller' | 'broker' | 'gateway' | 'zookeeper';
 
-/** How many services of each kind a dev cluster has; also the names under which its description lists them. */
+/** The number of services of each kind. The property names are also the keys in `cluster.json`. */
 export interface DevCounts {
   readonly controllers: number;
   readonly brokers: number;
@@ -9,26 +9,31 @@ export interface DevCounts {
   readonly shims: number;
 }
 
-/** What the services of one kind have in common. */
+/** The settings shared by all services of one kind. */
 export interface DevKind {
   readonly role: DevRole;
   readonly group: keyof DevCounts;
-  /** The services are numbered from here; ids are unique across kinds. */
+  /** Node id of the first service. Ids are unique across kinds. */
   readonly firstId: number;
-  /** Listeners of the first service and their ports; the n-th adds 100 x (n - 1) to each. No two kinds end in the same two digits. */
+  /**
+   * Ports of the first service, by listener name; the n-th service adds 100 x (n - 1). The last two digits differ
+   * between kinds.
+   */
   readonly ports: Readonly<Record<string, number>>;
-  /** The listener that speaks gRPC, health service included. */
+  /** Name of the gRPC listener, which also serves the health service. */
   readonly grpc: string;
-  /** Folder of its bundle in apps/. */
+  /** Name of the service's directory in apps/. */
   readonly app: string;
-  /** It is killed when it has not stopped by then. Every service ends itself within 10 s. */
+  /** Time after which the service is killed if it has not stopped. Every service exits on its own within 10 s. */
   readonly stopWithinMs: number;
 }
 
-/** The listener that answers `/metrics`, `/healthz` and `/readyz`; a gateway answers them on its `HTTP` listener. */
+/**
+ * The listener that serves `/metrics`, `/healthz` and `/readyz`. A gateway serves them on its `HTTP` listener instead.
+ */
 export const MONITOR = 'monitor';
 
-/** The kinds of services, in the order they are described and started in. */
+/** The kinds of services, in the order in which they are listed and started. */
 export const DEV_KINDS: readonly DevKind[] = [
   {
     role: 'controller',
@@ -68,12 +73,12 @@ export const DEV_KINDS: readonly DevKind[] = [
   },
 ];
 
-/** What is stopped together, in order: those who ask, those who are asked, those who decide. */
+/** Shutdown order, so that each service stops before those it depends on. Roles in the same group stop concurrently. */
 export const STOP_ORDER: readonly (readonly DevRole[])[] = [['gateway', 'zookeeper'], ['broker'], ['controller']];
 
-/** The kind of a role. */
+/** Returns the settings of a role. */
 export function devKind(role: DevRole): DevKind {
   const kind = DEV_KINDS.find((each) => each.role === role);
-  if (kind === undefined) throw new TypeError(`${role} is no role of a dev cluster`);
+  if (kind === undefined) throw new TypeError(`${role} is not a dev cluster role`);
   return kind;
 }

@@ -29,7 +29,7 @@ describe('layOutCluster', () => {
 
   const all = ({ controllers, brokers, gateways, shims }: DevState) => [controllers, brokers, gateways, shims].flat();
 
-  it('numbers each kind from its own first id, and gives each listener a port of its own', async () => {
+  it('numbers each kind from its first id, and gives each listener a distinct port', async () => {
     const state = await layOutCluster(options({ controllers: 3, brokers: 3, gateways: 2, shims: 2 }));
     expect(all(state).map(({ id }) => id)).toEqual([101, 102, 103, 1, 2, 3, 201, 202, 301, 302]);
     const ports = all(state).flatMap(({ listeners }) => Object.values(listeners));
@@ -43,7 +43,7 @@ describe('layOutCluster', () => {
     expect(new Set(ports).size).toBe(ports.length);
   });
 
-  it('gives a cluster of before gateways and monitors what it lacks, and leaves the rest', async () => {
+  it('adds gateways and monitor listeners to the layout of an older version, and changes nothing else', async () => {
     const { clusterId, controllers, brokers } = await layOutCluster(options());
     const old = {
       clusterId,
@@ -62,7 +62,7 @@ describe('layOutCluster', () => {
     expect([...now.gateways, ...now.shims].map(({ id }) => id)).toEqual([201, 301]);
   });
 
-  it('keeps ids, ports and cluster when it is started again, and adds brokers', async () => {
+  it('retains the cluster id, node ids and ports across restarts, and adds brokers', async () => {
     const first = await layOutCluster(options());
     const second = await layOutCluster(options({ brokers: 2 }));
     expect(second).toMatchObject({ clusterId: first.clusterId, controllers: first.controllers });
@@ -72,18 +72,18 @@ describe('layOutCluster', () => {
     expect(readDevState(data)?.brokers).toEqual(second.brokers);
   });
 
-  it('refuses another number of controllers than the quorum was made of', async () => {
+  it('rejects a change of the number of controllers', async () => {
     await layOutCluster(options({ controllers: 3 }));
     await expect(layOutCluster(options())).rejects.toThrow('start it with --controllers 3');
   });
 
-  it('names a taken port and who needs it', async () => {
+  it('reports a port that is in use and the listener that needs it', async () => {
     const squatter = createServer();
     await new Promise<void>((resolve) => squatter.listen(0, '127.0.0.1', resolve));
     const { port } = squatter.address() as AddressInfo;
     const state = await layOutCluster(options());
     writeDevState(data, { ...state, brokers: [{ id: 1, listeners: { PLAINTEXT: `127.0.0.1:${port}` } }] });
-    const message = `port ${port} is taken, which the listener PLAINTEXT of broker 1 needs; stop what uses it, or start with --any-port`;
+    const message = `port ${port} is in use (listener PLAINTEXT of broker 1); stop the process that uses it, or start with --any-port`;
     await expect(layOutCluster(options())).rejects.toThrow(message);
     squatter.close();
   });

@@ -6,13 +6,14 @@ import { DEV_KINDS, type DevKind } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import { readDevState, writeDevState, type DevNodeState, type DevState } from './dev-state';
 
-/** Where a dev cluster listens: loopback only, by number, because `localhost` may mean either address family. */
+/** A dev cluster listens on loopback only. The address is numeric because `localhost` may resolve to IPv4 or IPv6. */
 const HOST = '127.0.0.1';
 const PORT_STEP = 100;
 
 /**
- * The cluster in the data folder, laid out now if it is new, with services other than controllers added if more are asked
- * for. Ids and ports of what is there stay. Throws CommandFailure when the number of controllers differs or a port is taken.
+ * Loads the cluster layout from the data directory, or creates it. Adds brokers, gateways and shims if more are
+ * requested; existing ids and ports never change. Throws a CommandFailure if the number of controllers differs or a
+ * port is in use.
  */
 export async function layOutCluster(options: DevOptions): Promise<DevState> {
   const before = readDevState(options.data);
@@ -20,7 +21,7 @@ export async function layOutCluster(options: DevOptions): Promise<DevState> {
     const there = before.controllers.length;
     throw new CommandFailure(
       2,
-      `${options.data} holds a cluster with ${there} controllers, not ${options.controllers}: start it with --controllers ${there}, or give a new one another --data`,
+      `${options.data} contains a cluster with ${there} controllers, not ${options.controllers}: start it with --controllers ${there}, or use another --data directory`,
     );
   }
   const nextPort = await portSource(options);
@@ -57,7 +58,7 @@ function layOutKind(
   });
 }
 
-/** The description keeps the services this start leaves out, so that they come back with their ids and ports. */
+/** Retains the services that this run does not start, so that they get the same ids and ports in a later run. */
 function withThoseNotAskedFor(
   state: DevState,
   before: DevState | undefined,
@@ -91,12 +92,12 @@ async function checkPorts(state: DevState): Promise<void> {
       const problem = endpoint === undefined ? 'not an address' : await portProblem(endpoint.host, endpoint.port);
       if (problem === undefined) return undefined;
       return problem === 'EADDRINUSE'
-        ? `port ${endpoint?.port ?? text} is taken, which the listener ${name} of ${owner} needs`
-        : `cannot listen on ${text}, which the listener ${name} of ${owner} needs: ${problem}`;
+        ? `port ${endpoint?.port ?? text} is in use (listener ${name} of ${owner})`
+        : `cannot listen on ${text} (listener ${name} of ${owner}): ${problem}`;
     }),
   );
   const found = problems.filter((problem) => problem !== undefined);
   if (found.length === 0) return;
-  const hint = 'stop what uses it, or start with --any-port and a --data folder of its own';
+  const hint = 'stop the process that uses it, or start with --any-port and a new --data directory';
   throw new CommandFailure(1, `${found.join('; ')}; ${hint}`);
 }

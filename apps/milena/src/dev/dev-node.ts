@@ -10,22 +10,22 @@ import { DEV_KINDS, MONITOR, type DevRole } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevNodeState, DevState } from './dev-state';
 
-/** One service of a dev cluster, with its configuration written down. */
+/** One service of a dev cluster, after its configuration file has been written. */
 export interface DevNode {
   readonly role: DevRole;
   readonly id: number;
-  /** Folder of its logs. */
+  /** The service's log directory. */
   readonly folder: string;
-  /** Path of its server.properties. */
+  /** Path of the service's server.properties. */
   readonly configFile: string;
-  /** What that file says, with the environment over it. */
+  /** The loaded configuration: the file, overridden by the environment. */
   readonly config: NodeConfig;
   readonly listeners: Readonly<Record<string, string>>;
 }
 
 /**
- * Writes the configuration of every node, anew at each start so that `--set` holds, and reads it back. Throws
- * CommandFailure with everything that is wrong with it.
+ * Writes and loads the configuration file of every node. The files are rewritten at each start so that `--set` takes
+ * effect. Throws a CommandFailure that lists the problems of an invalid configuration.
  */
 export function writeNodeConfigs(
   state: DevState,
@@ -59,7 +59,7 @@ export function writeNodeConfigs(
   );
 }
 
-/** The keys that say where a node listens. */
+/** Returns the listener config keys of a node. */
 function listenerKeys(role: DevRole, listeners: Readonly<Record<string, string>>): Record<string, string> {
   const { [MONITOR]: monitor, ...others } = listeners;
   const items = Object.entries(others).map(([name, endpoint]) => `${name}://${endpoint}`);

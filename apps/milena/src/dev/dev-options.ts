@@ -1,14 +1,14 @@
 import type { DevCounts } from './dev-kinds';
 
-/** What `milena dev` was asked for. */
+/** Options of `milena dev`. */
 export interface DevOptions extends DevCounts {
-  /** Absolute path of the data folder. */
+  /** Absolute path of the data directory. */
   readonly data: string;
   readonly anyPort: boolean;
   readonly secure?: true;
   readonly json: boolean;
-  /** Write and read example topics for as long as the cluster runs. */
+  /** Produce to and consume from example topics while the cluster runs. */
   readonly demo: boolean;
-  /** `key=value` texts for every node. */
+  /** Config overrides for every node, as `key=value`. */
   readonly set: readonly string[];
 }

@@ -7,7 +7,10 @@ import { DEV_KINDS } from './dev-kinds';
 import type { DevOptions } from './dev-options';
 import type { DevState } from './dev-state';
 
-/** With `--secure`: the authority of a dev cluster, made at its first start, and a new certificate for each service at every start. */
+/**
+ * With `--secure`, creates the dev cluster's CA at its first start, and issues a new certificate for each service at
+ * every start.
+ */
 export async function secureCluster(
   state: DevState,
   { secure, data }: DevOptions,
@@ -16,7 +19,10 @@ export async function secureCluster(
   const folder = new SecurityFolder(join(data, 'security'));
   if (!folder.isMade) {
     if (state.controllers.some(({ id }) => existsSync(nodeFolder(data, 'controller', id))))
-      throw new CommandFailure(2, `${data} holds a cluster without an administrator: give --secure another --data`);
+      throw new CommandFailure(
+        2,
+        `${data} contains a cluster that was created without --secure: use another --data directory`,
+      );
     await folder.make();
   }
   const issued = DEV_KINDS.flatMap(({ role, group }) =>

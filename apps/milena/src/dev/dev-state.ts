@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import type { Uuid } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 
-/** A node of a dev cluster as it was laid out at first; its ports stay, because others know it by them. */
+/** The persisted layout of a dev cluster node. Its ports never change, because other nodes have stored them. */
 export interface DevNodeState {
   readonly id: number;
   /** `host:port` by listener name. */
   readonly listeners: Readonly<Record<string, string>>;
 }
 
-/** A dev cluster as `cluster.json` in its data folder describes it. */
+/** The layout of a dev cluster, as stored in `cluster.json` in its data directory. */
 export interface DevState {
   readonly clusterId: string;
   readonly controllers: readonly (DevNodeState & { readonly directoryId: Uuid })[];
@@ -21,10 +21,7 @@ export interface DevState {
 
 const FILE = 'cluster.json';
 
-/**
- * Reads the description; undefined when the folder holds no cluster yet. A folder of before gateways and shims has none
- * of them.
- */
+/** Reads `cluster.json`; undefined if it does not exist. Files from older versions list no gateways or shims. */
 export function readDevState(data: string): DevState | undefined {
   const path = join(data, FILE);
   try {
@@ -32,11 +29,11 @@ export function readDevState(data: string): DevState | undefined {
     return { gateways: [], shims: [], ...found };
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new CommandFailure(1, `${path} cannot be read; remove the folder ${data} to begin anew`, { cause });
+    throw new CommandFailure(1, `cannot read ${path}; remove the directory ${data} to create a new cluster`, { cause });
   }
 }
 
-/** Replaces the description. */
+/** Replaces `cluster.json` atomically. */
 export function writeDevState(data: string, state: DevState): void {
   mkdirSync(data, { recursive: true });
   const path = join(data, FILE);

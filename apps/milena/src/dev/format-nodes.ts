@@ -5,8 +5,8 @@ import type { DevNode } from './dev-node';
 import type { DevState } from './dev-state';
 
 /**
- * Formats the folders of nodes that have none yet; the controllers are the first voters. Gateways and shims would prepare
- * theirs themselves, but only once the quorum has told them its id.
+ * Formats the log directories that are not yet formatted, with the controllers as initial voters. Gateways and shims
+ * could format their own, but only after getting the cluster id from the quorum.
  */
 export async function formatNodes(
   state: Pick<DevState, 'clusterId' | 'controllers'>,

@@ -14,8 +14,8 @@ interface Running {
 }
 
 /**
- * Runs every node in this process, with gRPC between them over loopback as between processes. What a cluster is made of
- * starts first; the code of gateway and shim is loaded while the quorum elects.
+ * Runs all nodes in this process. They still communicate by gRPC over loopback. The controller and the broker start
+ * first; the gateway and shim code is loaded while the quorum elects a leader.
  */
 export function startLocalCluster(nodes: readonly DevNode[], environment: NodeJS.ProcessEnv): DevCluster {
   let fail: (error: unknown) => void = () => undefined;
@@ -65,7 +65,7 @@ async function creatorOf(role: DevRole): Promise<CreateService> {
   }
 }
 
-/** Outside of any promise, so that it ends the process as an exception caught by nobody. */
+/** Throws outside any promise, so that the error ends the process as an uncaught exception. */
 function endOnFatal(error: unknown): void {
   process.nextTick(() => {
     throw error;

@@ -5,13 +5,13 @@ import type { ClientSecurity } from '../kafka/client-security';
 
 const ANSWER_WITHIN_MS = 1_000;
 
-/** Asks one service again and again whether it can do its job. */
+/** Checks repeatedly whether one service is ready. */
 export interface ReadinessProbe {
   isReady(): Promise<boolean>;
   close(): void;
 }
 
-/** Asks the health service of another process. */
+/** Creates a probe that calls the gRPC health service of another process. */
 export function createHealthProbe(endpoint: Endpoint, security?: ClientSecurity): ReadinessProbe {
   const channel = createGrpcConnector(security).connect(endpoint, 'health');
   const client = createServiceClient(channel, Health);

@@ -1,28 +1,28 @@
 import { MONITOR } from './dev-kinds';
 import type { DevNode } from './dev-node';
 
-/** A process of a dev cluster, as whoever started it needs to know it. `argv` in `cwd` starts it again. */
+/** A process of a dev cluster. Running `argv` in `cwd` restarts it. */
 export interface DevProcess extends DevNode {
   readonly pid: number;
   readonly argv: readonly string[];
   readonly cwd: string;
 }
 
-/** Where clients of each kind connect: `host:port,...`, empty when nobody serves them. */
+/** Client addresses by protocol, as `host:port,...`. Empty if no service serves the protocol. */
 export interface DevAddresses {
-  /** Kafka's protocol. */
+  /** Addresses of the brokers' Kafka listeners. */
   readonly bootstrap: string;
-  /** The controllers' gRPC. */
+  /** Addresses of the controllers' gRPC listeners. */
   readonly controllers: string;
-  /** The admin API by gRPC. */
+  /** Addresses of the admin API over gRPC. */
   readonly admin: string;
-  /** The admin API as JSON over HTTP. */
+  /** Addresses of the admin API as JSON over HTTP. */
   readonly http: string;
-  /** ZooKeeper's protocol. */
+  /** Addresses of the shims' ZooKeeper listeners. */
   readonly zookeeper: string;
 }
 
-/** Where the nodes listen, by what for. */
+/** Collects the nodes' listener addresses by protocol. */
 export function addressesOf(nodes: readonly DevNode[]): DevAddresses {
   const all = (role: DevNode['role'], name: string) =>
     nodes
@@ -38,7 +38,7 @@ export function addressesOf(nodes: readonly DevNode[]): DevAddresses {
   };
 }
 
-/** Where a node answers `/metrics`, `/healthz` and `/readyz`. */
+/** Returns the address at which a node serves `/metrics`, `/healthz` and `/readyz`. */
 export function monitorOf({ listeners }: DevNode): string | undefined {
   return listeners[MONITOR] ?? listeners['HTTP'];
 }

@@ -2,22 +2,22 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 
-/** Folder of the bundles: this file ends up in <bundles>/milena/program.js. */
+/** Directory of the bundles: this file is bundled into <bundles>/milena/program.js. */
 const BUNDLES = join(__dirname, '..');
 /**
- * Has glibc give freed memory back to the system. Left to itself it keeps ever more of it, up to 64 MiB at the top of its heap,
- * after one large block was freed; it reads this only when a process starts.
+ * Makes glibc return freed memory to the OS. By default, once a large block has been freed, it retains up to 64 MiB at
+ * the top of the heap. glibc reads this variable only at process start.
  */
 const FREES_MEMORY = { MALLOC_TRIM_THRESHOLD_: '131072' };
 
-/** What runs an app of ours with these arguments. */
+/** Returns the argv that runs one of the bundled apps with the given arguments. */
 export function serviceArgv(app: string, ...args: readonly string[]): readonly string[] {
   return [process.execPath, join(BUNDLES, app, 'main.js'), ...args];
 }
 
 /**
- * Starts a service as a process of its own. It is a session leader, so that a terminal's Ctrl-C reaches it through us, in
- * order; should we be killed, it sees its IPC channel close and stops by itself.
+ * Starts a service in a child process. The child is a session leader, so Ctrl-C reaches only this process, which stops
+ * the services in order. If this process is killed, the child stops when its IPC channel closes.
  */
 export function spawnService([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv): ChildProcess {
   return spawn(program, args, {
@@ -27,7 +27,7 @@ export function spawnService([program = '', ...args]: readonly string[], env: No
   });
 }
 
-/** Resolves when the process has ended: by itself after `signal`, or killed when the time is up. */
+/** Sends `signal` to a process and resolves when it has exited. Sends SIGKILL after `withinMs`. */
 export async function stopService(
   handle: ChildProcess,
   withinMs: number,

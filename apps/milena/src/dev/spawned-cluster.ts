@@ -17,24 +17,24 @@ interface Child {
 }
 
 /**
- * Starts every node as a process of its own from its own bundle, all at once. What dies is not started again; stderr
- * says how to.
+ * Starts all nodes concurrently, each in its own process. A node that exits is not restarted; its command line is
+ * printed to stderr.
  */
 export function startSpawnedCluster(nodes: readonly DevNode[], environment: NodeJS.ProcessEnv): DevCluster {
   let stopping = false;
   let fail: (error: Error) => void = () => undefined;
   const failed = new Promise<never>((_, reject) => (fail = reject));
   failed.catch(() => undefined);
-  // Outlives its nodes: their ports are reserved by this process, for whoever starts them again.
+  // Keep this process alive even if all nodes exit: it holds their port reservations, so that they can be restarted.
   const staying = setInterval(() => undefined, HOUR_MS);
 
   function onExit({ process: ended }: Child, how: string): void {
     if (stopping) return;
     const { role, id, pid, argv } = ended;
     process.stderr.write(
-      `milena: ${role} ${id} (pid ${pid}) ended (${how}); start it again with: ${commandLine(argv)}\n`,
+      `milena: ${role} ${id} (pid ${pid}) exited (${how}); start it again with: ${commandLine(argv)}\n`,
     );
-    fail(new CommandFailure(1, `${role} ${id} ended (${how}) before the cluster was ready`));
+    fail(new CommandFailure(1, `${role} ${id} exited (${how}) before the cluster was ready`));
   }
 
   const children = nodes.map((node) => {

@@ -3,17 +3,17 @@ import { CommandFailure } from '../command-failure';
 
 const POLL_MS = 15;
 
-/** How long whoever waits for processes goes on doing so. */
-export interface Patience {
+/** The timeout and abort signal of a wait. */
+export interface WaitLimits {
   readonly withinMs: number;
-  /** Ends every wait with its reason. */
+  /** Aborts the wait with the signal's reason. */
   readonly signal: AbortSignal;
 }
 
-/** Asks until there is an answer; throws CommandFailure, which names what was waited for, when the time is up. */
+/** Polls until the result is defined. At the timeout, throws a CommandFailure that names `what` was awaited. */
 export async function until<Answer>(
   what: string,
-  { withinMs, signal }: Patience,
+  { withinMs, signal }: WaitLimits,
   ask: () => Promise<Answer | undefined>,
 ): Promise<Answer> {
   const deadline = performance.now() + withinMs;
@@ -21,7 +21,8 @@ export async function until<Answer>(
     signal.throwIfAborted();
     const answer = await ask();
     if (answer !== undefined) return answer;
-    if (performance.now() > deadline) throw new CommandFailure(124, `waited ${withinMs / 1000} s for ${what}, in vain`);
+    if (performance.now() > deadline)
+      throw new CommandFailure(124, `timed out after ${withinMs / 1000} s waiting for ${what}`);
     await delay(POLL_MS, undefined, { signal }).catch(() => signal.throwIfAborted());
   }
 }

@@ -1,7 +1,7 @@
 import { parseEndpoint, type Endpoint } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 
-/** The brokers of `host:port,...`; throws CommandFailure for a text that is none. */
+/** Parses `host:port,...`. Throws a CommandFailure if an item is malformed. */
 export function bootstrapEndpoints(text: string): Endpoint[] {
   return text.split(',').map((item) => {
     const endpoint = parseEndpoint(item);

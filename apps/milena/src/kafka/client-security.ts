@@ -15,7 +15,7 @@ import { CommandFailure } from '../command-failure';
 
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
-/** How a command connects and who it is; plain and nobody where both are missing. */
+/** The TLS and SASL settings of a command. Without both, it connects in plaintext and does not authenticate. */
 export interface ClientSecurity {
   readonly tls?: { readonly options: (host?: string) => ConnectionOptions };
   readonly sasl?: {
@@ -25,9 +25,9 @@ export interface ClientSecurity {
   };
 }
 
-/** The option of every command that connects. */
+/** The `--command-config` option of every command that connects to a cluster. */
 export interface CommandConfig {
-  /** Path of a properties file as Java's clients have it. */
+  /** Path of a properties file in the format of the Java clients. */
   readonly commandConfig?: string | undefined;
 }
 
@@ -39,7 +39,9 @@ function valueProblem(key: string, text: string): string | undefined {
   return parsed?.ok === false ? parsed.message : unsupportedSecurity(key, text);
 }
 
-/** The values of a client's entries, resolved and checked; throws with all problems. */
+/**
+ * Resolves config variables in a client's entries and validates the values. Throws an error that lists all problems.
+ */
 function clientKeys(entries: readonly ConfigEntry[]): ReadonlyMap<string, string> {
   const resolved = resolveConfigVariables(entries, process.env);
   if (!resolved.ok) throw new Error(resolved.problems.map(problemText).join('\n'));
@@ -66,7 +68,7 @@ function securityOf(keys: ReadonlyMap<string, string>): ClientSecurity {
   return { ...tls, sasl: { mechanism, username, password } };
 }
 
-/** Reads `--command-config`; throws CommandFailure with what is wrong in it. */
+/** Reads the `--command-config` file. Throws a CommandFailure if it is unreadable or invalid. */
 export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSecurity {
   if (!file) return {};
   try {
@@ -76,7 +78,7 @@ export function clientSecurity({ commandConfig: file }: CommandConfig): ClientSe
   }
 }
 
-/** The same for the library that writes and reads records. */
+/** Reads the `--command-config` file as options for @platformatic/kafka, which `produce` and `consume` use. */
 export function recordClientSecurity(options: CommandConfig) {
   const { tls, sasl } = clientSecurity(options);
   return { ...(tls && { tls: tls.options() }), ...(sasl && { sasl }) };

@@ -7,25 +7,29 @@ import { retryPassingErrors, type CodedAnswer } from './retry-passing-errors';
 
 const GROUP_KEY_TYPE = 0;
 
-/** A broker as the cluster describes it. */
+/** A broker in a DescribeCluster response. */
 export type ClusterBroker = ResponseOf<typeof describeCluster>['brokers'][number];
 
-/** Connections to the brokers of a cluster, made when they are needed. */
+/** Connections to the brokers of a cluster, opened on demand. */
 export interface ClusterClient {
-  /** The broker of the bootstrap servers that answered first: any broker knows the metadata. */
+  /** Connection to the first reachable bootstrap server, for requests that any broker can handle. */
   readonly any: KafkaClient;
-  /** By id, fenced ones too. */
+  /** Returns all brokers, including fenced ones, sorted by id. */
   brokers(): Promise<readonly ClusterBroker[]>;
-  /** Throws CommandFailure with exit code 3 when the cluster has no live broker of that id. */
+  /**
+   * Returns the connection to a broker. Throws a CommandFailure with exit code 3 if the broker is unknown or fenced.
+   */
   broker(id: number): Promise<KafkaClient>;
-  /** Asks the coordinator of a group, wherever it is, again while it is not ready; throws CommandFailure for other errors. */
+  /**
+   * Sends a request to a group's coordinator, retrying on retriable errors. Throws a CommandFailure for other errors.
+   */
   askCoordinator<Answer extends CodedAnswer>(
     groupId: string,
     ask: (coordinator: KafkaClient) => Promise<Answer>,
   ): Promise<Answer & { readonly coordinatorId: number }>;
 }
 
-/** Connects to the first of the bootstrap servers that answers, and closes every connection after `run`. */
+/** Connects to the first reachable bootstrap server, calls `run`, then closes all connections. */
 export async function withCluster<Value>(
   options: CommandConfig & { readonly bootstrapServer: string },
   run: (cluster: ClusterClient) => Promise<Value>,
@@ -71,7 +75,10 @@ class ConnectedCluster implements ClusterClient {
   async #connect(id: number): Promise<KafkaClient> {
     const found = (await this.brokers()).find(({ brokerId, isFenced }) => brokerId === id && !isFenced);
     if (found !== undefined) return connectToBroker({ host: found.host, port: found.port }, undefined, this.security);
-    throw new CommandFailure(3, `broker ${id}: there is no such live broker; milena broker list shows them`);
+    throw new CommandFailure(
+      3,
+      `broker ${id}: there is no such live broker; run milena broker list to see the brokers`,
+    );
   }
 
   askCoordinator<Answer extends CodedAnswer>(
@@ -82,7 +89,7 @@ class ConnectedCluster implements ClusterClient {
     return retryPassingErrors(`group ${groupId}`, async () => {
       const answer = await this.any.request(findCoordinator, body);
       const found = answer.coordinators[0] ?? answer;
-      // The error of finding takes the place of the answer; it is thrown or asked again, never returned.
+      // Use the FindCoordinator error in place of the response: it is retried or thrown, and never reaches the caller.
       if (found.errorCode !== 0)
         return { ...found, coordinatorId: -1 } as unknown as Answer & { coordinatorId: number };
       return { ...(await ask(await this.broker(found.nodeId))), coordinatorId: found.nodeId };

@@ -11,7 +11,7 @@ function sized(frame: Buffer): Buffer {
   return Buffer.concat([size, frame]);
 }
 
-/** A broker that speaks Metadata up to version 9 and answers with what `answer` makes of it, in two pieces. */
+/** A fake broker that supports Metadata up to version 9. `answer` decides how each response is sent. */
 async function fakeBroker(
   answer: (socket: Socket, response: Buffer) => void,
 ): Promise<{ server: Server; address: string }> {
@@ -32,7 +32,7 @@ async function fakeBroker(
   return { server, address: `${HOST}:${(server.address() as AddressInfo).port}` };
 }
 
-describe('the Kafka client of the command line', () => {
+describe("the CLI's Kafka client", () => {
   let server: Server | undefined;
   afterEach(() => server?.close());
 
@@ -45,7 +45,7 @@ describe('the Kafka client of the command line', () => {
     }
   }
 
-  it('asks in the highest version both speak, and joins an answer that comes in pieces', async () => {
+  it('uses the highest common API version, and reassembles a response that arrives in pieces', async () => {
     const broker = await fakeBroker((socket, response) => {
       socket.write(response.subarray(0, 6), () => socket.write(response.subarray(6)));
     });
@@ -53,7 +53,7 @@ describe('the Kafka client of the command line', () => {
     expect(await ask(broker.address, 1_000)).toBe('v9');
   });
 
-  it('answers several requests in the order they were made', async () => {
+  it('returns the responses to concurrent requests in order', async () => {
     const broker = await fakeBroker((socket, response) => void socket.write(response));
     server = broker.server;
     const client = await connectToCluster(broker.address, 1_000);
@@ -62,16 +62,16 @@ describe('the Kafka client of the command line', () => {
     client.close();
   });
 
-  it('goes on to the next bootstrap server when one refuses', async () => {
+  it('tries the next bootstrap server when a connection is refused', async () => {
     const broker = await fakeBroker((socket, response) => void socket.write(response));
     server = broker.server;
     expect(await ask(`${HOST}:1,${broker.address}`, 1_000)).toBe('v9');
   });
 
-  it('gives up on a broker that does not answer', async () => {
+  it('times out when a broker does not respond', async () => {
     const broker = await fakeBroker(() => undefined);
     server = broker.server;
-    const message = `broker ${broker.address}: no answer within 50 ms`;
+    const message = `broker ${broker.address}: no response within 50 ms`;
     await expect(ask(broker.address, 50)).rejects.toMatchObject({ exitCode: 124, message });
   });
 

@@ -18,20 +18,23 @@ import { logIn } from './log-in';
 
 const CLIENT_ID = 'milena-cli';
 const SIZE_BYTES = 4;
-/** Larger answers are refused: no command asks for that much. */
+/** Maximum response size. No command needs a larger response. */
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Bounds of one request. */
+/** Options of one request. */
 export interface RequestOptions {
-  /** How long to wait for the answer; 10 s. */
+  /** Time to wait for the response. Default: 10 s. */
   readonly timeoutMs?: number;
-  /** Highest version to speak, where a later one means something else. */
+  /** Highest API version to use, for APIs whose later versions have different semantics. */
   readonly versionMax?: number;
 }
 
-/** One connection to a broker; requests take turns. Every wait is bounded; whatever goes wrong throws CommandFailure. */
+/**
+ * A connection to one broker, with one request in flight at a time. Every wait has a timeout; failures throw a
+ * CommandFailure.
+ */
 export interface KafkaClient {
-  /** Sends a request in the highest version both sides speak. */
+  /** Sends a request with the highest API version that both sides support. */
   request<Q extends Fields, S extends Fields>(
     api: Api<Q, S>,
     body: MessageInput<Q>,
@@ -40,7 +43,7 @@ export interface KafkaClient {
   close(): void;
 }
 
-/** Connects to the first broker of `bootstrap` (`host:port,...`) that answers. */
+/** Connects to the first reachable broker of `bootstrap` (`host:port,...`). */
 export async function connectToCluster(
   bootstrap: string,
   timeoutMs = 5_000,
@@ -57,7 +60,7 @@ export async function connectToCluster(
   throw last;
 }
 
-/** Connects to one broker, asks which versions it speaks, and logs in. */
+/** Connects to a broker, negotiates API versions, and authenticates if SASL is configured. */
 export async function connectToBroker(
   endpoint: Endpoint,
   timeoutMs = 5_000,
@@ -97,7 +100,7 @@ async function greet(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity[
       const range = spoken.get(api.key);
       const apiVersion = Math.min(range?.max ?? -1, api.versions.max, versionMax);
       if (range === undefined || apiVersion < Math.max(range.min, api.versions.min)) {
-        throw new CommandFailure(1, `broker ${broker} speaks no version of ${api.name} that this command knows`);
+        throw new CommandFailure(1, `broker ${broker} supports no version of ${api.name} that this command can use`);
       }
       correlationId += 1;
       const header = { apiVersion, correlationId, clientId: CLIENT_ID };
@@ -105,7 +108,7 @@ async function greet(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity[
       turn = answer.catch(() => undefined);
       const response = api.decodeResponse(apiVersion, await answer);
       if (response.correlationId === header.correlationId) return response.body;
-      throw new CommandFailure(1, `broker ${broker} answered another request than it was asked`);
+      throw new CommandFailure(1, `broker ${broker} sent a response with an unexpected correlation id`);
     },
     close: () => exchange.close(),
   };
@@ -118,7 +121,7 @@ function openSocket(endpoint: Endpoint, timeoutMs: number, tls: ClientSecurity['
     const socket: Socket = (
       tls === undefined ? connect({ host, port }) : connectSecurely({ ...tls.options(host), port })
     ).setNoDelay();
-    const timer = setTimeout(() => fail(124, `no connection within ${timeoutMs} ms`), timeoutMs);
+    const timer = setTimeout(() => fail(124, `timed out after ${timeoutMs} ms`), timeoutMs);
     const onError = (error: NodeJS.ErrnoException) => fail(1, error.code ?? error.message);
     const fail = (exitCode: FailureExitCode, reason: string) => {
       clearTimeout(timer);
@@ -139,7 +142,10 @@ interface Exchange {
   close(): void;
 }
 
-/** One request out, one frame back. After a failure the socket is gone and every later send fails too. */
+/**
+ * Sends one request frame at a time and reads its response frame. A failure closes the socket, so all later sends fail
+ * too.
+ */
 function createExchange(socket: Socket, broker: string): Exchange {
   let received = Buffer.alloc(0);
   let waiting: { resolve: (frame: Buffer) => void; reject: (error: Error) => void } | undefined;
@@ -154,7 +160,7 @@ function createExchange(socket: Socket, broker: string): Exchange {
     received = Buffer.concat([received, chunk]);
     if (received.length < SIZE_BYTES) return;
     const size = received.readInt32BE(0);
-    if (size < 0 || size > RESPONSE_BYTES_MAX) return fail(`answered with a frame of ${size} bytes`);
+    if (size < 0 || size > RESPONSE_BYTES_MAX) return fail(`invalid response size of ${size} bytes`);
     if (received.length < SIZE_BYTES + size) return;
     const frame = received.subarray(SIZE_BYTES, SIZE_BYTES + size);
     received = received.subarray(SIZE_BYTES + size);
@@ -162,13 +168,13 @@ function createExchange(socket: Socket, broker: string): Exchange {
     waiting = undefined;
   });
   socket.on('error', (error: NodeJS.ErrnoException) => fail(error.code ?? error.message));
-  socket.on('close', () => fail('closed the connection; if it is secured, give --command-config'));
+  socket.on('close', () => fail('closed the connection; if it requires TLS or SASL, use --command-config'));
 
   return {
     send: (request, timeoutMs) =>
       new Promise((resolve, reject) => {
         if (socket.destroyed) return reject(new CommandFailure(1, `broker ${broker}: the connection is closed`));
-        const timer = setTimeout(() => fail(`no answer within ${timeoutMs} ms`, 124), timeoutMs);
+        const timer = setTimeout(() => fail(`no response within ${timeoutMs} ms`, 124), timeoutMs);
         const settled = <T>(settle: (value: T) => void) => {
           return (value: T) => {
             clearTimeout(timer);

@@ -1,8 +1,8 @@
 import { errorInfo, errorName, type ErrorName } from '@milena/model';
 import { CommandFailure, type FailureExitCode } from '../command-failure';
 
-/** What to do when no broker is to be had. */
-export const NO_BROKER_HINT = 'milena dev starts a cluster, --bootstrap-server says where one is';
+/** The hint that is appended to connection errors. */
+export const NO_BROKER_HINT = 'check --bootstrap-server, or start a local cluster with milena dev';
 
 const NOT_FOUND: readonly ErrorName[] = [
   'UNKNOWN_TOPIC_OR_PARTITION',
@@ -11,24 +11,27 @@ const NOT_FOUND: readonly ErrorName[] = [
   'RESOURCE_NOT_FOUND',
 ];
 
-/** What to do about an error, where that is not plain from its text. */
+/** The next step to suggest for errors whose message does not make it obvious. */
 const HINTS: Partial<Record<ErrorName, string>> = {
-  UNKNOWN_TOPIC_OR_PARTITION: 'milena topic list shows what there is, milena topic create makes one',
-  TOPIC_ALREADY_EXISTS: 'milena topic describe shows it, --if-not-exists takes it as it is',
-  GROUP_ID_NOT_FOUND: 'milena group list shows what there is',
-  NON_EMPTY_GROUP: 'stop its members first, milena group describe shows them',
+  UNKNOWN_TOPIC_OR_PARTITION: 'list topics with milena topic list, or create it with milena topic create',
+  TOPIC_ALREADY_EXISTS: 'inspect it with milena topic describe, or pass --if-not-exists',
+  GROUP_ID_NOT_FOUND: 'list groups with milena group list',
+  NON_EMPTY_GROUP: 'stop its members first; milena group describe lists them',
   INVALID_CONFIG: 'docs/reference/configuration.md lists the keys and what they accept',
-  INVALID_REPLICATION_FACTOR: 'milena broker list shows how many brokers there are',
-  NOT_CONTROLLER: 'milena quorum describe shows whether a majority of controllers is up',
-  REQUEST_TIMED_OUT: 'milena quorum describe shows whether a majority of controllers is up',
+  INVALID_REPLICATION_FACTOR: 'check the number of brokers with milena broker list',
+  NOT_CONTROLLER: 'check with milena quorum describe that a majority of controllers is running',
+  REQUEST_TIMED_OUT: 'check with milena quorum describe that a majority of controllers is running',
 };
 
-/** Throws unless `code` is 0: `topic orders: TOPIC_ALREADY_EXISTS: <the broker's words, else ours>; <what to do>`. */
+/**
+ * Throws unless `code` is 0, with a message like `topic orders: TOPIC_ALREADY_EXISTS: <broker's or default message>;
+ * <hint>`.
+ */
 export function throwOnError(subject: string, code: number, message?: string | null): void {
   if (code !== 0) throw kafkaFailure(subject, errorName(code), message);
 }
 
-/** A Kafka error as a command's failure; `subject` is what was asked about. */
+/** Converts a Kafka error to a CommandFailure. `subject` names the resource of the request. */
 export function kafkaFailure(subject: string, name: ErrorName, message?: string | null): CommandFailure {
   const text = message || errorInfo(name).text;
   const hint = HINTS[name];

@@ -4,7 +4,7 @@ import { scramClient } from '@milena/security';
 import { CommandFailure } from '../command-failure';
 import type { ClientSecurity } from './client-security';
 
-/** Goes through a mechanism; `say` sends a message and resolves to the answer. */
+/** Runs the client side of SASL authentication. `say` sends one SASL message and resolves to the server's response. */
 export async function logIn(
   { mechanism, username: user, password }: NonNullable<ClientSecurity['sasl']>,
   say: (message: string) => Promise<string>,
@@ -16,5 +16,5 @@ export async function logIn(
   );
   let step = exchange.next();
   while (step.done !== true) step = exchange.next(await say(step.value));
-  if (!step.value) throw new CommandFailure(1, 'the broker has not proven that it knows this user');
+  if (!step.value) throw new CommandFailure(1, "SCRAM authentication failed: the broker's server signature is invalid");
 }

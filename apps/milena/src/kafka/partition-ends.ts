@@ -1,15 +1,18 @@
 import { listOffsets, metadata } from '@milena/kafka-protocol';
 import type { ClusterClient } from './cluster-client';
 
-/** Kafka's timestamps for the two ends of a log. */
+/** The special ListOffsets timestamps for the log start offset and the log end offset. */
 export const LOG_ENDS = { start: -2, end: -1 } as const;
 const CONSUMER = -1;
 const READ_UNCOMMITTED = 0;
 
-/** Offsets by topic and partition; a partition whose leader is not to be had is left out, and an unknown topic. */
+/** Offsets by topic and partition. Unknown topics and partitions without an available leader are omitted. */
 export type PartitionEnds = ReadonlyMap<string, ReadonlyMap<number, number>>;
 
-/** Asks the leaders of these topics' partitions where their logs end, or stood at a time: -1 where no record is as new. */
+/**
+ * Gets from the partition leaders the log end offsets of these topics, or the offsets for `timestamp` (-1 if all
+ * records are older).
+ */
 export async function partitionEnds(
   cluster: ClusterClient,
   names: readonly string[],

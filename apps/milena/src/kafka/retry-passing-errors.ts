@@ -2,17 +2,23 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { errorInfo, errorName } from '@milena/model';
 import { throwOnError } from './kafka-failure';
 
-/** The first use of groups creates their topic, and a coordinator that moved loads its groups. */
+/**
+ * Retry timeout: long enough for __consumer_offsets to be created on first use, or for a new coordinator to load its
+ * groups.
+ */
 const WITHIN_MS = 15_000;
 const PAUSE_MS = 100;
 
-/** An answer that may be an error. */
+/** A response with a Kafka error code. */
 export interface CodedAnswer {
   readonly errorCode: number;
   readonly errorMessage?: string | null;
 }
 
-/** Asks again while the answer is an error that passes; throws CommandFailure for one that does not or stays too long. */
+/**
+ * Repeats a request while it fails with a retriable error. Throws a CommandFailure for any other error, or at the
+ * timeout.
+ */
 export async function retryPassingErrors<Answer extends CodedAnswer>(
   subject: string,
   ask: () => Promise<Answer>,

@@ -3,12 +3,12 @@ import { MONITOR } from '../dev/dev-kinds';
 const HOST = '127.0.0.1';
 const BROKER_IDS = [1, 2, 3];
 const ZOOKEEPER_ID = 101;
-/** Of the znodes of our own ZooKeeper: two for a partition, of half a kilobyte each. */
+/** Size limit of the shim's znode tree. Each partition needs two znodes of about 0.5 KB. */
 const TREE_BYTES_MAX = `${256 * 1024 * 1024}`;
-/** So that no leadership moves but by what is measured. */
+/** Disables automatic leader rebalancing, so that only the experiment moves leadership. */
 const STILL = { 'auto.leader.rebalance.enable': 'false' };
 
-/** A process of a cluster: where it listens, `host:port` by listener name, and what it is by Kafka's keys. */
+/** The plan of one cluster process: its listeners (`host:port` by name) and its Kafka config. */
 export interface NodePlan {
   readonly role: 'broker' | 'zookeeper';
   readonly id: number;
@@ -16,10 +16,10 @@ export interface NodePlan {
   readonly settings: Readonly<Record<string, string>>;
 }
 
-/** Most ports that a cluster takes. */
+/** Maximum number of ports that a cluster needs. */
 export const PORTS_MAX = 4 * (BROKER_IDS.length + 1);
 
-/** Three nodes that are brokers and controllers: whoever kills one of them kills both, as in ZooKeeper mode. */
+/** Plans three combined broker and controller nodes, so that killing a node kills both roles, as in ZooKeeper mode. */
 export function kraftPlan(ports: Iterator<number>): readonly NodePlan[] {
   const places = BROKER_IDS.map((id) => ({
     id,
@@ -43,7 +43,7 @@ export function kraftPlan(ports: Iterator<number>): readonly NodePlan[] {
   }));
 }
 
-/** Three brokers with their metadata in the ZooKeeper at `connect`. */
+/** Plans three brokers that store their metadata in the ZooKeeper at `connect`. */
 export function zookeeperModePlan(ports: Iterator<number>, connect: string): readonly NodePlan[] {
   return BROKER_IDS.map((id) => {
     const listeners = listen(ports, ['PLAINTEXT', 'INTERNAL', MONITOR]);
@@ -58,7 +58,7 @@ export function zookeeperModePlan(ports: Iterator<number>, connect: string): rea
   });
 }
 
-/** A ZooKeeper of our own: a shim, and the controller that keeps its znodes, in one process. */
+/** Plans the built-in ZooKeeper: a shim and the controller that stores its znodes, in one process. */
 export function zookeeperPlan(ports: Iterator<number>): NodePlan {
   const listeners = listen(ports, ['ZOOKEEPER', 'GRPC', 'CONTROLLER', MONITOR]);
   const settings = {

@@ -12,84 +12,90 @@ import { kraftPlan, PORTS_MAX, zookeeperModePlan, zookeeperPlan, type NodePlan }
 import { LabNode } from './lab-node';
 import type { LabMode, LabOptions } from './lab-options';
 import { isController } from './monitor';
-import { until, type Patience } from '../dev/until';
+import { until, type WaitLimits } from '../dev/until';
 
-/** A killed broker waits for the end of its former session, and one with many partitions reads them all. */
+/**
+ * Timeout of each wait. A restarted broker must wait for its previous session to expire, and then load all its
+ * partitions.
+ */
 const WITHIN_MS = 300_000;
 
-/** Three brokers of which one is the active controller, in either mode, with a ZooKeeper of their own where that is needed. */
+/**
+ * A three-broker cluster in either mode, in which one broker is the active controller. It starts a ZooKeeper if it
+ * needs one.
+ */
 export class LabCluster {
   readonly brokers: readonly LabNode[];
-  /** For whatever is waited for in this cluster: it ends too when a node does that should be there. */
-  readonly patience: Patience;
+  /** Timeout and signal for every wait on this cluster. The signal also aborts when a node exits unexpectedly. */
+  readonly waitLimits: WaitLimits;
   readonly #folder: string;
   readonly #zookeeper: readonly LabNode[];
 
-  /** Lays the cluster out in a new folder; nothing runs yet. */
+  /** Writes the node configurations to a new directory, without starting any node. */
   constructor(
     readonly mode: LabMode,
     { data, zookeeper }: Pick<LabOptions, 'data' | 'zookeeper'>,
     { environment, signal, ports }: LabSurroundings,
   ) {
     const lost = new AbortController();
-    this.patience = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
+    this.waitLimits = { withinMs: WITHIN_MS, signal: AbortSignal.any([signal, lost.signal]) };
     this.#folder = mkdtempSync(join(data, 'milena-lab-'));
     const onLost = (failure: CommandFailure): void => lost.abort(failure);
     const node = (plan: NodePlan) => new LabNode(plan, { folder: this.#folder, environment, onLost });
     const free = ports.values();
     const own = mode === 'zookeeper' && zookeeper === undefined ? [zookeeperPlan(free)] : [];
-    // A cluster of its own for every run: a real ZooKeeper keeps the former ones.
+    // Use a new chroot for every run: an external ZooKeeper retains the znodes of earlier runs.
     const connect = `${zookeeper ?? own[0]?.listeners['ZOOKEEPER']}/milena-lab-${randomUuid(randomBytes)}`;
     this.#zookeeper = own.map(node);
     this.brokers = (mode === 'kraft' ? kraftPlan(free) : zookeeperModePlan(free, connect)).map(node);
   }
 
-  /** Starts whoever is not running, and resolves when clients are told of every broker. */
+  /** Starts the nodes that are not running, and resolves when all brokers appear in the metadata. */
   async start(): Promise<void> {
     for (const nodes of [this.#zookeeper, this.brokers]) {
       for (const node of nodes.filter(({ isRunning }) => !isRunning)) node.start();
       const probe = (node: LabNode) => createHealthProbe(node.endpoint(node.role === 'broker' ? 'INTERNAL' : 'GRPC'));
-      await awaitReady({ processes: nodes, probe }, this.patience);
+      await awaitReady({ processes: nodes, probe }, this.waitLimits);
     }
   }
 
-  /** Prepares the folders of those who vote. */
+  /** Formats the log directories of the voters. */
   async format(): Promise<void> {
     const voters = [...this.#zookeeper, ...this.brokers].filter(({ config }) => config.roles.controller);
     const controllers = voters.map(({ id, listeners }) => ({ id, listeners, directoryId: randomUuid(randomBytes) }));
     if (voters.length > 0) await formatNodes({ clusterId: randomUuid(randomBytes), controllers }, voters);
   }
 
-  /** The active controller, once a running broker is it. */
+  /** Waits until a running broker is the active controller, and returns it. */
   controller(): Promise<LabNode> {
-    return until('an active controller', this.patience, async () => {
+    return until('an active controller', this.waitLimits, async () => {
       const running = this.brokers.filter(({ isRunning }) => isRunning);
       const answers = await Promise.all(running.map(isController));
       return running.find((_, index) => answers[index]);
     });
   }
 
-  /** Kills all of it and removes its folder: nobody needs what was in it. */
+  /** Kills all nodes and removes the cluster's directory. */
   async end(): Promise<void> {
     await Promise.all([...this.brokers, ...this.#zookeeper].map((node) => node.stop('SIGKILL')));
     await rm(this.#folder, { recursive: true, force: true });
   }
 
-  /** The same at once, for a program that exits. */
+  /** Kills all nodes and removes the cluster's directory synchronously, for use while the process exits. */
   abandon(): void {
     for (const node of [...this.brokers, ...this.#zookeeper]) node.kill();
     rmSync(this.#folder, { recursive: true, force: true, maxRetries: 3 });
   }
 }
 
-/** What a cluster finds when it is made. */
+/** The environment, abort signal and reserved ports of a lab cluster. */
 export interface LabSurroundings {
   readonly environment: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   readonly ports: readonly number[];
 }
 
-/** Runs something with a cluster that is ready, and ends the cluster whatever happens. */
+/** Starts a cluster, calls `run` when it is ready, and always removes the cluster afterwards. */
 export async function withLabCluster(
   mode: LabMode,
   options: Pick<LabOptions, 'data' | 'zookeeper'>,
@@ -104,8 +110,8 @@ export async function withLabCluster(
     await cluster.start();
     await run(cluster);
   } catch (error) {
-    // Whoever was waiting only knows that the wait was ended.
-    cluster.patience.signal.throwIfAborted();
+    // If a wait was aborted, report the reason instead of the generic abort error.
+    cluster.waitLimits.signal.throwIfAborted();
     throw error;
   } finally {
     await cluster.end();

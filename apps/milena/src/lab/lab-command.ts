@@ -7,13 +7,13 @@ import type { Measurement } from './measurement';
 import { runExperiments } from './run-lab';
 
 /**
- * `milena lab`: measures ZooKeeper mode and KRaft on this machine, and leaves nothing behind, Ctrl-C or not. What was measured
- * before it was stopped or failed is shown all the same.
+ * `milena lab`: benchmarks ZooKeeper mode against KRaft on this machine. Cleans up even after Ctrl-C, and prints the
+ * results so far if it is interrupted or fails.
  */
 export async function runLab(options: LabOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   checkPaths(options);
   const stopped = new AbortController();
-  const stop = (): void => stopped.abort(new CommandFailure(1, 'the lab was stopped before its end'));
+  const stop = (): void => stopped.abort(new CommandFailure(1, 'the lab was interrupted before it finished'));
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, stop);
   const measured: Measurement[] = [];
   const began = performance.now();
@@ -43,7 +43,7 @@ function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(0).padStart(5)} s`;
 }
 
-/** Says at once what would fail after minutes. */
+/** Checks that the output paths are writable now, instead of failing after minutes of measuring. */
 function checkPaths({ data, plot }: LabOptions): void {
   try {
     accessSync(data, constants.W_OK);

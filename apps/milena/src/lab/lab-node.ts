@@ -8,18 +8,18 @@ import { CommandFailure } from '../command-failure';
 import { serviceArgv, spawnService, stopService } from '../dev/service-child';
 import type { NodePlan } from './cluster-plan';
 
-/** A broker with tens of thousands of partitions has much to close. */
+/** Shutdown timeout. A broker with tens of thousands of partitions has many logs to close. */
 const STOP_WITHIN_MS = 60_000;
 
-/** Where the processes of a cluster live. */
+/** The directory and environment shared by the processes of a lab cluster. */
 export interface LabPlace {
   readonly folder: string;
   readonly environment: NodeJS.ProcessEnv;
-  /** One of them ended, and was not told to. */
+  /** Called when a process exits unexpectedly. */
   readonly onLost: (failure: CommandFailure) => void;
 }
 
-/** A process of the lab, which is killed, stopped and started again. */
+/** A node of a lab cluster, running in a child process that can be stopped, killed and restarted. */
 export class LabNode {
   readonly role: NodePlan['role'];
   readonly id: number;
@@ -28,7 +28,7 @@ export class LabNode {
   readonly #configFile: string;
   #process: ChildProcess | undefined;
 
-  /** Writes its configuration. Throws CommandFailure when that is refused. */
+  /** Writes the node's configuration file. Throws a CommandFailure if the configuration is invalid. */
   constructor(
     { role, id, listeners, settings }: NodePlan,
     private readonly place: LabPlace,
@@ -46,7 +46,7 @@ export class LabNode {
     return this.#process !== undefined;
   }
 
-  /** Where one of its listeners is. */
+  /** Returns the address of one of the node's listeners. */
   endpoint(listener: string): Endpoint {
     return parseEndpoint(this.listeners[listener] ?? '') ?? { host: '', port: 0 };
   }
@@ -56,18 +56,19 @@ export class LabNode {
     const started = spawnService(serviceArgv('milena', 'server', '--config', this.#configFile), environment);
     this.#process = started;
     const lost = (how: string): void => {
-      if (this.#process === started) onLost(new CommandFailure(1, `${this.role} ${this.id} of the lab ended: ${how}`));
+      if (this.#process === started)
+        onLost(new CommandFailure(1, `lab ${this.role} ${this.id} exited unexpectedly: ${how}`));
     };
     started.on('error', (error) => lost(error.message));
     started.on('exit', (code, signal) => lost(signal ?? `code ${code}`));
   }
 
-  /** For when nobody can wait any more. */
+  /** Sends SIGKILL without waiting for the process to exit. */
   kill(): void {
     this.#process?.kill('SIGKILL');
   }
 
-  /** Resolves when the process has ended: SIGTERM lets it leave in order, SIGKILL is kill -9. */
+  /** Sends a signal and resolves when the process has exited. SIGTERM starts a controlled shutdown. */
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
     const running = this.#process;
     this.#process = undefined;

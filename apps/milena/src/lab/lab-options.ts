@@ -1,26 +1,26 @@
 import type { OutputFormat } from '../output/printer';
 
-/** Where a cluster keeps its metadata: in a ZooKeeper, or in a log of its own. */
+/** The metadata modes that the lab compares: ZooKeeper and KRaft. */
 export const LAB_MODES = ['zookeeper', 'kraft'] as const;
-/** One of them. */
+/** The metadata mode of a lab cluster: `zookeeper` or `kraft`. */
 export type LabMode = (typeof LAB_MODES)[number];
 
-/** What can be measured, in the order in which it is done. */
+/** The experiments, in the order in which they run. */
 export const EXPERIMENTS = ['topic-created', 'controlled-shutdown', 'controller-dies'] as const;
-/** One of them. */
+/** The name of a lab experiment. */
 export type Experiment = (typeof EXPERIMENTS)[number];
 
-/** What `milena lab` was asked for. */
+/** Options of `milena lab`. */
 export interface LabOptions {
-  /** Sizes of the cluster, rising. */
+  /** Cluster sizes in partitions, in ascending order. */
   readonly partitions: readonly number[];
-  /** How often each experiment is repeated; medians are shown. */
+  /** Number of runs per experiment; the median is reported. */
   readonly rounds: number;
   readonly experiment: readonly Experiment[];
   readonly mode: readonly LabMode[];
-  /** `host:port,.../chroot` of a real ZooKeeper; one of our own when not given. */
+  /** `host:port,.../chroot` of an external ZooKeeper. Default: the built-in shim. */
   readonly zookeeper?: string;
-  /** Folder in which the clusters get folders of their own, which are removed. */
+  /** Parent of the clusters' temporary data directories. */
   readonly data: string;
   /** Path of an SVG file to write. */
   readonly plot?: string;

@@ -21,8 +21,8 @@ const ROWS = [
   measured({ experiment: 'topic-created', completeMs: 900 }),
 ];
 
-describe('the plot of the lab', () => {
-  it('has a panel for each experiment, and a line for each mode and moment', () => {
+describe('the lab chart', () => {
+  it('has a panel per experiment, and a line per mode and measured event', () => {
     const [killed, created] = plotPanels(ROWS);
     expect(killed?.lines.map(({ mode, until }) => `${mode} ${until}`)).toEqual([
       'zookeeper led',
@@ -37,7 +37,7 @@ describe('the plot of the lab', () => {
     expect(created?.lines).toEqual([{ mode: 'zookeeper', until: 'led', points: [{ partitions: 100, seconds: 0.9 }] }]);
   });
 
-  it('is drawn with later above earlier, within the picture, one size or several', () => {
+  it('draws longer times higher and stays within the image, for one cluster size or several', () => {
     const svg = labPlot(ROWS);
     const heights = [...svg.matchAll(/<circle class="zookeeper" cx="([\d.]+)" cy="([\d.]+)"/g)].map(([, , y]) =>
       Number(y),

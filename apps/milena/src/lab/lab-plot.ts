@@ -8,12 +8,12 @@ const TICKS = 5;
 
 const TITLES: Readonly<Record<Experiment, string>> = {
   'topic-created': 'A topic with 1,000 partitions',
-  'controlled-shutdown': 'A broker leaves in order',
+  'controlled-shutdown': 'Controlled shutdown of a broker',
   'controller-dies': 'The controller is killed',
 };
 const NAMES: Readonly<Record<LabMode, string>> = { zookeeper: 'ZooKeeper', kraft: 'KRaft' };
 
-/** Colours that stand out from white and from black; text follows the reader's theme. */
+/** Line colors that are visible on both white and black. The text color follows the viewer's theme. */
 const STYLE = `
 text { font: 12px system-ui, sans-serif; fill: #57606a }
 .title { font-size: 14px; font-weight: 600; fill: #1f2328 }
@@ -25,7 +25,7 @@ text { font: 12px system-ui, sans-serif; fill: #57606a }
 @media (prefers-color-scheme: dark) { text { fill: #9da7b3 } .title { fill: #e6edf3 } }
 `;
 
-/** The results as an SVG picture: seconds until all partitions were led, by the number of partitions. */
+/** Renders the results as an SVG chart: seconds until all partitions have leaders, by number of partitions. */
 export function labPlot(rows: readonly Measurement[]): string {
   const panels = plotPanels(rows);
   const [width, height] = [Math.max(1, panels.length) * PANEL.width, PANEL.height];

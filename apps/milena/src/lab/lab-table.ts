@@ -1,7 +1,7 @@
 import type { Column } from '../output/printer';
 import type { Measurement } from './measurement';
 
-/** Columns of the results: both modes of the same experiment stand one below the other. */
+/** Columns of the results table. */
 export const LAB_COLUMNS: readonly Column<Measurement>[] = [
   { heading: 'EXPERIMENT', cell: ({ experiment }) => experiment },
   { heading: 'PARTITIONS', cell: ({ partitions }) => partitions },
@@ -17,7 +17,10 @@ function seconds(ms: number): string {
   return `${(ms / 1000).toFixed(2)} s`;
 }
 
-/** By experiment, then size, then mode, each in the order of its first appearance. */
+/**
+ * Sorts results so that the two modes are adjacent: by experiment, size and mode. Experiments and modes keep the order
+ * of their first appearance.
+ */
 export function sideBySide(measured: readonly Measurement[]): readonly Measurement[] {
   const order = (key: 'experiment' | 'mode') => [...new Set(measured.map((each) => each[key]))] as readonly string[];
   const [experiments, modes] = [order('experiment'), order('mode')];

@@ -2,13 +2,13 @@ import { agreement, medians } from './measurement';
 import { LAB_COLUMNS, sideBySide } from './lab-table';
 import { tableText } from '../output/printer';
 
-describe('measurements of the lab', () => {
-  it('take the last broker for the end, and the time since the first one for disagreement', () => {
+describe('lab measurements', () => {
+  it('complete with the last broker, and count disagreement from the first broker', () => {
     expect(agreement([120, 80, 300])).toEqual({ completeMs: 300, disagreementMs: 220 });
     expect(agreement([75])).toEqual({ completeMs: 75, disagreementMs: 0 });
   });
 
-  it('are medians of each number, and know of a controller where there was an election', () => {
+  it('are medians of each field, and include the controller time if there was an election', () => {
     const round = { completeMs: 10, disagreementMs: 1, requests: 4, znodes: 0 };
     expect(medians([round, { ...round, completeMs: 500 }, { ...round, completeMs: 12, requests: 9 }])).toEqual({
       ...round,
@@ -26,7 +26,7 @@ describe('measurements of the lab', () => {
     });
   });
 
-  it('stand side by side: both modes of an experiment at each size', () => {
+  it('are sorted so that both modes of an experiment and size are adjacent', () => {
     const row = { completeMs: 1234, disagreementMs: 56, requests: 3, znodes: 2003 };
     const rows = sideBySide([
       { ...row, experiment: 'controller-dies', mode: 'zookeeper', partitions: 100, controllerMs: 900 },

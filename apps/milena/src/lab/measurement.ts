@@ -1,34 +1,36 @@
 import type { Experiment, LabMode } from './lab-options';
 
-/** What clients saw of one change, and what it took; times in milliseconds from its cause. */
+/** The result of one run of an experiment, as seen by clients. Times are in milliseconds since the triggering event. */
 export interface Observed {
-  /** Until another broker was the active controller; undefined where the controller stayed. */
+  /** Time until another broker became the active controller; undefined if the controller did not change. */
   readonly controllerMs?: number;
-  /** Until every broker told its clients the outcome in full. */
+  /** Time until every broker reported the complete outcome to clients. */
   readonly completeMs: number;
-  /** From the first broker that did so to the last: meanwhile it depends on the broker what a client is told. */
+  /**
+   * Time between the first and the last broker reporting the outcome, during which clients get inconsistent metadata.
+   */
   readonly disagreementMs: number;
-  /** gRPC requests about metadata, sent by the brokers that stayed: no signs of life, no records of topics. */
+  /** Number of metadata gRPC requests sent by the surviving brokers, excluding heartbeats and replication. */
   readonly requests: number;
-  /** Znodes written into ZooKeeper. */
+  /** Number of znodes written to ZooKeeper. */
   readonly znodes: number;
 }
 
-/** The medians of an experiment in a cluster of one size and mode. */
+/** The median results of an experiment for one cluster size and mode. */
 export interface Measurement extends Observed {
   readonly experiment: Experiment;
-  /** How many the cluster had. */
+  /** Number of partitions in the cluster. */
   readonly partitions: number;
   readonly mode: LabMode;
 }
 
-/** When each broker told the outcome in full, as times from its cause: when all did, and for how long they differed. */
+/** Computes `completeMs` and `disagreementMs` from the time at which each broker reported the outcome. */
 export function agreement(toldMs: readonly number[]): Pick<Observed, 'completeMs' | 'disagreementMs'> {
   const completeMs = Math.max(...toldMs);
   return { completeMs, disagreementMs: completeMs - Math.min(...toldMs) };
 }
 
-/** The median of every number by itself. There is at least one round. */
+/** Computes the median of each field separately. `rounds` must not be empty. */
 export function medians(rounds: readonly Observed[]): Observed {
   const of = (value: (round: Observed) => number) => Math.round(median(rounds.map(value)));
   const isElection = rounds.every(({ controllerMs }) => controllerMs !== undefined);

@@ -1,21 +1,24 @@
 import type { Experiment, LabMode } from './lab-options';
 import type { Measurement } from './measurement';
 
-/** A line of a panel: seconds by number of partitions. */
+/** One line of a chart panel: seconds by number of partitions. */
 export interface PlotLine {
   readonly mode: LabMode;
-  /** Until all partitions had leaders for every broker, or until there was a new controller, which is part of it. */
+  /**
+   * The event that the line measures: every broker reports leaders for all partitions, or (earlier) a new controller is
+   * active.
+   */
   readonly until: 'led' | 'controller';
   readonly points: readonly { readonly partitions: number; readonly seconds: number }[];
 }
 
-/** The lines of one experiment. */
+/** The chart panel of one experiment. */
 export interface PlotPanel {
   readonly experiment: Experiment;
   readonly lines: readonly PlotLine[];
 }
 
-/** What is drawn: a panel for each experiment, with a line or two for each mode, in the order of the rows. */
+/** Groups results into one panel per experiment, with one or two lines per mode, in the order of the rows. */
 export function plotPanels(rows: readonly Measurement[]): readonly PlotPanel[] {
   const modes = [...new Set(rows.map(({ mode }) => mode))];
   return [...new Set(rows.map(({ experiment }) => experiment))].map((experiment) => ({

@@ -11,19 +11,19 @@ const RUN: Readonly<Record<Experiment, (cluster: LabCluster, ballast: Ballast) =
   'controller-dies': controllerDies,
 };
 
-/** What a run of the lab is given besides its options. */
+/** The environment and callbacks of a lab run. */
 export interface LabRun {
   readonly environment: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
-  /** Told what is being done, in words. */
+  /** Called with a progress message before each step. */
   readonly onProgress: (text: string) => void;
   readonly onMeasured: (measurement: Measurement) => void;
 }
 
-/** Makes a cluster of each mode, one after the other, lets it grow from size to size, and does every experiment in each. */
+/** For each mode in turn, starts a cluster, grows it to each size, and runs every experiment at that size. */
 export async function runExperiments(options: LabOptions, run: LabRun): Promise<void> {
   for (const mode of options.mode) {
-    run.onProgress(`${mode}: three brokers start`);
+    run.onProgress(`${mode}: starting three brokers`);
     await withLabCluster(mode, options, run, (cluster) => measureCluster(cluster, mode, options, run));
   }
 }
@@ -43,7 +43,7 @@ async function measureCluster(
       const observed: Observed[] = [];
       while (observed.length < rounds) {
         onProgress(`${mode}, ${partitions} partitions: ${experiment}, round ${observed.length + 1} of ${rounds}`);
-        // Whoever was lost before comes back, and leads what it led.
+        // Restart the broker that the previous round stopped, and restore its leaderships.
         await cluster.start();
         await ballast.settle();
         observed.push(await RUN[experiment](cluster, ballast));

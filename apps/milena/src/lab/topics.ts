@@ -7,14 +7,14 @@ import type { LabCluster } from './lab-cluster';
 import type { LabNode } from './lab-node';
 import { toldByAll, type ToldTopic } from './watch-brokers';
 
-/** Partitions of one topic at most, so that a broker describes it within milliseconds. */
+/** Maximum partitions per topic, so that a Metadata request for one topic takes only milliseconds. */
 const TOPIC_PARTITIONS_MAX = 1_000;
 const REPLICAS = 3;
 const TIMEOUT_MS = 120_000;
 const BOUNDS = { timeoutMs: TIMEOUT_MS + 10_000 };
 const PREFERRED = 0;
 
-/** Creates a topic with a replica of every partition on each broker. */
+/** Creates a topic with replication factor 3, so that every broker has a replica of every partition. */
 export async function createTopic(broker: LabNode, name: string, numPartitions: number): Promise<void> {
   const topic = { name, numPartitions, replicationFactor: REPLICAS, assignments: [], configs: [] };
   await withClient(broker, async (client) => {
@@ -32,12 +32,12 @@ export async function deleteTopic(broker: LabNode, name: string): Promise<void> 
   });
 }
 
-/** Whether a topic is there with so many partitions, each of them led by one of the brokers. */
+/** Whether a topic exists with `count` partitions, each led by one of `leaders`. */
 export function isLed({ errorCode, partitions }: ToldTopic, count: number, leaders: ReadonlySet<number>): boolean {
   return errorCode === 0 && partitions.length === count && partitions.every(({ leaderId }) => leaders.has(leaderId));
 }
 
-/** The partitions a cluster has besides those that an experiment makes. */
+/** The background topics that bring a cluster to the size being measured. */
 export class Ballast {
   readonly #topics: { readonly name: string; readonly partitions: number }[] = [];
 
@@ -51,11 +51,11 @@ export class Ballast {
     return this.#topics.reduce((sum, { partitions }) => sum + partitions, 0);
   }
 
-  /** Creates topics until there are so many partitions. */
+  /** Creates topics until the cluster has `total` partitions. */
   async growTo(total: number): Promise<void> {
     const [broker] = this.cluster.brokers;
     while (broker !== undefined && this.partitions < total) {
-      this.cluster.patience.signal.throwIfAborted();
+      this.cluster.waitLimits.signal.throwIfAborted();
       const topic = {
         name: `lab-${this.#topics.length}`,
         partitions: Math.min(total - this.partitions, TOPIC_PARTITIONS_MAX),
@@ -65,22 +65,25 @@ export class Ballast {
     }
   }
 
-  /** Resolves when every partition has all its replicas in sync and is led by the first of them, and every broker says so. */
+  /** Waits until every broker reports a full ISR and the preferred leader for every partition. */
   async settle(): Promise<void> {
-    const { brokers, patience } = this.cluster;
+    const { brokers, waitLimits } = this.cluster;
     const { topics } = this;
     const inSync = ({ partitions }: ToldTopic) => partitions.every(({ isrNodes }) => isrNodes.length === REPLICAS);
-    await toldByAll(brokers, { topics, what: 'all replicas in sync', holds: inSync }, patience);
+    await toldByAll(brokers, { topics, what: 'all replicas in sync', holds: inSync }, waitLimits);
     await withClient(await this.cluster.controller(), (client) =>
-      until('preferred leaders to be elected', patience, () => electPreferred(client)),
+      until('preferred leaders to be elected', waitLimits, () => electPreferred(client)),
     );
     const preferred = ({ partitions }: ToldTopic) =>
       partitions.every(({ leaderId, replicaNodes }) => leaderId === replicaNodes[0]);
-    await toldByAll(brokers, { topics, what: 'preferred leaders', holds: preferred }, patience);
+    await toldByAll(brokers, { topics, what: 'preferred leaders', holds: preferred }, waitLimits);
   }
 }
 
-/** One request moves a bounded number of leaderships; undefined while there are others. */
+/**
+ * Runs one preferred leader election, which moves a limited number of leaders. Returns undefined if some remain to be
+ * moved.
+ */
 async function electPreferred(client: KafkaClient): Promise<true | undefined> {
   const everything = { electionType: PREFERRED, topicPartitions: null, timeoutMs: TIMEOUT_MS };
   const { errorCode, replicaElectionResults } = await client.request(electLeaders, everything, BOUNDS);

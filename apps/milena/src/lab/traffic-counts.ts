@@ -1,16 +1,16 @@
 import { monitorText } from './monitor';
 import type { LabNode } from './lab-node';
 
-/** Signs of life come by the clock, and records of topics are no metadata; health is what this program asks. */
+/** RPCs that are not metadata traffic: periodic heartbeats, replication of records, and the lab's own health checks. */
 const NOT_COUNTED = /Heartbeat|ReplicaService|Health/;
 
-/** What nodes have sent and written since they were started. */
+/** The metadata requests sent and the znodes written by nodes since they started. */
 export interface TrafficCounts {
   readonly requests: number;
   readonly znodes: number;
 }
 
-/** Adds up what the nodes count. */
+/** Sums the traffic counters of the nodes. */
 export async function trafficOf(nodes: readonly LabNode[]): Promise<TrafficCounts> {
   const names = ['rpc_client_requests_total', 'zookeeper_client_znodes_written_total'];
   const lines = (await Promise.all(nodes.map((node) => monitorText(node, names)))).join('').split('\n');

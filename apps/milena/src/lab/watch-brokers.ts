@@ -1,39 +1,40 @@
 import { metadata, type ResponseOf } from '@milena/kafka-protocol';
 import { connectToBroker } from '../kafka/kafka-client';
 import type { LabNode } from './lab-node';
-import { until, type Patience } from '../dev/until';
+import { until, type WaitLimits } from '../dev/until';
 
-/** A large cluster that is busy takes its time for an answer. */
+/** Timeout of a Metadata request; a large, busy cluster responds slowly. */
 const ANSWER_WITHIN_MS = 60_000;
 
-/** A topic as a broker describes it to clients. */
+/** A topic in a Metadata response. */
 export type ToldTopic = ResponseOf<typeof metadata>['topics'][number];
 
-/** What is waited for. */
+/** A condition on the metadata of a set of topics. */
 export interface Expectation {
   readonly topics: readonly string[];
-  /** In words, for whoever waits in vain. */
+  /** Description of the condition, for the timeout error. */
   readonly what: string;
   holds(topic: ToldTopic): boolean;
 }
 
 /**
- * When each broker told clients of every topic what is expected, on the clock of `performance.now()`. A topic is asked for until
- * it is so, then the next: that costs a broker little however many partitions there are, and what came true stays true here.
+ * Returns, for each broker, the `performance.now()` at which its metadata met the condition for all topics. Topics are
+ * polled one at a time, which is cheap for any number of partitions. That is valid because these conditions stay true
+ * once met.
  */
 export function toldByAll(
   brokers: readonly LabNode[],
   expectation: Expectation,
-  patience: Patience,
+  waitLimits: WaitLimits,
 ): Promise<readonly number[]> {
-  return Promise.all(brokers.map((broker) => toldBy(broker, expectation, patience)));
+  return Promise.all(brokers.map((broker) => toldBy(broker, expectation, waitLimits)));
 }
 
-async function toldBy(broker: LabNode, { topics, what, holds }: Expectation, patience: Patience): Promise<number> {
+async function toldBy(broker: LabNode, { topics, what, holds }: Expectation, waitLimits: WaitLimits): Promise<number> {
   const client = await connectToBroker(broker.endpoint('PLAINTEXT'));
   try {
     for (const name of topics) {
-      await until(`broker ${broker.id} to tell of ${what}`, patience, async () => {
+      await until(`broker ${broker.id} to report ${what}`, waitLimits, async () => {
         const body = { topics: [{ name }], allowAutoTopicCreation: false };
         const { topics: told } = await client.request(metadata, body, { timeoutMs: ANSWER_WITHIN_MS });
         return told[0] !== undefined && holds(told[0]) ? true : undefined;

@@ -11,7 +11,7 @@ const rows: readonly TopicRow[] = [
 ];
 
 describe('the printer', () => {
-  it('pads columns to their widest cell and ends lines without spaces', () => {
+  it('pads columns to their widest cell and leaves no trailing spaces', () => {
     const columns = [
       { heading: 'TOPIC', cell: (row: TopicRow) => row.name },
       { heading: 'PARTITIONS', cell: (row: TopicRow) => row.partitions },
@@ -34,7 +34,7 @@ describe('the printer', () => {
     expect(await dataText('ndjson', [])).toBe('');
   });
 
-  it('repeats in YAML what occurs twice, so that a reader needs no anchors', async () => {
+  it('writes repeated values in YAML without anchors', async () => {
     const replicas = [1, 2];
     expect(await dataText('yaml', { replicas, isr: replicas })).toBe('replicas:\n  - 1\n  - 2\nisr:\n  - 1\n  - 2\n');
   });

@@ -1,7 +1,7 @@
-/** How data is printed: `json` one document, `ndjson` one per line and row. */
+/** An output format. `json` prints one document; `ndjson` prints one line of JSON per row. */
 export type OutputFormat = 'table' | 'json' | 'yaml' | 'ndjson';
 
-/** The formats, the default first. */
+/** The output formats. The first is the default. */
 export const OUTPUT_FORMATS: readonly OutputFormat[] = ['table', 'json', 'yaml', 'ndjson'];
 
 /** A column of a table: its heading and the text of a row's cell. */
@@ -10,7 +10,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => string | number;
 }
 
-/** Prints rows to stdout: a table, or `data` (the rows themselves unless a command answers with something else). */
+/** Prints `rows` to stdout as a table, or `data` (by default the rows) in a machine-readable format. */
 export async function printRows<Row>(
   format: OutputFormat,
   rows: readonly Row[],
@@ -20,7 +20,7 @@ export async function printRows<Row>(
   process.stdout.write(format === 'table' ? tableText(rows, columns) : await dataText(format, data));
 }
 
-/** Prints one object to stdout; as a table it is a line `name  value` per field. */
+/** Prints one object to stdout. As a table, it has one `name  value` row per field. */
 export async function printObject(format: OutputFormat, object: Readonly<Record<string, unknown>>): Promise<void> {
   const columns: Column<readonly [string, unknown]>[] = [
     { heading: 'NAME', cell: ([name]) => name },
@@ -29,7 +29,10 @@ export async function printObject(format: OutputFormat, object: Readonly<Record<
   await printRows(format, Object.entries(object), columns, object);
 }
 
-/** Data as text that ends its last line: a list is one JSON text, one YAML document, or a line of JSON per item. */
+/**
+ * Serializes data with a trailing newline. A list becomes one JSON document, one YAML document, or one line of JSON per
+ * item.
+ */
 export async function dataText(format: Exclude<OutputFormat, 'table'>, data: unknown): Promise<string> {
   if (format === 'json') return `${JSON.stringify(data)}\n`;
   if (format === 'ndjson') {
@@ -39,7 +42,10 @@ export async function dataText(format: Exclude<OutputFormat, 'table'>, data: unk
   return stringify(data, { aliasDuplicateObjects: false, lineWidth: 0 });
 }
 
-/** Columns padded to their widest cell, two spaces between, no borders: easy to read and to grep. */
+/**
+ * Renders a table without borders, so that it is easy to grep. Columns are padded to their widest cell and two spaces
+ * apart.
+ */
 export function tableText<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): string {
   const lines = [
     columns.map(({ heading }) => heading),

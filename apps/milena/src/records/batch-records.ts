@@ -4,14 +4,14 @@ import type { ConsumedRecord } from './record-format';
 const CONTROL = 0x20;
 const LOG_APPEND_TIME = 0x08;
 
-/** Where a batch came from, and the first offset wanted of it. */
+/** The partition of a batch, and the first offset to return from it. */
 export interface BatchPlace {
   readonly topic: string;
   readonly partition: number;
   readonly from: number;
 }
 
-/** The records of a batch from offset `from` on; a control batch has none for clients. */
+/** Returns the records of a batch from offset `from`. A control batch yields none. */
 export function batchRecords(batch: RecordsBatch, { topic, partition, from }: BatchPlace): readonly ConsumedRecord[] {
   if ((batch.attributes & CONTROL) !== 0) return [];
   const isAppendTime = (batch.attributes & LOG_APPEND_TIME) !== 0;
@@ -28,7 +28,7 @@ export function batchRecords(batch: RecordsBatch, { topic, partition, from }: Ba
     .filter(({ offset }) => offset >= from);
 }
 
-/** The offset after a batch, whose last records compaction may have taken away. */
+/** Returns the next offset after a batch. It uses the header, because compaction may have removed the last records. */
 export function offsetAfter(batch: RecordsBatch): number {
   return Number(batch.firstOffset) + batch.lastOffsetDelta + 1;
 }

@@ -7,13 +7,13 @@ const LATEST = -1n;
 const EARLIEST = -2n;
 const SESSION_TIMEOUT_MS = 30_000;
 
-/** What to consume as a member of a group. */
+/** Options for consuming as a member of a group. */
 export interface ConsumeGroupOptions {
   readonly consumer: Consumer;
   readonly topics: readonly string[];
-  /** Where partitions begin for which the group has committed nothing. */
+  /** Start position in partitions without a committed offset. */
   readonly start: StartOffset & { readonly from: 'start' | 'end' };
-  /** End when this member's partitions have reached what was their end when this began. */
+  /** Exit when the assigned partitions have been read up to the log end offsets seen at the start. */
   readonly exitAtEnd: boolean;
   readonly signal: AbortSignal;
 }
@@ -25,13 +25,16 @@ interface Reached {
   readonly leaderEpoch: number;
 }
 
-/** Positions by partition; what is reached stays, so that a commit that failed is made up for by the next. */
+/** Printed and committed offsets by partition. `reached` is never cleared, so the next commit repeats a failed one. */
 interface Progress {
   readonly reached: Map<string, Reached>;
   readonly committed: Map<string, bigint>;
 }
 
-/** Prints the records the group gives this member, and commits what was printed, until full, at the end or told to stop. */
+/**
+ * Prints the records of the assigned partitions and commits their offsets, until the sink is full, the end is reached
+ * or the signal aborts.
+ */
 export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSink): Promise<void> {
   const { consumer, topics, start, exitAtEnd, signal } = options;
   const ends = exitAtEnd ? await consumer.listOffsets({ topics: [...topics], timestamp: LATEST }) : undefined;
@@ -47,7 +50,7 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   const endWhenRead = async () => {
     if (ends !== undefined && (await isRead(options, ends, progress))) end();
   };
-  // Ending is only ever too late by a rebalance; what goes wrong here goes wrong for the stream too.
+  // Ignore errors here: at worst the exit is delayed by a rebalance, and the stream fails with the same error.
   const onJoin = () => void endWhenRead().catch(() => undefined);
   consumer.on('consumer:group:join', onJoin);
   signal.addEventListener('abort', end, { once: true });
@@ -58,7 +61,7 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
     await endWhenRead();
     for await (const { topic, partition, offset, timestamp, key, value, headerEntries, leaderEpoch } of stream) {
       const [at, time] = [Number(offset), Number(timestamp)];
-      // The client says undefined where the record has null.
+      // The client library returns undefined for a null key or value.
       const nothing = { key: (key as Buffer | undefined) ?? null, value: (value as Buffer | undefined) ?? null };
       await sink.write({ topic, partition, offset: at, timestamp: time, ...nothing, headers: headerEntries });
       progress.reached.set(`${partition}@${topic}`, { topic, partition, offset: offset + 1n, leaderEpoch });
@@ -74,7 +77,7 @@ export async function consumeGroup(options: ConsumeGroupOptions, sink: RecordSin
   }
 }
 
-/** Commits what was printed of the partitions this member still has and is not committed yet. */
+/** Commits the uncommitted offsets of printed records, for the partitions that are still assigned. */
 async function commitReached(consumer: Consumer, { reached, committed }: Progress): Promise<void> {
   const due = [...reached].filter(([key, { topic, partition, offset }]) => {
     const isMine = consumer.assignments?.some((each) => each.topic === topic && each.partitions.includes(partition));
@@ -85,7 +88,7 @@ async function commitReached(consumer: Consumer, { reached, committed }: Progres
   for (const [key, { offset }] of due) committed.set(key, offset);
 }
 
-/** Whether every partition of this member was read, by it or before, up to `ends`. */
+/** Whether the group has read every partition assigned to this member up to `ends`. */
 async function isRead(
   { consumer, start }: ConsumeGroupOptions,
   ends: ReadonlyMap<string, readonly bigint[]>,

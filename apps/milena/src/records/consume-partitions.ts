@@ -5,7 +5,7 @@ import { batchRecords, offsetAfter } from './batch-records';
 import type { RecordSink } from './record-sink';
 import { firstOffset, type StartOffset } from './start-offset';
 
-/** How long a broker may wait for records; also how soon a signal is heeded and a moved partition found. */
+/** Maximum fetch wait. It also bounds the time to react to a signal or a leader change. */
 const FETCH_WAIT_MS = 250;
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
 const PARTITION_BYTES_MAX = 1024 * 1024;
@@ -13,14 +13,14 @@ const NO_LEADER_PAUSE_MS = 100;
 const EARLIEST = -2n;
 const LATEST = -1n;
 
-/** What to consume without a group. */
+/** Options for consuming without a group. */
 export interface ConsumePartitionsOptions {
   readonly consumer: Consumer;
   readonly topics: readonly string[];
-  /** All when empty. */
+  /** Partitions to read; empty means all. */
   readonly partitions: readonly number[];
   readonly start: StartOffset;
-  /** End at the offsets that were the logs' ends when this began. */
+  /** Exit at the log end offsets seen at the start. */
   readonly exitAtEnd: boolean;
   readonly signal: AbortSignal;
 }
@@ -34,10 +34,10 @@ interface Position {
   next: number;
 }
 
-/** Prints the partitions' records until the sink is full, the ends are reached or the signal comes. */
+/** Prints the partitions' records until the sink is full, the end is reached or the signal aborts. */
 export async function consumePartitions(options: ConsumePartitionsOptions, sink: RecordSink): Promise<void> {
   const { consumer, topics, exitAtEnd, signal } = options;
-  // The client finds leaders of topics it tracks, and joins no group for it.
+  // Tracking the topics makes the client find their leaders without joining a group.
   consumer.topics.trackAll(...topics);
   const positions = await firstPositions(options);
   while (!signal.aborted && !sink.isFull) {

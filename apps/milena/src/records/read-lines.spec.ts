@@ -9,13 +9,13 @@ async function lines(chunks: readonly string[], bytesMax?: number): Promise<stri
 }
 
 describe('readLines', () => {
-  it('gives together what came together, joins what was cut, and keeps empty lines', async () => {
+  it('yields the lines of a chunk together, joins lines split across chunks, and keeps empty lines', async () => {
     expect(await lines(['a\nb\nc', 'd', 'e\n\n', 'f'])).toEqual([['a', 'b'], ['cde', ''], ['f']]);
     expect(await lines(['a\n'])).toEqual([['a']]);
     expect(await lines([])).toEqual([]);
   });
 
-  it('refuses a line without an end', async () => {
+  it('rejects a line that exceeds the limit', async () => {
     await expect(lines(['abc', 'def'], 5)).rejects.toThrow('longer than 5 bytes');
   });
 });

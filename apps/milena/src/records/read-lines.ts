@@ -1,12 +1,12 @@
 import { CommandFailure } from '../command-failure';
 
 const NEWLINE = 0x0a;
-/** A longer line is no record anybody wants; without a bound, a stream without a newline would fill the memory. */
+/** Maximum line length. Without a limit, input without newlines would exhaust memory. */
 const LINE_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * The lines of a stream of bytes without their newlines, several at a time: all that came together. Bytes after the last
- * newline are a line too. Throws CommandFailure for a line that is too long.
+ * Splits a byte stream into lines without their newlines, yielding together the lines that one chunk completes. Bytes
+ * after the last newline are the final line. Throws a CommandFailure if a line is too long.
  */
 export async function* readLines(
   input: AsyncIterable<Buffer>,

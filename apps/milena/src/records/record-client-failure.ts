@@ -2,10 +2,13 @@ import { isErrorName, type ErrorName } from '@milena/model';
 import { CommandFailure } from '../command-failure';
 import { kafkaFailure, NO_BROKER_HINT } from '../kafka/kafka-failure';
 
-/** How deep errors of the client nest; anything deeper is not looked into. */
+/** Maximum depth to which nested client errors are searched. */
 const DEPTH_MAX = 8;
 
-/** What the record client threw, as a command's failure about `subject`: Kafka's error where there is one, else its words. */
+/**
+ * Converts an error of @platformatic/kafka to a CommandFailure about `subject`, using the Kafka error code if it
+ * contains one.
+ */
 export function recordClientFailure(subject: string, thrown: unknown): CommandFailure {
   if (thrown instanceof CommandFailure) return thrown;
   const errors = flattened(thrown, DEPTH_MAX);
@@ -18,7 +21,7 @@ export function recordClientFailure(subject: string, thrown: unknown): CommandFa
   return new CommandFailure(isTimeout ? 124 : 1, `${subject}: ${text}; ${NO_BROKER_HINT}`, { cause: thrown });
 }
 
-/** An error, those it bundles and its cause, outermost first. */
+/** Lists an error with its aggregated errors and causes, outermost first. */
 function flattened(error: unknown, depth: number): readonly unknown[] {
   if (typeof error !== 'object' || error === null || depth === 0) return [error];
   const bundled = 'errors' in error && Array.isArray(error.errors) ? (error.errors as readonly unknown[]) : [];

@@ -16,18 +16,18 @@ const print = (format: string, more: Partial<ConsumedRecord> = {}) =>
   recordPrinter(format)({ ...record, ...more }).toString();
 
 describe('the format of consumed records', () => {
-  it('fills in what the letters stand for', () => {
+  it('expands placeholders and escapes', () => {
     expect(print('%t %p %o %k %v %T %h\\n')).toBe('orders 2 41 k 값 1700000000000 trace=abc,empty=\n');
     expect(print('%K/%S 100%% \\t\\\\ \\q')).toBe('1/3 100% \t\\ \\q');
   });
 
-  it('prints bytes as they are, and nothing for null', () => {
+  it('prints bytes unchanged, and nothing for null', () => {
     const value = Buffer.from([0xff, 0x00, 0xfe]);
     expect(recordPrinter('%v')({ ...record, value })).toEqual(value);
     expect(print('[%k|%v|%K|%S]', { key: null, value: null })).toBe('[||-1|-1]');
   });
 
-  it('is a line of JSON per record for json and ndjson; what is no text goes under another name', () => {
+  it('prints a line of JSON per record for json and ndjson, with binary data in Base64 fields', () => {
     const { topic, partition, offset, timestamp } = record;
     const headers = [
       { key: 'trace', value: 'abc' },
@@ -41,8 +41,8 @@ describe('the format of consumed records', () => {
     expect(JSON.parse(print('json', { value: Buffer.from([0xff]) }))).toMatchObject({ valueBase64: '/w==' });
   });
 
-  it('refuses a letter that stands for nothing', () => {
-    expect(() => recordPrinter('%t %x')).toThrow('%x stands for nothing');
-    expect(() => recordPrinter('%')).toThrow('% stands for nothing');
+  it('rejects an unknown placeholder', () => {
+    expect(() => recordPrinter('%t %x')).toThrow('unknown placeholder %x;');
+    expect(() => recordPrinter('%')).toThrow('unknown placeholder %;');
   });
 });

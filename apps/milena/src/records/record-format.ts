@@ -6,7 +6,7 @@ export interface ConsumedRecord {
   readonly topic: string;
   readonly partition: number;
   readonly offset: number;
-  /** Milliseconds since 1970. */
+  /** Record timestamp in milliseconds since the Unix epoch. */
   readonly timestamp: number;
   readonly key: Buffer | null;
   readonly value: Buffer | null;
@@ -35,9 +35,10 @@ const FIELDS: Readonly<Record<string, Part>> = {
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
 
 /**
- * The printer for a format: `json` or `ndjson` for a line of JSON per record, else text in which `%t %p %o` stand for topic,
- * partition and offset, `%k %v` (or `%s`) for key and value byte for byte, `%K %S` for their lengths (-1 for null), `%T` for
- * the timestamp, `%h` for headers, and backslashes escape as in C. Throws CommandFailure for a letter that stands for nothing.
+ * Creates the printer for a `--format`. `json` and `ndjson` print one line of JSON per record. Anything else is a
+ * template: `%t %p %o` are topic, partition and offset, `%k %v` (or `%s`) the raw key and value, `%K %S` their lengths
+ * (-1 for null), `%T` the timestamp and `%h` the headers; backslash escapes are as in C. Throws a CommandFailure for an
+ * unknown placeholder.
  */
 export function recordPrinter(format: string): RecordPrinter {
   if (format === 'json' || format === 'ndjson') return (record) => Buffer.from(`${JSON.stringify(asData(record))}\n`);
@@ -55,14 +56,17 @@ function fieldPart(field: string): Part {
   const known = Object.keys(FIELDS)
     .map((each) => `%${each}`)
     .join(' ');
-  throw new CommandFailure(2, `--format: %${field} stands for nothing; there are ${known}, json and ndjson`);
+  throw new CommandFailure(2, `--format: unknown placeholder %${field}; use ${known}, or json or ndjson`);
 }
 
 function toBuffer(part: Buffer | string): Buffer {
   return typeof part === 'string' ? Buffer.from(part) : part;
 }
 
-/** What is not text goes under another name, so that a reader never takes one for the other. */
+/**
+ * Converts a record for JSON output. Bytes that are not UTF-8 go in a `...Base64` field, so they cannot be mistaken for
+ * text.
+ */
 function asData({ topic, partition, offset, timestamp, key, value, headers }: ConsumedRecord): object {
   return {
     topic,

@@ -2,15 +2,17 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import type { ConsumedRecord, RecordPrinter } from './record-format';
 
-/** Where consumed records go. */
+/** The destination of consumed records. */
 export interface RecordSink {
-  /** Prints a record, no faster than its reader takes it. */
+  /** Prints a record, waiting if the output applies backpressure. */
   write(record: ConsumedRecord): Promise<void>;
-  /** Whether as many were written as were wanted. */
+  /** Whether the sink accepts no more records. */
   readonly isFull: boolean;
 }
 
-/** A sink that prints to a stream and wants at most `countMax` records, none any more when nobody reads the stream. */
+/**
+ * Creates a sink that prints to a stream. It is full after `countMax` records, or when the stream's reader has gone.
+ */
 export function createRecordSink(output: Writable, print: RecordPrinter, countMax: number): RecordSink {
   let written = 0;
   let isBroken = false;

@@ -1,6 +1,6 @@
 import { firstOffset, parseStartOffset } from './start-offset';
 
-describe('where consuming begins', () => {
+describe('the start offset', () => {
   it.each([
     ['start', 10],
     ['beginning', 10],
@@ -12,7 +12,7 @@ describe('where consuming begins', () => {
     ['99', 20],
     ['-99', 10],
     ['+99', 20],
-  ])('is with %s at %i in a log from 10 to 20', (text, expected) => {
+  ])('%s resolves to %i in a log from 10 to 20', (text, expected) => {
     expect(firstOffset(parseStartOffset(text), 10, 20)).toBe(expected);
   });
 

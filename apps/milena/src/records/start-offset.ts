@@ -1,10 +1,13 @@
 import { CommandFailure } from '../command-failure';
 
-/** Where consuming a partition begins: an offset, or so many records before its end or after its start. */
+/** The start position in a partition: an absolute offset, or a distance from the log start or log end. */
 export type StartOffset =
   { readonly from: 'start' | 'end'; readonly distance: number } | { readonly from: 'offset'; readonly offset: number };
 
-/** Parses `start`, `end`, `47`, `-3` (before the end) or `+2` (after the start); throws CommandFailure for anything else. */
+/**
+ * Parses `start`, `end`, `47`, `-3` (before the end) or `+2` (after the start). Throws a CommandFailure for anything
+ * else.
+ */
 export function parseStartOffset(text: string): StartOffset {
   if (text === 'start' || text === 'beginning') return { from: 'start', distance: 0 };
   if (text === 'end') return { from: 'end', distance: 0 };
@@ -16,7 +19,7 @@ export function parseStartOffset(text: string): StartOffset {
   return { from: match[1] === '-' ? 'end' : 'start', distance: number };
 }
 
-/** The offset to begin at in a partition whose log goes from `logStart` to `logEnd`, never outside of these. */
+/** Resolves a start position to an offset, clamped to the range from `logStart` to `logEnd`. */
 export function firstOffset(start: StartOffset, logStart: number, logEnd: number): number {
   const within = (offset: number) => Math.min(Math.max(offset, logStart), logEnd);
   if (start.from === 'offset') return within(start.offset);

@@ -4,7 +4,7 @@ import { milena } from '../cluster.mjs';
 import { run } from '../process.mjs';
 
 /** What a caller may be told while controllers come and go, and asks again. */
-const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDINATOR|no answer|timed out/i;
+const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDINATOR|no response|timed out/i;
 
 /** Starts it; `stop()` ends it and gives the topics that were created, how often it asked again, and what was never to be. */
 export function startAdminLoad(bootstrap) {

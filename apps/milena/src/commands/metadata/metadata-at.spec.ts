@@ -26,7 +26,7 @@ function control(baseOffset: number, record: Parameters<typeof encodeControlBatc
   return encodeControlBatch({ ...place, records: [record] });
 }
 
-describe('metadata at, of a log that was cleaned behind a snapshot', () => {
+describe('metadata at, on a log that was trimmed up to a snapshot', () => {
   let folder: string;
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'milena-at-'));
@@ -42,23 +42,23 @@ describe('metadata at, of a log that was cleaned behind a snapshot', () => {
   const names = (at: number): readonly string[] =>
     [...metadataAt(storagePlatform().disk, folder, { offset: at }).image.topics()].map(({ name }) => name).sort();
 
-  it('has what the snapshot holds and what the log adds up to the point', () => {
+  it('combines the snapshot with the log records up to the given offset', () => {
     expect(names(99)).toEqual(['old', 'older']);
     expect(names(100)).toEqual(['new', 'old', 'older']);
     expect(names(101)).toEqual(['new', 'newest', 'old', 'older']);
   });
 
-  it('stands where the snapshot ends, or at the last record after it', () => {
+  it('reports the position of the snapshot, or of the last record after it', () => {
     const { image } = metadataAt(storagePlatform().disk, folder, { offset: 99 });
     expect(image.provenance).toEqual({ offset: 99, epoch: 2 });
   });
 
-  it('refuses a point before the snapshot', () => {
+  it('rejects an offset before the snapshot', () => {
     expect(() => names(50)).toThrow('no longer reaches back');
   });
 });
 
-describe('metadata at, as a command', () => {
+describe('the metadata at command', () => {
   const FIRST = Date.parse('2026-11-22T07:00:00Z');
   const SECOND = Date.parse('2026-11-22T07:00:10Z');
 
@@ -77,33 +77,33 @@ describe('metadata at, as a command', () => {
     ].join(''),
   });
 
-  describe('of a whole log', () => {
+  describe('on a complete log', () => {
     beforeEach(() =>
       log.append(0, batch({ at: 0, time: FIRST }, topic('a'), topic('b')), batch({ at: 2, time: SECOND }, topic('c'))),
     );
     const atFirst = told('offset 1, epoch 2, 2026-11-22T07:00:00.000Z', 'a', 'b');
     const atSecond = told('offset 2, epoch 2, 2026-11-22T07:00:10.000Z', 'a', 'b', 'c');
 
-    it('takes a time as ISO 8601 in any zone, as milliseconds, or an offset, whose whole batch counts', async () => {
+    it('accepts an ISO 8601 time in any zone, epoch milliseconds, or an offset, which includes its entire batch', async () => {
       for (const point of ['2026-11-22T07:00:00Z', '2026-11-22T09:00:09.999+02:00', `${SECOND - 1}`, '0', '1']) {
         expect([point, await at(point)]).toEqual([point, atFirst]);
       }
     });
 
-    it('has what was written at that very time, and everything after the last record', async () => {
+    it('includes records written at exactly that time, and all records for a point after the last one', async () => {
       for (const point of ['2026-11-22T07:00:10Z', `${SECOND}`, '2', '99999999999', '2026-11-23', '999999999999999']) {
         expect([point, await at(point)]).toEqual([point, atSecond]);
       }
     });
 
-    it('has nothing at a time before the first record', async () => {
+    it('prints no records for a time before the first record', async () => {
       const none = told('offset -1, epoch -1, before the first record');
       expect(await at('2026-11-22T06:59:59.999Z')).toEqual(none);
       expect(JSON.parse((await at(`${FIRST - 1}`, 'json')).stdout)).toEqual({ offset: -1, epoch: -1, records: [] });
       expect((await at(`${FIRST - 1}`, 'ndjson')).stdout).toBe('');
     });
 
-    it('says as JSON where it stands, and as lines of JSON only the records', async () => {
+    it('includes the position in JSON output, and only the records in NDJSON output', async () => {
       expect(JSON.parse((await at(`${FIRST}`, 'json')).stdout)).toEqual({
         offset: 1,
         epoch: 2,
@@ -115,18 +115,18 @@ describe('metadata at, as a command', () => {
     });
 
     it.each(['yesterday', 'orders-1', '-1', '2026-1-1', '2026-13-01', '1234567890123456', ''])(
-      'refuses %p with code 2',
+      'rejects %p with exit code 2',
       async (point) => {
         expect(await at(point)).toEqual({
           code: 2,
           stdout: '',
-          message: `${point}: must be an offset or a time, as in 2026-11-22T07:00:00Z`,
+          message: `${point}: must be an offset or a time, such as 2026-11-22T07:00:00Z`,
         });
       },
     );
   });
 
-  it('ends with 3 for a time that was cleaned, and has the snapshot from the time of its last record on', async () => {
+  it('exits with 3 for a time that was trimmed, and uses the snapshot from the time of its last record', async () => {
     log.addSnapshot(100, snapshot(FIRST, topic('old')));
     log.append(100, batch({ at: 100, time: SECOND }, topic('new')));
     expect(await at(`${FIRST - 1}`)).toEqual({
@@ -138,7 +138,7 @@ describe('metadata at, as a command', () => {
     expect(await at(`${SECOND}`)).toEqual(told('offset 100, epoch 2, 2026-11-22T07:00:10.000Z', 'new', 'old'));
   });
 
-  it('ends with 3 where there is no log', async () => {
+  it('exits with 3 if there is no log', async () => {
     const message = '/nowhere/__cluster_metadata-0: no metadata log there';
     expect(await at('0', 'table', '/nowhere')).toEqual({ code: 3, stdout: '', message });
   });

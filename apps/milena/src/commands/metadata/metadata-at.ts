@@ -6,7 +6,9 @@ import { logFailure } from './metadata-records';
 import { shownFields } from './shown-fields';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** `milena metadata at <offset or time> [path]`: all metadata as it was then, as the records a snapshot of it would hold. */
+/**
+ * `milena metadata at <offset or time> [path]`: prints the metadata image at that point, as the records of a snapshot.
+ */
 export async function metadataAtCommand(point: string, path: string, options: { output: OutputFormat }): Promise<void> {
   const { image, timestamp } = readMoment(parsePoint(point), path);
   const { offset, epoch } = image.provenance;
@@ -35,10 +37,10 @@ function readMoment(point: HistoryPoint, path: string): MetadataMoment {
 
 const ISO_8601 = /^\d{4}-\d\d-\d\d(T\d\d:\d\d(:\d\d(\.\d+)?)?(Z|[+-]\d\d:\d\d)?)?$/;
 
-/** Whole numbers of up to eleven digits are offsets, longer ones milliseconds since 1970; else a time as ISO 8601 has it. */
+/** Parses an offset (up to 11 digits), milliseconds since the Unix epoch (12 to 15 digits) or an ISO 8601 time. */
 function parsePoint(text: string): HistoryPoint {
   if (/^\d{1,11}$/.test(text)) return { offset: Number(text) };
   const timestamp = /^\d{12,15}$/.test(text) ? Number(text) : ISO_8601.test(text) ? Date.parse(text) : NaN;
   if (!Number.isNaN(timestamp)) return { timestamp };
-  throw new CommandFailure(2, `${text}: must be an offset or a time, as in 2026-11-22T07:00:00Z`);
+  throw new CommandFailure(2, `${text}: must be an offset or a time, such as 2026-11-22T07:00:00Z`);
 }

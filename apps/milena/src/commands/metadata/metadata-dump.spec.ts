@@ -39,7 +39,7 @@ describe('metadata dump', () => {
 
   const dump = (from = 0) => [...metadataHistory(storagePlatform().disk, folder, from)];
 
-  it('prints control records and metadata records with where they stand and what caused them', () => {
+  it('prints control records and metadata records with their position and trace context', () => {
     write(leaderChange, topic);
     expect(dump()).toMatchObject([
       { offset: 0, epoch: 2, type: 'kraft-version', fields: { kraftVersion: 1 } },
@@ -48,19 +48,19 @@ describe('metadata dump', () => {
     expect(dump(1)).toHaveLength(1);
   });
 
-  it('ends before a batch that is still being written', () => {
+  it('stops before a partially written batch', () => {
     write(leaderChange, topic.subarray(0, topic.length - 1));
     expect(dump()).toHaveLength(1);
   });
 
-  it('names the offset of a damaged batch', () => {
+  it('reports the offset of a corrupt batch', () => {
     const damaged = Buffer.from(topic);
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
     write(leaderChange, damaged);
     expect(() => dump()).toThrow('the batch at offset 1 fails its CRC');
   });
 
-  it('says where it looked in vain', () => {
+  it('reports the path of a missing log', () => {
     expect(() => [...metadataHistory(storagePlatform().disk, '/nowhere')]).toThrow('/nowhere/__cluster_metadata-0');
   });
 });

@@ -3,14 +3,14 @@ import type { OutputFormat } from '../../output/printer';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** What to print. */
+/** Options of `metadata dump`. */
 export interface DumpOptions {
-  /** First offset. */
+  /** First offset to print. */
   readonly from: number;
   readonly output: OutputFormat;
 }
 
-/** `milena metadata dump [path]`: every record of a log folder, a segment or a snapshot, read without touching it. */
+/** `milena metadata dump [path]`: prints every record of a log directory, segment or snapshot. Read-only. */
 export async function dumpMetadata(path: string, { from, output }: DumpOptions): Promise<void> {
   try {
     for (const record of metadataHistory(storagePlatform().disk, path, from)) await printRecord(record, output);

@@ -5,7 +5,10 @@ import { CommandFailure } from '../../command-failure';
 import { dataText, type OutputFormat } from '../../output/printer';
 import { shownFields } from './shown-fields';
 
-/** Runs `read`, whose failures of the log end the command: 3 when there is none, 1 when it is damaged. */
+/**
+ * Runs `read` and converts metadata log errors to a CommandFailure: exit code 3 if the log is missing, 1 if it is
+ * corrupt.
+ */
 export function readingLog<T>(read: () => T): T {
   try {
     return read();
@@ -14,14 +17,16 @@ export function readingLog<T>(read: () => T): T {
   }
 }
 
-/** The CommandFailure of a metadata log that cannot be read, or not by this version; anything else as it is. */
+/**
+ * Converts the error of an unreadable or unsupported metadata log to a CommandFailure. Returns other errors unchanged.
+ */
 export function logFailure(cause: unknown): unknown {
   if (cause instanceof UnsupportedMetadataRecord) return new CommandFailure(1, cause.message, { cause });
   if (!(cause instanceof UnreadableMetadataLog)) return cause;
   return new CommandFailure(cause.reason === 'missing' ? 3 : 1, cause.message, { cause });
 }
 
-/** Prints one record: a line of text, or of JSON for `json` too, because a log may be long. */
+/** Prints one record. Format `json` prints one line per record, like `ndjson`, because a log can be long. */
 export async function printRecord(record: HistoryRecord, output: OutputFormat, mark = ''): Promise<void> {
   process.stdout.write(output === 'table' ? `${mark}${recordLine(record)}` : await recordText(record, output));
 }
@@ -36,7 +41,7 @@ function recordText(record: HistoryRecord, output: Exclude<OutputFormat, 'table'
   return dataText(output === 'yaml' ? 'yaml' : 'ndjson', [recordData(record)]);
 }
 
-/** A record as data: where it stands, its own fields, and what caused it. */
+/** Flattens a record for JSON or YAML output: its position, its fields and its trace context. */
 export function recordData(record: HistoryRecord): Readonly<Record<string, unknown>> {
   const { offset, epoch, timestamp, type, fields, traceparent, snapshot } = record;
   return {

@@ -25,7 +25,7 @@ describe('metadata tail', () => {
     ]);
   });
 
-  it('prints as many as there are when more are asked for, and nothing when none are', async () => {
+  it('prints all records if more are requested than exist, and none if 0 are requested', async () => {
     log.append(0, batch({ at: 0 }, topic('a'), topic('b')));
     expect(names(await tail(10))).toEqual(['a', 'b']);
     expect(await tail(0)).toEqual({ code: 0, stdout: '', message: '' });
@@ -42,7 +42,7 @@ describe('metadata tail', () => {
     });
   });
 
-  it('reads over the borders of segments, back into the snapshot that a cleaned log begins with', async () => {
+  it('reads across segment boundaries and into the snapshot at the start of a trimmed log', async () => {
     log.addSnapshot(100, snapshot(WRITTEN, topic('old')));
     log.append(100, batch({ at: 100 }, topic('b')));
     log.append(101, batch({ at: 101 }, topic('c')));
@@ -52,12 +52,12 @@ describe('metadata tail', () => {
     expect(stdout).toMatch(/"old".*\}  snapshot 100-2\n/);
   });
 
-  it('passes over a batch that is still being written', async () => {
+  it('skips a partially written batch', async () => {
     log.append(0, batch({ at: 0 }, topic('a')), batch({ at: 1 }, topic('b')).subarray(0, -1));
     expect(names(await tail(10))).toEqual(['a']);
   });
 
-  it('ends with 1 at a damaged batch, and with 3 where there is no log', async () => {
+  it('exits with 1 at a corrupt batch, and with 3 if there is no log', async () => {
     const damaged = batch({ at: 1 }, topic('b'));
     damaged.writeUInt8(damaged.readUInt8(damaged.length - 1) ^ 1, damaged.length - 1);
     log.append(0, batch({ at: 0 }, topic('a')), damaged);

@@ -5,18 +5,18 @@ import type { OutputFormat } from '../../output/printer';
 import { logFailure, printRecord } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** How often a log that is followed is looked at. */
+/** Poll interval of `--follow`. */
 const LOOK_MS = 200;
 
-/** What to print. */
+/** Options of `metadata tail`. */
 export interface TailOptions {
-  /** How many of the last records. */
+  /** Number of records to print from the end of the log. */
   readonly lines: number;
   readonly follow?: true;
   readonly output: OutputFormat;
 }
 
-/** `milena metadata tail [path]`: the last records, and with `--follow` those that come, until somebody stops it. */
+/** `milena metadata tail [path]`: prints the last records and, with `--follow`, new records until interrupted. */
 export async function tailMetadata(path: string, { lines, follow, output }: TailOptions): Promise<void> {
   const { disk, timers } = storagePlatform();
   try {
@@ -42,8 +42,8 @@ async function followLog(
   let place: { readonly file: StoredFile; position: number } | undefined;
   for (;;) {
     const segments = storedFiles(disk, path).filter(({ snapshot }) => snapshot === undefined);
-    // A segment holds the offsets from its name to that of the next one: only the last that begins at or below is of use. A
-    // log that was cleaned or replaced by a snapshot goes on at its first.
+    // Read the last segment whose base offset is at most `next`. If the log was trimmed or replaced by a snapshot,
+    // continue at its first segment.
     const file = segments.findLast(({ offset }) => offset <= next) ?? segments[0];
     if (file !== undefined) {
       if (place?.file.path !== file.path) place = { file, position: 0 };

@@ -1,6 +1,6 @@
 import { shownFields } from './shown-fields';
 
-it('shows bytes as text where they are text, and no password', () => {
+it('shows UTF-8 bytes as text and omits passwords', () => {
   const changes = [
     { kind: 'data', path: '/a', data: Buffer.from('grüße') },
     { kind: 'data', path: '/b', data: Buffer.from([0xff, 0]) },

@@ -2,8 +2,8 @@ import { isUtf8 } from 'node:buffer';
 import { mayBeSecret } from '@milena/config-schema';
 
 /**
- * What a record says, as people read it: bytes as text where they are text, else as base64. Secrets are left out:
- * passwords of ZooKeeper sessions, SCRAM's keys, sensitive values of brokers.
+ * Formats a record's fields for display: bytes as text if they are valid UTF-8, otherwise as base64. Omits secrets:
+ * ZooKeeper session passwords, SCRAM keys and sensitive broker config values.
  */
 export function shownFields(fields: object): Readonly<Record<string, unknown>> {
   const shown = Object.entries(fields).filter(([name]) => !isSecret(name, fields));

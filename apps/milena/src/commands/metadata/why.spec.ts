@@ -42,7 +42,7 @@ describe('why', () => {
   const why = (subject: string, output: OutputFormat = 'table') =>
     commandOutcome(() => whyCommand(subject, log.path, { output }));
 
-  it('prints what changed a partition, what it was because of, and the trace below what the trace changed', async () => {
+  it('prints the changes of a partition with their causes, and the trace id below each change', async () => {
     const { code, stdout } = await why('orders-3');
     expect(code).toBe(0);
     const start = '     2  2026-11-22T07:00:00.000Z  ';
@@ -56,7 +56,7 @@ describe('why', () => {
     ]);
   });
 
-  it('gives roles and whole traces as data', async () => {
+  it('includes roles and complete traceparents in JSON output', async () => {
     const { stdout } = await why('broker:1', 'json');
     const traceparent = `00-${TRACE}-b7ad6b7169203331-01`;
     expect(JSON.parse(stdout)).toMatchObject([
@@ -72,23 +72,23 @@ describe('why', () => {
     ['topic:orders/retention.ms', [4]],
     ['broker:1/log.retention.ms', [6]],
     ['broker:/log.retention.ms', [7]],
-  ])('takes %s for what it names', async (subject, offsets) => {
+  ])('parses the subject %s', async (subject, offsets) => {
     const { stdout } = await why(subject, 'ndjson');
     const lines = stdout.trim().split('\n');
     expect(lines.map((line) => (JSON.parse(line) as { offset: number }).offset)).toEqual(offsets);
   });
 
   it.each(['nothing-0', 'broker:9', 'topic:nothing', 'topic:orders/no.such.key', 'broker:1/no.such.key'])(
-    'ends with 3 for %s, of which the log has no record',
+    'exits with 3 for %s, which is not in the log',
     async (subject) => {
-      const message = `${subject}: the log has no record of it`;
+      const message = `${subject}: not found in the metadata log`;
       expect(await why(subject)).toEqual({ code: 3, stdout: '', message });
       expect(await why(subject, 'json')).toEqual({ code: 3, stdout: '', message });
     },
   );
 
   it.each(['orders', 'orders-', '-3', 'orders-x', 'orders-1234567890', 'group:billing', ''])(
-    'refuses %p with the forms there are',
+    'rejects %p and lists the valid forms',
     async (subject) => {
       expect(await why(subject)).toEqual({
         code: 2,
@@ -98,7 +98,7 @@ describe('why', () => {
     },
   );
 
-  it('ends with 3 where there is no log', async () => {
+  it('exits with 3 if there is no log', async () => {
     const outcome = await commandOutcome(() => whyCommand('orders-3', '/nowhere', { output: 'table' }));
     expect(outcome).toMatchObject({ code: 3, stdout: '' });
     expect(outcome.message).toBe('/nowhere/__cluster_metadata-0: no metadata log there');

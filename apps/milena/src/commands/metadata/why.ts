@@ -4,11 +4,13 @@ import { dataText, type OutputFormat } from '../../output/printer';
 import { printRecord, readingLog, recordData } from './metadata-records';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** `milena why <subject> [path]`: the records that led to the present state of something, and what caused them. */
+/**
+ * `milena why <subject> [path]`: prints the metadata records that led to the subject's current state, and their causes.
+ */
 export async function whyCommand(subject: string, path: string, { output }: { output: OutputFormat }): Promise<void> {
   const { disk } = storagePlatform();
   const chain = readingLog(() => why(parseSubject(subject), () => metadataHistory(disk, path)));
-  if (chain.length === 0) throw new CommandFailure(3, `${subject}: the log has no record of it`);
+  if (chain.length === 0) throw new CommandFailure(3, `${subject}: not found in the metadata log`);
   if (output !== 'table') return void process.stdout.write(await dataText(output, chain.map(linkData)));
   for (const link of chain) {
     await printRecord(link, 'table', link.role === 'cause' ? '  because' : '         ');
@@ -22,7 +24,10 @@ function linkData(link: WhyLink): Readonly<Record<string, unknown>> {
   return { role: link.role, ...recordData(link) };
 }
 
-/** `orders-3`, `broker:1`, `znode:/locks`, `topic:orders`, `topic:orders/retention.ms`, `broker:1/log.retention.ms`. */
+/**
+ * Parses a subject such as `orders-3`, `broker:1`, `znode:/locks`, `topic:orders`, `topic:orders/retention.ms` or
+ * `broker:1/log.retention.ms`.
+ */
 function parseSubject(text: string): WhySubject {
   if (text.startsWith('znode:/')) return { kind: 'znode', path: text.slice('znode:'.length) };
   const config = /^(topic|broker):([^/]*)(?:\/(.+))?$/.exec(text);

@@ -8,14 +8,14 @@ import { clientSecurity, type CommandConfig } from '../../kafka/client-security'
 import type { OutputFormat } from '../../output/printer';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** Options of every command that asks controllers. */
+/** Options of every command that connects to controllers. */
 export interface QuorumOptions extends CommandConfig {
-  /** `host:port,...`. */
+  /** Bootstrap controllers, as `host:port,...`. */
   readonly bootstrapController: string;
   readonly output: OutputFormat;
 }
 
-/** Asks the leader of the quorum, wherever it is; throws CommandFailure with what the quorum answered otherwise. */
+/** Sends a request to the quorum leader. Throws a CommandFailure if the request fails or the response has an error. */
 export async function askQuorum<Response extends ResponseFacts & { readonly message?: string }>(
   { bootstrapController, commandConfig }: Omit<QuorumOptions, 'output'>,
   ask: (quorum: QuorumLeaderChannel) => Promise<Result<Response>>,

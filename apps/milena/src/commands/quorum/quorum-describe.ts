@@ -6,11 +6,11 @@ import { askQuorum, type QuorumOptions } from './quorum-client';
 
 const TIMEOUT_MS = 3_000;
 
-/** Options of `quorum describe`: both parts without either. */
+/** Options of `quorum describe`. Without `status` or `replication`, both are printed. */
 export interface DescribeOptions extends QuorumOptions {
-  /** Only who leads, how far, and who votes. */
+  /** Print only the leader, epoch, high watermark, voters and observers. */
   readonly status?: true;
-  /** Only how far every replica is. */
+  /** Print only the replication progress of each replica. */
   readonly replication?: true;
 }
 
@@ -38,7 +38,7 @@ const COLUMNS: readonly Column<ReplicaRow>[] = [
   { heading: 'DIRECTORY', cell: ({ directoryId }) => directoryId ?? '-' },
 ];
 
-/** `milena quorum describe`: the quorum as its leader sees it. */
+/** `milena quorum describe`: prints the state of the metadata quorum as reported by its leader. */
 export async function describeQuorum(options: DescribeOptions): Promise<void> {
   const question = { kind: 'question', timeoutMs: TIMEOUT_MS } as const;
   const response = await askQuorum(options, (quorum) =>

@@ -19,16 +19,16 @@ import { storagePlatform } from '../storage/storage-platform';
 
 /** Options of `quorum recover`. */
 export interface RecoverOptions {
-  /** The survivor's own `server.properties`. */
+  /** Path of the surviving controller's `server.properties`. */
   readonly config?: string;
-  /** The cluster's id, as the consent of whoever runs this. */
+  /** The cluster id, which the operator enters to confirm the possible data loss. */
   readonly yesIAcceptDataLoss?: string;
   readonly output: OutputFormat;
 }
 
 /**
- * `milena quorum recover`: shows what it would take to go on without a majority; with the consent, does it. Run with the
- * controller stopped, on the survivor whose log ends last.
+ * `milena quorum recover`: prints the plan for recovering a quorum that has lost its majority, and executes it if
+ * confirmed. Run it with the controller stopped, on the surviving controller with the most recent log.
  */
 export async function recoverQuorumCommand(options: RecoverOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment);
@@ -39,7 +39,7 @@ export async function recoverQuorumCommand(options: RecoverOptions, environment:
   if (consent === undefined) {
     await printObject(options.output, { done: false, ...shown(plan) });
     process.stderr.write(
-      `milena: nothing was changed. Compare lastEpoch, then logEndOffset, among the survivors; on the greatest, with every controller stopped: --yes-i-accept-data-loss ${plan.clusterId}\n`,
+      `milena: nothing was changed. Find the surviving controller with the highest lastEpoch, then logEndOffset. Stop all controllers, and run this command on that one with --yes-i-accept-data-loss ${plan.clusterId}\n`,
     );
     return;
   }
@@ -52,11 +52,11 @@ export async function recoverQuorumCommand(options: RecoverOptions, environment:
 
 function subjectOf(config: NodeConfig): RecoverySubject {
   const listener = config.listeners.controller;
-  if (listener === undefined) throw new CommandFailure(2, `node ${config.nodeId} is no controller`);
+  if (listener === undefined) throw new CommandFailure(2, `node ${config.nodeId} is not a controller`);
   if (config.quorum.voters.length > 0) {
     throw new CommandFailure(
       2,
-      'the new voter set stands in the log: first replace controller.quorum.voters by controller.quorum.bootstrap.servers, on every node',
+      'recovery writes the new voter set to the metadata log: first replace controller.quorum.voters with controller.quorum.bootstrap.servers on every node',
     );
   }
   const { name, advertised: endpoint } = listener;

@@ -7,21 +7,27 @@ import { loadNodeConfig } from '../load-node-config';
 import { askQuorum, type QuorumOptions } from './quorum-client';
 import { storagePlatform } from '../storage/storage-platform';
 
-/** The leader answers within the time of the request; this is for the way there and back. */
+/** Added to the request's timeout to allow for the network round trip. */
 const GRACE_MS = 2_000;
 
 /** Options of `quorum add-controller`. */
 export interface AddControllerOptions extends QuorumOptions {
-  /** The newcomer's own `server.properties`: it names the node, its listener and its formatted folder. */
+  /**
+   * Path of the new controller's `server.properties`, which gives its node id, listener and formatted metadata
+   * directory.
+   */
   readonly config?: string;
   readonly timeout: number;
 }
 
-/** `milena quorum add-controller`: makes a running controller that follows the log a voter. Run where its folder is. */
+/**
+ * `milena quorum add-controller`: promotes a running observer controller to a voter. Must run on that controller's
+ * host.
+ */
 export async function addController(options: AddControllerOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment);
   const endpoint = config.listeners.controller?.advertised;
-  if (endpoint === undefined) throw new CommandFailure(2, `node ${config.nodeId} is no controller`);
+  if (endpoint === undefined) throw new CommandFailure(2, `node ${config.nodeId} is not a controller`);
   const { clusterId, directoryId } = ownProperties(config);
   const request = {
     type: 'addVoter',
@@ -43,11 +49,14 @@ export interface RemoveControllerOptions extends QuorumOptions {
   readonly timeout: number;
 }
 
-/** `milena quorum remove-controller`: takes a voter out of the quorum, be it running or dead. */
+/** `milena quorum remove-controller`: removes a voter from the quorum, whether or not it is running. */
 export async function removeController(options: RemoveControllerOptions): Promise<void> {
   const { controllerId: id, controllerDirectoryId: directoryId, timeout } = options;
   if (!isUuid(directoryId)) {
-    throw new CommandFailure(2, `--controller-directory-id ${directoryId}: must be an id as quorum describe shows it`);
+    throw new CommandFailure(
+      2,
+      `--controller-directory-id ${directoryId}: must be a directory id as shown by milena quorum describe`,
+    );
   }
   const request = { type: 'removeVoter', voter: { id, directoryId } } as const;
   const call = { kind: 'change', timeoutMs: timeout + GRACE_MS, alreadyMade: 'VOTER_NOT_FOUND' } as const;

@@ -9,7 +9,7 @@ import type { ClusterOptions } from '../cluster-options';
 
 const BROKER_RESOURCE = 4;
 
-/** The arguments, as in `alice READ,WRITE topic orders`. */
+/** The arguments of an ACL command, such as `alice READ,WRITE topic orders`. */
 interface Sentence extends Readonly<Record<'user' | 'operations' | 'type', string>> {
   readonly name: string | undefined;
 }
@@ -71,7 +71,7 @@ export async function remove(sentence: Sentence, options: Options): Promise<void
   const { filterResults } = await withCluster(options, ({ any }) => any.request(deleteAcls, { filters }));
   for (const { errorCode, errorMessage } of filterResults) throwOnError('ACLs', errorCode, errorMessage);
   const removed = filterResults.flatMap(({ matchingAcls }) => matchingAcls.map(readAcl));
-  if (removed.length === 0) throw new CommandFailure(3, 'there is no such ACL; milena acl list shows them');
+  if (removed.length === 0) throw new CommandFailure(3, 'there is no such ACL; run milena acl list to see the ACLs');
   await print(options, 'REMOVED', removed);
 }
 
@@ -91,7 +91,10 @@ async function rulesOf(cluster: ClusterClient) {
   };
 }
 
-/** `milena acl why`: decides as brokers do, by their ACLs and the keys of the first of them. */
+/**
+ * `milena acl why`: evaluates authorization as a broker does, using the cluster's ACLs and the config of the first
+ * unfenced broker.
+ */
 export async function why(sentence: Sentence, options: Options): Promise<void> {
   if (options.host.includes('/')) throw new CommandFailure(2, '--host must be the address of one client, not a range');
   const questions = aclsOf(sentence, options);

@@ -4,7 +4,7 @@ import { SCRAM_SHAPE } from '@milena/authentication';
 import { deriveScramKeys, scramHashes } from '@milena/platform-node';
 import { CommandFailure } from '../../command-failure';
 
-/** In the order of Kafka's numbers for them, from 1. */
+/** The SCRAM mechanisms, in the order of Kafka's mechanism ids, which start at 1. */
 export const SCRAM_MECHANISMS = ['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** The mechanism of the one credential that a new user gets. */
@@ -14,10 +14,10 @@ const ITERATIONS = { min: 4_096, max: 16_384 } as const;
 const ADD_SCRAM =
   'SCRAM-SHA-256=[name=alice,password=...], or with salt and saltedpassword in base64; iterations are 4096 to 16384';
 
-/** 144 bits that need no quoting anywhere. */
+/** Generates a random 144-bit password in hex, which needs no quoting. */
 export const newPassword = (): string => randomBytes(18).toString('hex');
 
-/** What a broker is told of a password. */
+/** Derives the salt, iteration count and salted password that are sent to the broker instead of the password. */
 export function salted(
   mechanism: ScramMechanism,
   password: string,
@@ -26,7 +26,7 @@ export function salted(
   return { salt, iterations, saltedPassword: scramHashes(mechanism).salted(password, salt, iterations) };
 }
 
-/** The value of the record that a new cluster has a user by. */
+/** Encodes the bootstrap metadata record that creates a SCRAM user in a new cluster. */
 export function firstUserRecord(
   user: string,
   mechanism: ScramMechanism,
@@ -41,7 +41,7 @@ export function firstUserRecord(
   });
 }
 
-/** The same of an `--add-scram` as `kafka-storage.sh` takes it (KIP-900). */
+/** Encodes the bootstrap metadata record for an `--add-scram` value in the syntax of `kafka-storage.sh` (KIP-900). */
 export function addScramRecord(text: string): Buffer {
   const [, named, list = ''] = /^([^=]*)=\[(.*)\]$/s.exec(text) ?? [];
   const pairs = (list.match(/(?:"[^"]*"|[^,])+/g) ?? []).map(

@@ -36,7 +36,10 @@ interface Output {
 const CA_ADVICE =
   'Clients need ca.crt. Keep ca.key off the servers: it can issue a certificate for any user or role.\n';
 
-/** `milena init`: with a host the node listens to the network, else on loopback. */
+/**
+ * `milena init`: creates a CA and a secured single-node configuration. The node listens on all interfaces if a host is
+ * given, otherwise on loopback.
+ */
 export async function initCommand(
   path: string,
   { host: hosts, replicationFactor, server = true }: InitOptions,
@@ -45,7 +48,7 @@ export async function initCommand(
   if (!server && (hosts.length > 0 || replicationFactor !== undefined))
     throw new CommandFailure(2, '--host and --replication-factor configure a server; omit them with --no-server');
   if (existsSync(path) && readdirSync(path).length > 0)
-    throw new CommandFailure(1, `${path} is not empty; name a new folder`);
+    throw new CommandFailure(1, `${path} is not empty; specify a new or empty directory`);
   const folder = new SecurityFolder(path);
   const password = await folder.make();
   if (!server)
@@ -81,7 +84,7 @@ export async function initCommand(
     voters: { kind: 'standalone', endpoint },
     bootstrapRecords: folder.adminRecords(),
   });
-  output.write(`Cluster ${clusterId}. The password of admin, which is in the two files below and nowhere else: ${password}
+  output.write(`Cluster ${clusterId}. The password of admin, stored only in the two client files below: ${password}
 
   milena server --config ${folder.path('server.properties')}
   milena topic list --command-config ${folder.path('admin.properties')}
@@ -98,10 +101,13 @@ export async function certificateCommand(
   output: Output = process.stdout,
 ): Promise<void> {
   const folder = new SecurityFolder(path);
-  if (!existsSync(folder.path('ca.key'))) throw new CommandFailure(3, `${path} has no ca.key; milena init makes one`);
-  if (!/^\w[\w.@-]{0,63}$/.test(name)) throw new CommandFailure(2, 'a name has up to 64 letters, digits and . @ _ -');
+  if (!existsSync(folder.path('ca.key')))
+    throw new CommandFailure(3, `${path} has no ca.key; create a certificate authority with milena init`);
+  if (!/^\w[\w.@-]{0,63}$/.test(name))
+    throw new CommandFailure(2, 'the name must have at most 64 characters: letters, digits and . @ _ -');
   const roles = SERVICE_ROLES.filter((each) => role.includes(each));
-  if (roles.length < new Set(role).size) throw new CommandFailure(2, `a role is one of ${SERVICE_ROLES.join(', ')}`);
+  if (roles.length < new Set(role).size)
+    throw new CommandFailure(2, `--role must be one of ${SERVICE_ROLES.join(', ')}`);
   const file = folder.path(`${name}.pem`);
   if (!force && existsSync(file))
     throw new CommandFailure(1, `${file} already exists; add --force to replace its key and certificate`);

@@ -7,13 +7,19 @@ import { clientSecurity } from '../../kafka/client-security';
 import { DEFAULT_MECHANISM, firstUserRecord, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
 const AUTHORITY_DAYS = 3_650;
-/** A user who was deleted is gone from the connections that are open by then. */
+/**
+ * Maximum SASL session lifetime (`connections.max.reauth.ms`): a deleted user loses its open connections within this
+ * time.
+ */
 const LOGIN_MS = 3_600_000;
 
-/** Every node can be reached from its own machine. */
+/** Loopback names that are added to every node certificate. */
 export const OWN_MACHINE = ['localhost', '127.0.0.1'];
 
-/** A cluster's authority with what it has issued, and the files of its administrator. Only their owner can read them. */
+/**
+ * A directory with a cluster's CA, the certificates it has issued and the admin client configs. Only the owner can read
+ * it.
+ */
 export class SecurityFolder {
   constructor(private readonly folder: string) {}
 
@@ -37,7 +43,7 @@ export class SecurityFolder {
     renameSync(temporary, this.path(name));
   }
 
-  /** Resolves to the password of `admin`. */
+  /** Creates the CA, the operator certificate and the client configs. Resolves to the generated password of `admin`. */
   async make(): Promise<string> {
     mkdirSync(this.folder, { recursive: true });
     chmodSync(this.folder, 0o700);
@@ -68,7 +74,7 @@ export class SecurityFolder {
     return password;
   }
 
-  /** Writes `<name>.pem`: a key and its certificate. */
+  /** Issues a certificate and writes it, with its private key, to `<name>.pem`. */
   async issue(
     name: string,
     { roles, hosts = [], days = 365 }: { roles: readonly ServiceRole[]; hosts?: readonly string[]; days?: number },
@@ -81,7 +87,7 @@ export class SecurityFolder {
     this.write(`${name}.pem`, `${key}${certificate}`);
   }
 
-  /** What a new cluster has its administrator by. */
+  /** Returns the bootstrap metadata records that create the admin user in a new cluster. */
   adminRecords(): readonly Buffer[] {
     const { sasl } = clientSecurity({ commandConfig: this.path('admin.properties') });
     if (sasl === undefined) return [];
@@ -89,7 +95,10 @@ export class SecurityFolder {
     return [firstUserRecord(sasl.username, mechanism, salted(mechanism, sasl.password))];
   }
 
-  /** The keys that secure every port of the node that has `<name>.pem`; `clients` is the name of its listener for those. */
+  /**
+   * Returns the config that secures all listeners of the node that uses `<name>.pem`. `clients` is its client
+   * listener's name.
+   */
   serverKeys({ name, clients }: { readonly name: string; readonly clients: string }): Record<string, string> {
     const listeners = `${clients}:SASL_SSL,INTERNAL:SSL,CONTROLLER:SSL,GRPC:SASL_SSL,HTTP:SASL_SSL,ZOOKEEPER:SSL,MONITOR:SSL`;
     return {

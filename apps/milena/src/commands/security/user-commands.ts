@@ -8,7 +8,7 @@ import { printRows } from '../../output/printer';
 import type { ClusterOptions } from '../cluster-options';
 import { DEFAULT_MECHANISM, newPassword, salted, SCRAM_MECHANISMS } from './credentials';
 
-/** A request may name a user once, so there is one for each mechanism. */
+/** Sends one credential change. A request may name a user only once, so each mechanism needs its own request. */
 async function alter(
   { any }: ClusterClient,
   change: Partial<RequestInputOf<typeof alterUserScramCredentials>>,
@@ -27,12 +27,15 @@ function parseMechanisms(list: string): readonly ScramMechanism[] {
   const names = new Set(list.split(',').map((name) => name.trim()));
   const mechanisms = SCRAM_MECHANISMS.filter((mechanism) => names.has(mechanism));
   if (mechanisms.length === names.size) return mechanisms;
-  throw new CommandFailure(2, `--mechanism ${list}: must be ${SCRAM_MECHANISMS.join(' or ')}, or both with a comma`);
+  throw new CommandFailure(
+    2,
+    `--mechanism ${list}: must be ${SCRAM_MECHANISMS.join(' or ')}, or both separated by a comma`,
+  );
 }
 
 /**
- * `milena user set`. Every credential that the user has is replaced or deleted, so that no old password stays valid. A password
- * is no argument, which every user of the machine could read.
+ * `milena user set`. Replaces or deletes every credential of the user, so that no old password stays valid. The
+ * password is not a command-line argument, because other local users could read it.
  */
 export async function setUser(
   name: string,
@@ -72,7 +75,8 @@ export async function listUsers(options: ClusterOptions): Promise<void> {
 export function deleteUser(name: string, options: ClusterOptions): Promise<void> {
   return withCluster(options, async (cluster) => {
     const found = (await allUsers(cluster)).find(({ user }) => user === name);
-    if (found === undefined) throw new CommandFailure(3, `there is no user ${name}; milena user list shows them`);
+    if (found === undefined)
+      throw new CommandFailure(3, `there is no user ${name}; run milena user list to see the users`);
     for (const { mechanism } of found.credentialInfos) await alter(cluster, { deletions: [{ name, mechanism }] });
   });
 }

@@ -2,10 +2,10 @@ import { encodeMetadataRecord, METADATA_VERSION_FEATURE, SUPPORTED_FEATURES } fr
 import { CommandFailure } from '../../command-failure';
 import { keyValues } from '../key-value';
 
-/** Feature of the quorum itself: its level stands in a control record, not among the metadata records. */
+/** The feature of the Raft layer. Its level is stored in a control record, not in a metadata record. */
 const KRAFT_VERSION_FEATURE = 'kraft.version';
 
-/** metadata.version of Kafka's releases; a release alone stands for its last one. */
+/** The `metadata.version` level of each Kafka release. A release without an `-IV` suffix means its highest level. */
 const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
   ['4.0-IV0', 22],
   ['4.0-IV1', 23],
@@ -21,9 +21,9 @@ const METADATA_VERSIONS: ReadonlyMap<string, number> = new Map([
 ]);
 
 /**
- * The metadata records of a new cluster whose features are not all at their highest levels: one FeatureLevelRecord for
- * each feature, encoded. Empty when neither `--feature` nor `--release-version` was given. Throws CommandFailure for a
- * feature or level this program does not support.
+ * Encodes the bootstrap FeatureLevelRecords of a new cluster, one per feature. Returns none if neither `--feature` nor
+ * `--release-version` is given, so all features start at their highest levels. Throws a CommandFailure for an
+ * unsupported feature or level.
  */
 export function firstFeatureRecords(
   features: readonly string[],
@@ -34,7 +34,7 @@ export function firstFeatureRecords(
   if (releaseVersion !== undefined) levels.set(METADATA_VERSION_FEATURE, levelOfRelease(releaseVersion));
   for (const { name, value } of keyValues(features, '--feature')) {
     if (name === METADATA_VERSION_FEATURE && releaseVersion !== undefined) {
-      throw new CommandFailure(2, `--feature ${name}: --release-version says it already; leave out one of the two`);
+      throw new CommandFailure(2, `--feature ${name}: cannot be combined with --release-version, which also sets it`);
     }
     levels.set(name, supportedLevel(name, value));
   }
@@ -50,7 +50,7 @@ function levelOfRelease(releaseVersion: string): number {
   const known = [...METADATA_VERSIONS].filter(([, each]) => isSupported(METADATA_VERSION_FEATURE, each));
   throw new CommandFailure(
     2,
-    `--release-version ${releaseVersion}: known are ${known.map(([name]) => name).join(', ')}`,
+    `--release-version ${releaseVersion}: must be one of ${known.map(([name]) => name).join(', ')}`,
   );
 }
 
@@ -58,15 +58,15 @@ function supportedLevel(name: string, value: string, place = `--feature ${name}=
   const feature = SUPPORTED_FEATURES.find((each) => each.name === name);
   if (feature === undefined) {
     const known = SUPPORTED_FEATURES.map((each) => each.name).join(', ');
-    throw new CommandFailure(2, `${place}: there is no such feature; known are ${known}`);
+    throw new CommandFailure(2, `${place}: unknown feature; supported features are ${known}`);
   }
-  // A voter set in the log is what kraft.version 1 is; only static voters go without.
+  // kraft.version 1 means that the voter set is stored in the log; only a static quorum has level 0.
   const minLevel = name === KRAFT_VERSION_FEATURE ? 1 : feature.minLevel;
   const level = /^\d{1,5}$/.test(value) ? Number(value) : -1;
   if (level >= minLevel && level <= feature.maxLevel) return level;
   throw new CommandFailure(
     2,
-    `${place}: level ${value} of ${name} is not supported here; ${minLevel} to ${feature.maxLevel} are`,
+    `${place}: level ${value} of ${name} is not supported; the supported range is ${minLevel} to ${feature.maxLevel}`,
   );
 }
 

@@ -15,7 +15,7 @@ import { printObject, type OutputFormat } from '../../output/printer';
 import { loadNodeConfig } from '../load-node-config';
 import { storagePlatform } from './storage-platform';
 
-/** `milena storage info`: whose folder it is, and what the metadata log's folder says of the quorum before the log does. */
+/** `milena storage info`: prints the ids in meta.properties, the bootstrap voters and the persisted quorum state. */
 export async function storageInfo(
   options: { config?: string; output: OutputFormat },
   environment: NodeJS.ProcessEnv,
@@ -58,7 +58,7 @@ function folderText(path: string, properties: MetaProperties | undefined): strin
   return `${path} ${properties?.directoryId ?? 'not formatted'}`;
 }
 
-/** As `--initial-controllers` takes them. */
+/** Formats the bootstrap voters in the syntax of `--initial-controllers`. */
 function voterTexts({ voters }: BootstrapCheckpoint): readonly string[] {
   return voters.map(({ voterId, directoryId, endpoints }) => {
     const [endpoint] = endpoints;

@@ -67,7 +67,7 @@ describe('storage format', () => {
     );
   });
 
-  it('takes initial controllers by name, IPv4 and IPv6, with spaces around commas, and its own id from them', async () => {
+  it('accepts initial controllers by host name, IPv4 and IPv6, with spaces around commas, and uses its listed directory id', async () => {
     const config = configured(...CONTROLLER, ASKING);
     const voters = [`1@one.example:19093:${ID_1}`, `2@10.0.0.2:9093:${ID_2}`, `3@[::1]:9093:${ID_3}`];
     expect(await format(config, { initialControllers: voters.join(' , ') })).toMatchObject({ code: 0 });
@@ -98,7 +98,7 @@ describe('storage format', () => {
     '1@one.example:19093:AAAAAAAAAAAAAAAAAAAAAA',
     `1@:19093:${ID_1}`,
     `1@one.example:0:${ID_1}`,
-  ])('refuses %p among the initial controllers, names it, and writes nothing', async (malformed) => {
+  ])('rejects and reports the malformed initial controller %p, and writes nothing', async (malformed) => {
     const config = configured(...CONTROLLER, ASKING);
     const message = `--initial-controllers: ${malformed}: must be id@host:port:directoryId`;
     for (const given of [`${malformed},2@two:1:${ID_2}`, `2@two:1:${ID_2},${malformed}`]) {
@@ -107,7 +107,7 @@ describe('storage format', () => {
     expect(existsSync(data())).toBe(false);
   });
 
-  it('refuses a voter or directory id that is named twice, and a list without this node, and writes nothing', async () => {
+  it('rejects a duplicate voter or directory id, and a list without this node, and writes nothing', async () => {
     const config = configured(...CONTROLLER, ASKING);
     const [own, other] = [`1@one.example:19093:${ID_1}`, `2@two.example:19093:${ID_2}`];
     expect(await format(config, { initialControllers: `${own},${other},2@three.example:19093:${ID_3}` })).toEqual({
@@ -124,9 +124,10 @@ describe('storage format', () => {
     expect(existsSync(data())).toBe(false);
   });
 
-  it('refuses voters beside controller.quorum.voters, and formats without (KAFKA-19489)', async () => {
+  it('rejects initial voters together with controller.quorum.voters, and formats without them (KAFKA-19489)', async () => {
     const config = configured(...CONTROLLER, STATIC);
-    const message = 'controller.quorum.voters already names the voters; leave out one of the two';
+    const message =
+      'controller.quorum.voters already defines the voters; remove it, or omit --standalone and --initial-controllers';
     for (const given of [{ standalone: true }, { initialControllers: `1@one.example:19093:${ID_1}` }] as const) {
       expect(await format(config, given)).toEqual({ code: 2, stdout: '', message });
     }
@@ -136,15 +137,15 @@ describe('storage format', () => {
     expect(await info(config)).not.toHaveProperty('firstVoters');
   });
 
-  it('makes no voter of a broker', async () => {
+  it('rejects a broker as a voter', async () => {
     const config = configured(...BROKER, ASKING);
-    const message = 'node 1 is no controller, so it cannot be a voter';
+    const message = 'node 1 is not a controller, so it cannot be a voter';
     expect(await format(config, { standalone: true })).toEqual({ code: 2, stdout: '', message });
     expect(await format(config)).toMatchObject({ code: 0 });
     expect(existsSync(checkpoint())).toBe(false);
   });
 
-  it('makes a controller say whether it founds a quorum or joins one', async () => {
+  it('requires a controller to specify whether it creates a quorum or joins one', async () => {
     const config = configured(...CONTROLLER, ASKING);
     const unsaid = await format(config);
     expect(unsaid).toMatchObject({ code: 2, stdout: '' });
@@ -153,7 +154,7 @@ describe('storage format', () => {
     expect(existsSync(checkpoint())).toBe(false);
   });
 
-  it('refuses a formatted folder, or leaves it as it is when told to, whoever votes by then', async () => {
+  it('rejects a formatted directory, or leaves it and its voters unchanged with --ignore-formatted', async () => {
     const config = configured(...CONTROLLER, ASKING);
     await format(config, { standalone: true });
     const [before, bytes] = [await info(config), readFileSync(checkpoint())];
@@ -168,7 +169,7 @@ describe('storage format', () => {
     expect(readFileSync(checkpoint())).toEqual(bytes);
   });
 
-  it("refuses another cluster's or node's folder whatever is ignored", async () => {
+  it('rejects the directory of another cluster or node even with --ignore-formatted', async () => {
     const config = configured(...CONTROLLER, ASKING);
     await format(config, { standalone: true });
     const ignoring = { standalone: true, ignoreFormatted: true } as const;

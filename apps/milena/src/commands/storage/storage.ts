@@ -25,7 +25,7 @@ export interface FormatOptions {
   readonly standalone?: true;
   /** False for --no-initial-controllers. */
   readonly initialControllers?: string | false;
-  /** `name=level`. */
+  /** Initial feature levels, as `name=level`. */
   readonly feature: readonly string[];
   readonly addScram?: readonly string[];
   readonly releaseVersion?: string;
@@ -33,7 +33,7 @@ export interface FormatOptions {
   readonly output: OutputFormat;
 }
 
-/** `milena storage format`: prepares the folders of one node. */
+/** `milena storage format`: formats the log directories of one node. */
 export async function formatStorageCommand(options: FormatOptions, environment: NodeJS.ProcessEnv): Promise<void> {
   const { config } = loadNodeConfig(options.config, environment, options.set);
   if (!isClusterId(options.clusterId)) {
@@ -50,7 +50,7 @@ export async function formatStorageCommand(options: FormatOptions, environment: 
   if (voters.kind === 'none' && bootstrapRecords.length > 0) {
     throw new CommandFailure(
       2,
-      '--add-scram, --feature and --release-version are for the first voters of a new quorum: with --standalone or --initial-controllers',
+      '--add-scram, --feature and --release-version apply only to the initial voters of a new quorum: add --standalone or --initial-controllers',
     );
   }
   const formatted = await formatStorage({
@@ -85,12 +85,15 @@ function firstVoters(config: NodeConfig, { standalone, initialControllers }: For
   const given = standalone === true || typeof initialControllers === 'string';
   if (config.quorum.voters.length > 0) {
     if (!given) return { kind: 'none' };
-    throw new CommandFailure(2, 'controller.quorum.voters already names the voters; leave out one of the two');
+    throw new CommandFailure(
+      2,
+      'controller.quorum.voters already defines the voters; remove it, or omit --standalone and --initial-controllers',
+    );
   }
   const listener = config.listeners.controller;
   if (listener === undefined) {
     if (!given) return { kind: 'none' };
-    throw new CommandFailure(2, `node ${config.nodeId} is no controller, so it cannot be a voter`);
+    throw new CommandFailure(2, `node ${config.nodeId} is not a controller, so it cannot be a voter`);
   }
   const { name } = listener;
   if (typeof initialControllers === 'string') return { kind: 'initial', voters: parseVoters(initialControllers, name) };
@@ -98,7 +101,7 @@ function firstVoters(config: NodeConfig, { standalone, initialControllers }: For
   if (initialControllers === false) return { kind: 'none' };
   throw new CommandFailure(
     2,
-    'a controller needs --standalone (a new quorum of one), --initial-controllers (a new quorum) or --no-initial-controllers (it joins one)',
+    'a controller needs --standalone (new single-voter quorum), --initial-controllers (new quorum) or --no-initial-controllers (join an existing quorum)',
   );
 }
 

@@ -5,21 +5,19 @@ import { isLed, type Ballast } from '../topics';
 import { trafficOf } from '../traffic-counts';
 import { toldByAll, type ToldTopic } from '../watch-brokers';
 
-/** Kills the active controller, which is a broker too; see `loseBroker`. */
+/** Kills the active controller, which is also a broker, and measures the failover with `loseBroker`. */
 export async function controllerDies(cluster: LabCluster, ballast: Ballast): Promise<Observed> {
   return loseBroker(cluster, ballast, { broker: await cluster.controller(), signal: 'SIGKILL' });
 }
 
-/** Has a broker leave in order that is not the active controller; see `loseBroker`. */
+/** Runs a controlled shutdown of a broker that is not the active controller, and measures it with `loseBroker`. */
 export async function controlledShutdown(cluster: LabCluster, ballast: Ballast): Promise<Observed> {
   const controller = await cluster.controller();
   const broker = cluster.brokers.find((each) => each !== controller) ?? controller;
   return loseBroker(cluster, ballast, { broker, signal: 'SIGTERM' });
 }
 
-/**
- * Ends a broker and watches the others until each tells its clients of a living leader for every partition.
- */
+/** Stops a broker and measures the time until each other broker reports a live leader for every partition. */
 async function loseBroker(
   cluster: LabCluster,
   ballast: Ballast,
@@ -37,7 +35,7 @@ async function loseBroker(
   };
   const [controllerMs, told] = await Promise.all([
     signal === 'SIGKILL' ? cluster.controller().then(() => performance.now() - began) : undefined,
-    toldByAll(others, expectation, cluster.patience),
+    toldByAll(others, expectation, cluster.waitLimits),
   ]);
   const after = await trafficOf(others);
   await stopped;

@@ -7,21 +7,31 @@ import { toldByAll } from '../watch-brokers';
 const TOPIC = 'thousand';
 const PARTITIONS = 1_000;
 
-/** Creates a topic with 1,000 partitions, watches until every broker tells of a leader for each, and deletes it. */
+/**
+ * Creates a topic with 1,000 partitions, measures the time until every broker reports all its leaders, then deletes it.
+ */
 export async function topicCreated(cluster: LabCluster): Promise<Observed> {
-  const { brokers, patience } = cluster;
+  const { brokers, waitLimits } = cluster;
   const leaders = new Set(brokers.map(({ id }) => id));
   const asked = await cluster.controller();
   const topics = [TOPIC];
   const before = await trafficOf(brokers);
   const began = performance.now();
   const [told] = await Promise.all([
-    toldByAll(brokers, { topics, what: 'a new topic', holds: (topic) => isLed(topic, PARTITIONS, leaders) }, patience),
+    toldByAll(
+      brokers,
+      { topics, what: 'a new topic', holds: (topic) => isLed(topic, PARTITIONS, leaders) },
+      waitLimits,
+    ),
     createTopic(asked, TOPIC, PARTITIONS),
   ]);
   const after = await trafficOf(brokers);
   await deleteTopic(asked, TOPIC);
-  await toldByAll(brokers, { topics, what: 'a topic to go', holds: ({ errorCode }) => errorCode !== 0 }, patience);
+  await toldByAll(
+    brokers,
+    { topics, what: 'the deletion of a topic', holds: ({ errorCode }) => errorCode !== 0 },
+    waitLimits,
+  );
   return {
     ...agreement(told.map((at) => at - began)),
     requests: after.requests - before.requests,
