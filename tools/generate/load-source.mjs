@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 
 export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 
-/** What a TypeScript module exports, given by its path in the repository. */
-export async function loadSource(path) {
+/** Returns the exports of a TypeScript module, given its path in the repository and optional esbuild plugins. */
+export async function loadSource(path, plugins = []) {
   // Several processes may load the same at once.
   const outfile = join(root, 'dist', 'generate', `${process.pid}-${path.replaceAll('/', '-')}.cjs`);
   await build({
@@ -19,6 +19,7 @@ export async function loadSource(path) {
     format: 'cjs',
     conditions: ['@milena/source'],
     external: ['@node-rs/crc32'],
+    plugins,
     logLevel: 'warning',
   });
   const exported = createRequire(import.meta.url)(outfile);
