@@ -6,27 +6,27 @@ import type { Uuid } from '@milena/model';
 export interface BrokerConfig {
   readonly nodeId: number;
   readonly clusterId: Uuid;
-  /** What is registered with the controller: the advertised listeners, with the inter-broker listener last. */
+  /** Listeners that the broker registers with the controller: the advertised ones, inter-broker listener last. */
   readonly listeners: readonly BrokerListener[];
-  /** Listener at which peers reach each other over gRPC; it also serves clients (`inter.broker.listener.name`). */
+  /** `inter.broker.listener.name`: the listener on which brokers call each other over gRPC. It also serves clients. */
   readonly interBrokerListenerName: string;
   readonly rack?: string;
-  /** Kafka's keys, checked and with their defaults. */
+  /** The broker's Kafka configuration, validated and with defaults applied. */
   readonly server: ServerConfig;
   readonly limits: BrokerLimits;
 }
 
-/** Bounds that Kafka has no key for. */
+/** Broker limits for which Kafka has no configuration key. */
 export interface BrokerLimits {
-  /** Produce requests that may wait for replicas or a sync at one time; more are refused. */
+  /** Maximum number of produce requests waiting for replication or an fsync. Further requests are rejected. */
   readonly pendingProduceMax: number;
-  /** Fetches that may be parked at one time; more are answered at once with what there is. */
+  /** Maximum number of delayed (long-polling) fetches. Further fetches return at once with the available data. */
   readonly parkedFetchMax: number;
-  /** Longest time a controlled shutdown may take, whether or not a controller answers. */
+  /** Maximum duration of a controlled shutdown, whether or not a controller responds. */
   readonly controlledShutdownTimeoutMs: number;
 }
 
-/** Bounds for a broker of ordinary size. */
+/** Default limits, suitable for a broker of typical size. */
 export const DEFAULT_BROKER_LIMITS: BrokerLimits = {
   pendingProduceMax: 50_000,
   parkedFetchMax: 20_000,

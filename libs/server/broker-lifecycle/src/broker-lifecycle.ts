@@ -7,14 +7,14 @@ import { BrokerStartFailure } from './broker-start-failure';
 import { callController } from './call-controller';
 import type { Registrar } from './registrar';
 
-/** Pause after a heartbeat that nobody answered, and between those that ask whether the broker may stop. */
+/** Heartbeat interval after a failed heartbeat and during controlled shutdown. */
 const QUICK_HEARTBEAT_MS = 200;
 const NOT_REGISTERED = -1;
 
-/** Where a broker stands with the controller. `leaving`: in controlled shutdown. `closed`: says nothing any more. */
+/** The broker's registration state. `leaving`: in controlled shutdown. `closed`: sends no more requests. */
 export type LifecycleState = 'idle' | 'registering' | 'registered' | 'leaving' | 'closed';
 
-/** What a lifecycle is made from. */
+/** Dependencies and settings of `BrokerLifecycle`. */
 export interface BrokerLifecycleOptions {
   readonly nodeId: number;
   readonly principal: string;
@@ -24,27 +24,27 @@ export interface BrokerLifecycleOptions {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly heartbeatIntervalMs: number;
-  /** How long the controller goes without a heartbeat before it fences the broker. */
+  /** `broker.session.timeout.ms`: time without a heartbeat after which the controller fences the broker. */
   readonly sessionTimeoutMs: number;
   readonly controlledShutdownTimeoutMs: number;
-  /** Offset of the last metadata record that was applied; -1 for none. */
+  /** Offset of the last applied metadata record, or -1 if there is none. */
   readonly metadataOffset: () => number;
-  /** Whether the metadata that were applied have the registration of this epoch. */
+  /** Whether the applied metadata contains this broker's registration with the given broker epoch. */
   readonly knowsRegistration: (brokerEpoch: number) => boolean;
   readonly onRegistered: () => void;
-  /** The cluster refuses this broker. */
+  /** Called when the cluster permanently rejects this broker's registration. */
   readonly onRefused: (failure: BrokerStartFailure) => void;
 }
 
 /**
- * A broker towards the controller (KIP-631): registers, sends heartbeats (on a fixed beat, and at once when there is
- * something to say), registers again when its epoch is over, leaves in good order. A controller that does not answer
- * changes nothing for clients: only the metadata log can take a leadership away.
+ * Manages a broker's session with the controller (KIP-631): registers, sends heartbeats (periodically, and at once when
+ * the broker's state changes), registers again when its broker epoch is stale, and runs controlled shutdown. An
+ * unresponsive controller does not affect clients: only the metadata log can revoke a leadership.
  */
 export class BrokerLifecycle {
   #state: LifecycleState = 'idle';
   #brokerEpoch = NOT_REGISTERED;
-  /** When the last call was made that the active controller answered well. */
+  /** Send time of the last request that the active controller responded to successfully. */
   #heardAtMs = -Infinity;
   #beat: Timer | undefined;
   #isBeating = false;
@@ -60,14 +60,14 @@ export class BrokerLifecycle {
     return this.#state;
   }
 
-  /** Epoch of the newest registration; -1 before the first. */
+  /** Broker epoch of the latest registration, or -1 before the first one. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
   }
 
   /**
-   * Whether a controller heard this broker within its session. When not, the broker may have been fenced, or the quorum may
-   * be gone, and neither would show in the metadata it has.
+   * Whether a heartbeat succeeded within the session timeout. If not, the broker may be fenced or the quorum may be
+   * down, and its local metadata would show neither.
    */
   get isInTouch(): boolean {
     return this.options.clock.monotonicMs() - this.#heardAtMs <= this.options.sessionTimeoutMs;
@@ -77,7 +77,7 @@ export class BrokerLifecycle {
     void this.#register();
   }
 
-  /** The broker applied more metadata. Being caught up for the first time, or finding itself fenced, is told at once. */
+  /** Call after applying metadata. Sends a heartbeat at once if the broker is caught up but fenced, to get unfenced. */
   metadataApplied({ isFenced }: { readonly isFenced: boolean }): void {
     if (!isFenced) this.#saidCaughtUp = false;
     if (this.#state !== 'registered' || !isFenced || this.#saidCaughtUp || !this.#isCaughtUp()) return;
@@ -85,21 +85,23 @@ export class BrokerLifecycle {
     this.#beatNow();
   }
 
-  /** These log directories have failed. After the last one the broker has nothing to serve, and asks to be fenced for good. */
+  /**
+   * Reports failed log directories to the controller. If none is left (`isLast`), the broker requests to stay fenced.
+   */
   directoriesFailed(directoryIds: readonly Uuid[], { isLast }: { readonly isLast: boolean }): void {
     this.#failedDirectories = directoryIds;
     this.#hasNoDirectory = isLast;
     if (this.#state === 'registered') this.#beatNow();
   }
 
-  /** Asks to have its leaderships moved; resolves when that is done or took too long, whether or not anybody answers. */
+  /** Requests that the controller move this broker's leaderships away. Resolves when that is done or times out. */
   beginControlledShutdown(): Promise<void> {
     if (this.#leaving !== undefined) return this.#leaving.promise;
     if (this.#state !== 'registered') return Promise.resolve();
     let resolve = (): void => undefined;
     const promise = new Promise<void>((done) => (resolve = done));
     const timeout = this.options.timers.after(this.options.controlledShutdownTimeoutMs, () => {
-      this.options.logger.warn('controlled shutdown took too long, stopping without it');
+      this.options.logger.warn('controlled shutdown timed out, stopping anyway');
       resolve();
     });
     const end = (): void => {
@@ -112,7 +114,7 @@ export class BrokerLifecycle {
     return promise;
   }
 
-  /** Says nothing any more; resolves when the registrar is closed. */
+  /** Stops sending heartbeats. Resolves when the registrar is closed. */
   close(): Promise<void> {
     this.#state = 'closed';
     this.#beat?.cancel();
@@ -195,7 +197,7 @@ export class BrokerLifecycle {
   }
 }
 
-/** The controller knows another registration of this id, or none. */
+/** Whether the error means that the controller has a different registration for this broker id, or none. */
 function isRegistrationOver({ error }: { readonly error: { readonly code: string } }): boolean {
   return error.code === 'STALE_BROKER_EPOCH' || error.code === 'BROKER_ID_NOT_REGISTERED';
 }

@@ -8,14 +8,17 @@ import type { BrokerConfig } from './broker-config';
 
 const CONNECTIONS_MAX = 256;
 
-/** What calls to other brokers are made with. */
+/** Dependencies of `BrokerPeers`. */
 export interface BrokerPeersOptions {
   readonly connector: Connector;
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
 }
 
-/** Calls to other brokers for one purpose, on connections of their own: bulk data must not delay the end of a transaction. */
+/**
+ * RPC client for other brokers. Each purpose has its own connections, so that bulk data does not delay transaction
+ * markers.
+ */
 export class BrokerPeers {
   readonly #channels: ChannelCache;
 
@@ -27,7 +30,9 @@ export class BrokerPeers {
     this.#channels = createChannelCache({ connector, purpose, maxConnections: CONNECTIONS_MAX });
   }
 
-  /** NETWORK_EXCEPTION without an answer that makes sense: what was asked for may have been done. */
+  /**
+   * Calls a broker. Returns NETWORK_EXCEPTION if there is no valid response; the request may still have been executed.
+   */
   async ask<Request, Response>(
     nodeId: number,
     rpc: Rpc<Request, Response>,
@@ -38,7 +43,8 @@ export class BrokerPeers {
     const listener = image()
       .broker(nodeId)
       ?.listeners.find(({ name }) => name === config.interBrokerListenerName);
-    if (listener === undefined) return failure('NETWORK_EXCEPTION', `broker ${nodeId} has no address`);
+    if (listener === undefined)
+      return failure('NETWORK_EXCEPTION', `Broker ${nodeId} has no registered inter-broker listener.`);
     const { host, port } = listener;
     const outcome = await this.#channels.unary({ host, port }, rpc.method, rpc.encodeRequest(request), { timeoutMs });
     if (!outcome.ok) return failure('NETWORK_EXCEPTION', outcome.error.message);

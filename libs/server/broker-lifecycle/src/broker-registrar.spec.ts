@@ -5,17 +5,21 @@ import { createVirtualTime } from '@milena/platform/testing';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import { BrokerRegistrar } from './broker-registrar';
 
-const PATIENCE_MS = 3_000;
+const DUPLICATE_ID_TIMEOUT_MS = 3_000;
 const REQUEST = {
   ...{ principal: '', clusterId: ZERO_UUID, brokerId: 1, incarnationId: ZERO_UUID, previousBrokerEpoch: -1 },
   ...{ listeners: [], features: [], logDirectories: [], formerIncarnationIds: [] },
 };
 
 it.each([
-  ['gives up when the holder outlives a session', { heldMs: 5_000, answerMs: 1, electionMs: Infinity }, false],
-  ['does not for a refusal that was long on its way', { heldMs: 2_500, answerMs: 4_000, electionMs: Infinity }, true],
-  ['does not for the session that a new controller gives', { heldMs: 5_000, answerMs: 1, electionMs: 2_500 }, true],
-])('a broker whose id is taken %s', async (_name, { heldMs, answerMs, electionMs }, isRegistered) => {
+  [
+    'gives up when the id stays taken for longer than a session',
+    { heldMs: 5_000, answerMs: 1, electionMs: Infinity },
+    false,
+  ],
+  ['keeps trying when the rejection was only delayed', { heldMs: 2_500, answerMs: 4_000, electionMs: Infinity }, true],
+  ['keeps trying when a new controller renews the session', { heldMs: 5_000, answerMs: 1, electionMs: 2_500 }, true],
+])('a broker whose id is already registered %s', async (_name, { heldMs, answerMs, electionMs }, isRegistered) => {
   const time = createVirtualTime();
   const unary: ActiveControllerChannel['unary'] = async () => {
     const nowMs = time.nowMs();
@@ -26,7 +30,7 @@ it.each([
   const registrar = new BrokerRegistrar({
     ...{ clock: time.clock, timers: time.timers, logger: silentLogger, request: REQUEST },
     channel: { unary } as ActiveControllerChannel,
-    holderPatienceMs: PATIENCE_MS,
+    duplicateIdTimeoutMs: DUPLICATE_ID_TIMEOUT_MS,
     controllerEpoch: () => (time.nowMs() < electionMs ? 1 : 2),
   });
   expect((await time.resolve(registrar.register()))?.ok).toBe(isRegistered);

@@ -9,7 +9,7 @@ import type { Registrar } from './registrar';
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 20, maxMs: 500 };
 
-/** Refusals that the same request will always meet. */
+/** Registration errors that are not retriable. */
 const FINAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INCONSISTENT_CLUSTER_ID',
   'INVALID_REGISTRATION',
@@ -17,32 +17,35 @@ const FINAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'CLUSTER_AUTHORIZATION_FAILED',
 ]);
 
-/** What a registrar is made from. */
+/** Dependencies and settings of `BrokerRegistrar`. */
 export interface BrokerRegistrarOptions {
   readonly request: RegisterBrokerRequest;
   readonly channel: ActiveControllerChannel;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** An id that is refused as taken for longer than this has a live holder: a dead one's session would have lapsed. */
-  readonly holderPatienceMs: number;
-  /** Epoch of the active controller, as far as this broker knows. */
+  /**
+   * How long to retry on DUPLICATE_BROKER_REGISTRATION. After this time the session of a dead broker would have
+   * expired, so a live broker must hold the id.
+   */
+  readonly duplicateIdTimeoutMs: number;
+  /** Epoch of the active controller, as last known to this broker. */
   readonly controllerEpoch: () => number;
 }
 
-/** Registers a broker with whichever controller is active, for as long as it takes. */
+/** Registers a broker with the active controller, retrying until it succeeds or gets a non-retriable error. */
 export class BrokerRegistrar implements Registrar {
   #pause: { readonly timer: Timer; readonly end: () => void } | undefined;
-  /** Since when the controller of an epoch has said nothing but that the id is taken. */
+  /** Since when the controller of this epoch has returned only DUPLICATE_BROKER_REGISTRATION. */
   #taken: { readonly epoch: number; readonly sinceMs: number } | undefined;
   #isClosed = false;
 
   constructor(private readonly options: BrokerRegistrarOptions) {}
 
   /**
-   * A broker that was registered under `formerEpoch` and finds its id taken over does not get it back while the other process
-   * lives, so it gives up after a while. Not at once: what took the id over may be a late request of a process that died
-   * before.
+   * Registers the broker. If another process has taken over the id since `formerEpoch`, this broker cannot get it back
+   * while that process lives, so it gives up after a timeout. It does not give up at once, because the takeover may
+   * have been a delayed request from a process that is already dead.
    */
   async register(formerEpoch?: number): Promise<Result<number> | undefined> {
     const { channel, clock, logger } = this.options;
@@ -50,14 +53,14 @@ export class BrokerRegistrar implements Registrar {
     this.#taken = undefined;
     let lastError: ErrorName | undefined;
     for (let attempt = 0; !this.#isClosed; attempt++) {
-      const askedMs = clock.monotonicMs();
+      const sentAtMs = clock.monotonicMs();
       const outcome = await callController(channel, registerBrokerRpc, request, CALL_TIMEOUT_MS);
       if (this.#isClosed) break;
       if (outcome.ok) return success(outcome.value.brokerEpoch);
       const { error } = outcome;
-      if (this.#isFinal(error, askedMs)) return outcome;
+      if (this.#isFinal(error, sentAtMs)) return outcome;
       if (error.code !== lastError)
-        logger.warn('broker not registered yet', { error: error.code, message: error.message });
+        logger.warn('failed to register broker, retrying', { error: error.code, message: error.message });
       lastError = error.code;
       await this.#pauseBefore(attempt);
     }
@@ -72,18 +75,19 @@ export class BrokerRegistrar implements Registrar {
   }
 
   /**
-   * Takes in a refusal of what was asked at `askedMs`. It says how things stood some time after that, however late it comes; and
-   * a new controller gives every holder a new session, the dead too.
+   * Whether to stop retrying after this error. The timeout is measured to the send time, `sentAtMs`, because a
+   * delayed response may describe an old state. It restarts with each controller epoch, because a new controller gives
+   * every registered broker a new session, even a dead one.
    */
-  #isFinal({ code }: Failure, askedMs: number): boolean {
+  #isFinal({ code }: Failure, sentAtMs: number): boolean {
     if (code !== 'DUPLICATE_BROKER_REGISTRATION') {
       this.#taken = undefined;
       return FINAL.has(code);
     }
-    const { clock, holderPatienceMs, controllerEpoch } = this.options;
+    const { clock, duplicateIdTimeoutMs, controllerEpoch } = this.options;
     const epoch = controllerEpoch();
     if (this.#taken?.epoch !== epoch) this.#taken = { epoch, sinceMs: clock.monotonicMs() };
-    return askedMs - this.#taken.sinceMs > holderPatienceMs;
+    return sentAtMs - this.#taken.sinceMs > duplicateIdTimeoutMs;
   }
 
   #pauseBefore(attempt: number): Promise<void> {

@@ -1,6 +1,6 @@
 import type { ErrorName } from '@milena/model';
 
-/** The cluster refuses this broker, and trying again would not help. The message says why in the controller's words. */
+/** The cluster rejected this broker's registration with a non-retriable error. The message is the controller's. */
 export class BrokerStartFailure extends Error {
   override readonly name = 'BrokerStartFailure';
 

@@ -3,7 +3,7 @@ import type { Rpc } from '@milena/cluster-protocol';
 import { failure, type Result } from '@milena/model';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 
-/** Calls the active controller; a call without an answer is REQUEST_TIMED_OUT, an answer that makes no sense a failure too. */
+/** Calls the active controller. No response yields REQUEST_TIMED_OUT, a malformed response UNKNOWN_SERVER_ERROR. */
 export async function callController<Request, Response>(
   channel: ActiveControllerChannel,
   rpc: Rpc<Request, Result<Response>>,
@@ -11,7 +11,8 @@ export async function callController<Request, Response>(
   timeoutMs: number,
 ): Promise<Result<Response>> {
   const outcome = await channel.unary(rpc.method, rpc.encodeRequest(request), timeoutMs);
-  if (!outcome.ok) return failure('REQUEST_TIMED_OUT', `no controller answers: ${outcome.error.message}`);
+  if (!outcome.ok)
+    return failure('REQUEST_TIMED_OUT', `No response from the active controller: ${outcome.error.message}`);
   try {
     return rpc.decodeResponse(outcome.value);
   } catch (error) {

@@ -4,20 +4,20 @@ import { failure, success, type Result } from '@milena/model';
 import type { ChannelFailure, Platform, TraceContext } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 
-/** Longest time one request may keep its connection waiting for the controller, milliseconds. */
+/** Maximum time for which a client request may block its connection while waiting for the controller. */
 const CONTROLLER_WAIT_MAX_MS = 60_000;
 
-/** What every request for a change carries: how long its caller waits, milliseconds. */
+/** A request to the controller for a metadata change. `timeoutMs` is how long the caller waits. */
 export interface TimedChange {
   readonly timeoutMs: number;
 }
 
-/** What every answer to a change tells: the last offset it wrote, negative when it wrote nothing. */
+/** The controller's response to a metadata change. `metadataOffset` is the last offset written, negative if none. */
 export interface MetadataChange {
   readonly metadataOffset: number;
 }
 
-/** What calls to the controller need of a broker. */
+/** The parts of a broker that `changeMetadata` needs. */
 export interface ControllerCaller {
   readonly platform: Platform;
   readonly controllerChannel: ActiveControllerChannel;
@@ -26,8 +26,9 @@ export interface ControllerCaller {
 }
 
 /**
- * Has the active controller make a change, then waits until this broker's own image shows it, so that the client finds
- * what it was told exists. The request's timeout bounds both together. When only the second wait is cut short the answer stands.
+ * Sends a metadata change to the active controller, then waits until this broker's metadata image contains it, so that
+ * the client can read its own change. The request's timeout covers both steps. If only the second step times out, the
+ * controller's response is still returned.
  */
 export async function changeMetadata<Request extends TimedChange, Response extends MetadataChange>(
   { broker, trace }: { readonly broker: ControllerCaller; readonly trace: TraceContext | undefined },
@@ -50,14 +51,18 @@ export async function changeMetadata<Request extends TimedChange, Response exten
   return response;
 }
 
-/** Retriable but for the last: after a timeout or a broken connection the change may or may not have been made. */
+/**
+ * Maps a transport failure to a Kafka error. REQUEST_TIMED_OUT (timeout or broken connection) and NOT_CONTROLLER are
+ * retriable; after REQUEST_TIMED_OUT the change may or may not have been made.
+ */
 function channelFailure({ reason, status, message }: ChannelFailure): Result<never> {
   if (reason === 'timeout' || reason === 'reset' || status === 'DEADLINE_EXCEEDED') {
-    return failure('REQUEST_TIMED_OUT', `the controller did not answer in time: ${message}`);
+    return failure('REQUEST_TIMED_OUT', `The controller did not respond in time: ${message}`);
   }
-  if (status === 'UNIMPLEMENTED') return failure('UNSUPPORTED_VERSION', 'the controller knows no such change');
+  if (status === 'UNIMPLEMENTED')
+    return failure('UNSUPPORTED_VERSION', 'The active controller does not support this request.');
   if (status === 'INVALID_ARGUMENT') return failure('INVALID_REQUEST', message);
-  return failure('NOT_CONTROLLER', `no active controller can be reached: ${message}`);
+  return failure('NOT_CONTROLLER', `Failed to reach the active controller: ${message}`);
 }
 
 function decoded<Request, Response>(rpc: Rpc<Request, Response>, bytes: Uint8Array): Result<Response> {
@@ -65,6 +70,6 @@ function decoded<Request, Response>(rpc: Rpc<Request, Response>, bytes: Uint8Arr
     return success(rpc.decodeResponse(bytes));
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
-    return failure('UNKNOWN_SERVER_ERROR', `the controller's answer cannot be read: ${error.message}`);
+    return failure('UNKNOWN_SERVER_ERROR', `Failed to decode the controller's response: ${error.message}`);
   }
 }

@@ -1,20 +1,21 @@
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import type { Clock } from '@milena/platform';
 
-/** Apache Kafka's `broker.session.timeout.ms` as it comes: so long its clients are told of a broker that died. */
+/** Apache Kafka's default `broker.session.timeout.ms`, which is how long Kafka keeps advertising a dead broker. */
 const REMEMBERED_MS = 9_000;
 
 /**
- * Brokers that were lost a moment ago, and will mostly be back in one. The controller fences a broker that died at once, but
- * clients which hear that it is gone take it badly: librdkafka waits for ever for a coordinator it had there, and kafka-python
- * for a controller. So they hear of its address for as long as from Apache Kafka; its partitions are led elsewhere meanwhile.
+ * Tracks brokers that were just fenced without a controlled shutdown and will probably be back soon. The controller
+ * fences a dead broker at once, but some clients hang when a broker disappears from Metadata responses: librdkafka
+ * waits forever for its coordinator, and kafka-python for the controller. Such a broker is therefore advertised for as
+ * long as Apache Kafka would advertise it, while other brokers lead its partitions.
  */
 export class LostBrokers {
   readonly #lostMs = new Map<number, number>();
 
   constructor(private readonly clock: Clock) {}
 
-  /** Takes in what `delta` changed to make `image`. */
+  /** Updates the tracked brokers from `delta`, the metadata change that produced `image`. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     for (const id of delta.changedBrokers) {
       const [before, after] = [delta.base.broker(id), image.broker(id)];
@@ -23,7 +24,7 @@ export class LostBrokers {
     }
   }
 
-  /** Whether clients are told of this broker though it is fenced. */
+  /** Whether this broker is still advertised to clients although it is fenced. */
   has(id: number): boolean {
     const lostMs = this.#lostMs.get(id);
     return lostMs !== undefined && this.clock.monotonicMs() < lostMs + REMEMBERED_MS;

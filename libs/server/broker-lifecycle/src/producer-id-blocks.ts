@@ -6,7 +6,7 @@ import type { ProducerIds } from './producer-ids';
 
 const CALL_TIMEOUT_MS = 5_000;
 
-/** What the blocks are asked for with. */
+/** Dependencies of `ProducerIdBlocks`. */
 export interface ProducerIdBlocksOptions {
   readonly nodeId: number;
   readonly principal: string;
@@ -19,7 +19,10 @@ interface Block {
   readonly end: number;
 }
 
-/** Producer ids from blocks of the controller; whoever finds a block used up shares one request for the next (KIP-730). */
+/**
+ * Generates producer ids from blocks allocated by the controller (KIP-730). When a block is exhausted, concurrent
+ * callers share one request for the next block.
+ */
 export class ProducerIdBlocks implements ProducerIds {
   #block: Block = { next: 0, end: 0 };
   #allocation: Promise<Result<Block>> | undefined;
@@ -40,7 +43,7 @@ export class ProducerIdBlocks implements ProducerIds {
     const request = { principal, brokerId: nodeId, brokerEpoch: brokerEpoch() };
     const allocated = await callController(controllerChannel, allocateProducerIdsRpc, request, CALL_TIMEOUT_MS);
     this.#allocation = undefined;
-    // What every client tries again after: the ids exist, only whoever hands them out cannot do so now.
+    // Every client retries on this error, and the failure is only temporary.
     if (!allocated.ok) return failure('COORDINATOR_LOAD_IN_PROGRESS', allocated.error.message);
     const { firstProducerId, count } = allocated.value;
     this.#block = { next: firstProducerId, end: firstProducerId + count };

@@ -1,7 +1,7 @@
 import type { ProducerId, Result } from '@milena/model';
 
-/** Hands out producer ids from blocks that the controller allocates to this broker (KIP-730). */
+/** Generates producer ids from blocks that the controller allocates to this broker (KIP-730). */
 export interface ProducerIds {
-  /** A producer id nobody else ever gets; fails with a retriable error while no controller answers. */
+  /** Returns a cluster-wide unique producer id, or a retriable error if a new block cannot be allocated. */
   next(): Promise<Result<ProducerId>>;
 }

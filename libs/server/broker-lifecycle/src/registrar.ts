@@ -1,12 +1,13 @@
 import type { Result } from '@milena/model';
 
-/** Makes a broker known to its cluster: to the active controller, or in ZooKeeper mode to ZooKeeper. */
+/** Registers a broker with the active controller or, in ZooKeeper mode, with ZooKeeper. */
 export interface Registrar {
   /**
-   * Registers the broker, for as long as it takes; `formerEpoch` is that of the registration which is over. Resolves to the
-   * broker epoch, to a failure when the cluster refuses this broker for good, to undefined when closed meanwhile.
+   * Registers the broker, retrying as needed. `formerEpoch` is the broker epoch of its expired registration, if any.
+   * Resolves to the new broker epoch, to a failure if the cluster permanently rejects the broker, or to undefined if
+   * the registrar was closed first.
    */
   register(formerEpoch?: number): Promise<Result<number> | undefined>;
-  /** Ends what was begun; resolves when others can know that the broker is gone, where that is for the registrar to tell. */
+  /** Cancels a registration in progress. If the registrar also deregisters the broker, resolves once that is done. */
   close(): Promise<void>;
 }

@@ -2,7 +2,7 @@ import type { ServerConfigLayers } from '@milena/config-schema';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 import type { BrokerConfig } from './broker-config';
 
-/** What decides this broker's configuration: its own start, and what the metadata log sets for all brokers and for it. */
+/** Returns the layers of this broker's configuration: static, dynamic cluster-wide default, and dynamic per-broker. */
 export function serverConfigLayers(
   image: MetadataImage,
   { nodeId, server }: Pick<BrokerConfig, 'nodeId' | 'server'>,
@@ -11,7 +11,7 @@ export function serverConfigLayers(
   return { server, cluster, broker: image.config({ type: 'BROKER', name: String(nodeId) }) };
 }
 
-/** Whether something was set, or taken back, for all brokers or for this one. */
+/** Whether the delta sets or deletes a dynamic config of this broker or of the cluster-wide broker default. */
 export function isServerConfigChanged(
   { changedConfigs }: Pick<MetadataDelta, 'changedConfigs'>,
   nodeId: number,
