@@ -45,49 +45,52 @@ import { serveReplicas } from './replication/replica-service';
 import { topicSettings } from './partition/topic-settings';
 import { registerTrafficMetrics } from './traffic/traffic-metrics';
 
-/** What the replicas of a broker are made from. */
+/** Dependencies of `createReplicaManager`. */
 export interface ReplicaManagerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
   readonly principal: string;
   readonly logDirectories: readonly OpenedDirectory[];
   readonly unopenedDirectories?: readonly string[];
-  /** Whether the controller is told in which directories replicas are: that of ZooKeeper mode does not want to know. */
-  readonly tellsPlaces: boolean;
+  /** Whether to report the replicas' log directories to the controller (KIP-858). False in ZooKeeper mode. */
+  readonly reportsDirectories: boolean;
   readonly connector: Connector;
   readonly serviceHost: ServiceHost;
   readonly controllerChannel: ActiveControllerChannel;
   readonly image: () => MetadataImage;
   readonly brokerEpoch: () => number;
-  /** Asks the coordinator of a transaction before its first records are written to a partition. */
+  /** Verifies a partition with the transaction coordinator before a transaction's first records are appended to it. */
   readonly askCoordinator: AskCoordinator;
-  /** Follows what becomes of the replicas. */
+  /** Notified of role changes, high watermark changes and removals of the replicas. */
   readonly observer: PartitionObserver;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
 }
 
-/** The replicas of a broker: what API handlers see, and what the broker itself drives. */
+/** The `ReplicaManager` that API handlers use, plus the operations that only the broker itself calls. */
 export interface BrokerReplicas extends ReplicaManager {
-  /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
+  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
   lookAtDisks(): void;
   /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void>;
-  /** What administrators are told of the logs. */
+  /** State of the replica logs, for the admin API. */
   readonly logs: ReplicaLogs;
   readonly directories: BrokerDirectories;
   readonly logDirectories: LogDirectories;
   start(): void;
-  /** Takes in a new image. */
+  /** Applies a metadata change to the replicas. */
   apply(delta: MetadataDelta, image: MetadataImage): void;
-  /** Appends what the broker itself has to say to a partition it leads; see appendForBroker. */
+  /** Appends broker-generated batches, such as coordinator records, to a partition that this broker leads. */
   appendForBroker(partition: Partition, append: BrokerAppend): Result<LogAppend>;
-  /** Takes the partitions of a directory offline: it failed, and the broker goes on. */
+  /** Takes the partitions of a failed log directory offline while the broker keeps running. */
   goOffline(directory: BrokerDirectory): void;
-  /** Answers all that waits, stops replication and writes the high watermarks. The log directories stay open. */
+  /**
+   * Completes all waiting requests, stops replication and checkpoints the high watermarks. The log directories stay
+   * open.
+   */
   stop(): Promise<void>;
 }
 
-/** Puts the replicas of a broker together. Registers `ReplicaService` with the service host. */
+/** Creates a broker's replica manager and registers `ReplicaService` with the service host. */
 export function createReplicaManager(options: ReplicaManagerOptions): BrokerReplicas {
   return new Replicas(options);
 }
@@ -99,7 +102,7 @@ class Replicas implements BrokerReplicas {
   readonly #hosted: HostedPartitions;
   readonly #pendingAcks: PendingAcks;
   readonly #appendOrder = new AppendOrder();
-  /** Long polls of clients by what they want to read, and of followers. */
+  /** Delayed consumer fetches, by isolation level. */
   readonly #clients: Readonly<Record<Isolation, ParkedFetches>>;
   readonly #followers: FollowerSessions;
   readonly #sender: AlterPartitionSender;
@@ -137,7 +140,7 @@ class Replicas implements BrokerReplicas {
     const together = <T>(work: () => T): T => this.#together(work);
     const sender = { ...options, ...platform, nodeId: config.nodeId };
     this.#sender = new AlterPartitionSender({ ...sender, together });
-    this.#places = options.tellsPlaces ? new PlaceSender(sender) : undefined;
+    this.#places = options.reportsDirectories ? new PlaceSender(sender) : undefined;
     this.#fetchers = createReplicaFetchers({ ...options, together });
     this.#assignment = this.#createAssignment();
     this.#maintenance = new LogMaintenance({
@@ -262,7 +265,9 @@ class Replicas implements BrokerReplicas {
     await this.#maintenance.checkpointHighWatermarks();
   }
 
-  /** Answers parked fetches only after `work`, so that one answer carries all that one request brought. */
+  /**
+   * Runs `work` and completes delayed fetches only afterwards, so that one response carries all that `work` appended.
+   */
   #together<T>(work: () => T): T {
     const { uncommitted, committed } = this.#clients;
     return this.#followers.parked.together(() => uncommitted.together(() => committed.together(work)));
@@ -322,11 +327,11 @@ class Replicas implements BrokerReplicas {
       onProposal: (partition, proposal) => {
         const isr = proposal.newIsr.map(({ brokerId }) => brokerId);
         this.#inSyncSetChanges[proposal.kind].add(1);
-        logger.info('in-sync set change proposed', { ...partition.topicPartition, kind: proposal.kind, isr });
+        logger.info('proposing ISR change', { ...partition.topicPartition, kind: proposal.kind, isr });
         this.#sender.enqueue(partition, proposal);
       },
       onFailed: (partition, error) => {
-        logger.error('log failed, partition is offline', { ...partition.topicPartition, error });
+        logger.error('partition is offline after a storage error', { ...partition.topicPartition, error });
         this.options.onDirectoryFailed(partition.directory, error);
       },
     };

@@ -14,7 +14,7 @@ function scene() {
 }
 
 describe('deadline wheel', () => {
-  test('notices deadlines in order, at most one slot late and never early', async () => {
+  test('fires deadlines in order, at most one slot late and never early', async () => {
     const { time, due, add } = scene();
     add('late', 503);
     add('early', 27);
@@ -25,7 +25,7 @@ describe('deadline wheel', () => {
     ]);
   });
 
-  test('forgets what was removed', async () => {
+  test('does not fire for a removed item', async () => {
     const { time, due, wheel, add } = scene();
     const item = add('gone', 50);
     add('kept', 50);
@@ -34,7 +34,7 @@ describe('deadline wheel', () => {
     expect(due.map(([name]) => name)).toEqual(['kept']);
   });
 
-  test('items added while others fall due wait for their own deadline', async () => {
+  test('an item added from a callback waits for its own deadline', async () => {
     const time = createVirtualTime();
     const due: number[] = [];
     const wheel = new DeadlineWheel<{ slot: number }>(time, (item) => {
@@ -46,7 +46,7 @@ describe('deadline wheel', () => {
     expect(due).toEqual([20, 40, 60]);
   });
 
-  test('keeps no timer while nothing waits', async () => {
+  test('has no timer while it is empty', async () => {
     const { time, add } = scene();
     add('one', 10);
     await time.advance(100);

@@ -1,19 +1,19 @@
 import type { Clock, Timer, Timers } from '@milena/platform';
 
-/** Width of a slot: how late a deadline may be noticed. */
+/** Width of a slot, which is the maximum time by which a deadline fires late. */
 const SLOT_MS = 10;
 
-/** An item that can wait in a wheel. The wheel alone writes `slot`. */
+/** An item that can be added to a `DeadlineWheel`. Only the wheel writes `slot`. */
 export interface Waiting {
   slot: number;
 }
 
-/** `slot` of an item that waits in no wheel. */
+/** The `slot` of an item that is not in a wheel. */
 export const NOT_WAITING = -1;
 
 /**
- * Deadlines of many waiting requests on one timer. Adding and removing cost the same however many wait; a deadline is
- * noticed up to one slot late, never early.
+ * A timing wheel that tracks the deadlines of many waiting requests with one timer. Adding and removing take constant
+ * time. A deadline fires up to one slot late, never early.
  */
 export class DeadlineWheel<Item extends Waiting> {
   readonly #slots = new Map<number, Set<Item>>();
@@ -25,7 +25,7 @@ export class DeadlineWheel<Item extends Waiting> {
     private readonly onDue: (item: Item) => void,
   ) {}
 
-  /** Lets an item wait for `waitMs`. */
+  /** Schedules `onDue` for an item after `waitMs`. */
   add(item: Item, waitMs: number): void {
     const slot = Math.ceil((this.time.clock.monotonicMs() + waitMs) / SLOT_MS);
     item.slot = slot;
@@ -38,16 +38,16 @@ export class DeadlineWheel<Item extends Waiting> {
     if (slot < this.#nextSlot) this.#schedule(slot);
   }
 
-  /** The item need not wait any longer. */
+  /** Cancels an item's deadline. */
   remove(item: Item): void {
     const items = this.#slots.get(item.slot);
     items?.delete(item);
-    // Most requests end long before their deadline: their slots must not pile up.
+    // Most requests complete long before their deadline, so empty slots must not accumulate.
     if (items?.size === 0) this.#slots.delete(item.slot);
     item.slot = NOT_WAITING;
   }
 
-  /** Forgets all items and stops the timer. */
+  /** Drops all items and stops the timer. */
   close(): void {
     this.#slots.clear();
     this.#timer?.cancel();

@@ -4,27 +4,27 @@ import type { BrokerDirectories } from './log-dirs/broker-directories';
 import type { HostedPartitions } from './partition/hosted-partitions';
 import type { Partition } from './partition/partition';
 
-/** Between two looks at the age of unsynced records, when some partition has flush.ms and when none has. */
+/** Interval between `flush.ms` checks: `needed` if any partition sets `flush.ms`, otherwise `needless`. */
 const FLUSH_SWEEP_MS = { needed: 250, needless: 2_000 } as const;
 
-/** What maintenance works on. */
+/** Dependencies and settings of `LogMaintenance`. */
 export interface LogMaintenanceOptions {
   readonly hosted: HostedPartitions;
   readonly directories: BrokerDirectories;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** 0 or less disables the periodic checkpoint. */
+  /** Interval between high watermark checkpoints. 0 or less disables the periodic checkpoint. */
   readonly highWatermarkCheckpointMs: number;
   readonly retentionCheckMs: number;
-  /** Half of what a follower may lag: how often the in-sync sets are looked at. */
+  /** Interval between checks for lagging followers in the ISR: half of `replica.lag.time.max.ms`. */
   readonly inSyncCheckMs: number;
 }
 
-/** What a broker does to its partitions as time passes: checkpoints, syncs by age, retention, in-sync sets. */
+/** Runs a broker's periodic tasks: high watermark checkpoints, `flush.ms` fsyncs, retention and ISR shrinking. */
 export class LogMaintenance {
   readonly #timers = new Map<string, Timer>();
-  /** When the oldest record that may be unsynced was seen, for partitions with flush.ms. */
+  /** For partitions with `flush.ms`: when a check first found unsynced records. */
   readonly #unsyncedSinceMs = new WeakMap<Partition, number>();
   #isClosed = false;
 
@@ -35,7 +35,7 @@ export class LogMaintenance {
     if (highWatermarkCheckpointMs > 0)
       this.#every('high watermarks', highWatermarkCheckpointMs, () => void this.checkpointHighWatermarks());
     this.#every('retention', retentionCheckMs, () => this.expire());
-    this.#every('in-sync sets', inSyncCheckMs, () => this.#checkInSyncSets());
+    this.#every('isr', inSyncCheckMs, () => this.#checkInSyncSets());
     this.#flushByAgeAfter(FLUSH_SWEEP_MS.needed);
   }
 
@@ -44,7 +44,9 @@ export class LogMaintenance {
     for (const timer of this.#timers.values()) timer.cancel();
   }
 
-  /** Writes all high watermarks; a failure is logged, since they are only a starting point after a restart. */
+  /**
+   * Checkpoints all high watermarks. A failure is only logged, because they are just a starting point after a restart.
+   */
   async checkpointHighWatermarks(): Promise<void> {
     const { hosted, directories, logger } = this.options;
     const offsets = new Map(directories.online().map((directory) => [directory, new Array<CheckpointedOffset>()]));
@@ -55,7 +57,7 @@ export class LogMaintenance {
       try {
         await logs.checkpointHighWatermarks(ofDirectory);
       } catch (error) {
-        logger.error('high watermarks not checkpointed', { path, error });
+        logger.error('failed to checkpoint high watermarks', { path, error });
       }
     }
   }
@@ -69,7 +71,7 @@ export class LogMaintenance {
     this.#timers.set(name, timer);
   }
 
-  /** Deletes what retention lets go. */
+  /** Deletes the segments that exceed their retention limits, and expires producer ids. */
   expire(): void {
     const { clock, hosted, logger } = this.options;
     const now = clock.wallMs();
@@ -79,10 +81,14 @@ export class LogMaintenance {
       try {
         const segments = partition.deleteOldSegments(now);
         if (segments > 0)
-          logger.info('old segments deleted', { ...topicPartition, segments, logStart: log.logStartOffset });
+          logger.info('deleted log segments due to retention', {
+            ...topicPartition,
+            segments,
+            logStart: log.logStartOffset,
+          });
         log.expireProducers(now);
       } catch (error) {
-        logger.error('retention failed', { ...topicPartition, error });
+        logger.error('failed to apply log retention', { ...topicPartition, error });
       }
     }
   }

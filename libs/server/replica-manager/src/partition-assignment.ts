@@ -13,19 +13,22 @@ import type { PartitionOptions } from './partition/partition-options';
 import type { ReplicaFetchers } from './replication/replica-fetchers';
 import type { TopicSettings } from './partition/topic-settings';
 
-/** Changes of leaders that one batch of metadata may bring and that are logged one by one: a line costs as much as half a partition. */
+/**
+ * Leader changes per metadata batch above which only a summary is logged. A log line costs about half as much as
+ * handling a partition.
+ */
 const LOGGED_ONE_BY_ONE_MAX = 50;
 
-/** What assignments are carried out with. */
+/** Dependencies of `PartitionAssignment`. */
 export interface PartitionAssignmentOptions {
   readonly nodeId: number;
   readonly hosted: HostedPartitions;
   readonly directories: BrokerDirectories;
-  /** Tells the controller where replicas are; undefined where it does not want to know. */
+  /** Reports the replicas' log directories to the controller. Undefined in ZooKeeper mode. */
   readonly places: PlaceSender | undefined;
   readonly fetchers: ReplicaFetchers;
   readonly settingsOf: (image: MetadataImage, topic: string) => TopicSettings;
-  /** What all partitions of this broker share. */
+  /** Options that are the same for all partitions of this broker. */
   readonly partitionOptions: Pick<
     PartitionOptions<Partition>,
     'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock' | 'events'
@@ -34,17 +37,19 @@ export interface PartitionAssignmentOptions {
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
 }
 
-/** Carries out what the metadata log says about this broker's replicas: opens, deletes, leads, follows. */
+/**
+ * Applies metadata changes to this broker's replicas: creates and deletes logs, and makes them leaders or followers.
+ */
 export class PartitionAssignment {
   #isFirst = true;
-  /** Partitions whose leader changed with the image that is being taken in. */
+  /** Partitions whose leader epoch changed in the delta that is being applied. */
   #newlyLed: Partition[] = [];
-  /** Replicas that were not found at the start, and may be in a directory that is offline. */
+  /** Replicas that were not found at startup and may be in an offline log directory. */
   readonly #missing = new Set<string>();
 
   constructor(private readonly options: PartitionAssignmentOptions) {}
 
-  /** Takes in a new image and what changed on the way to it. */
+  /** Applies `delta`, the metadata change that produced `image`. */
   apply(delta: MetadataDelta, image: MetadataImage): void {
     const { hosted, fetchers, settingsOf } = this.options;
     for (const topicId of delta.deletedTopics.keys()) {
@@ -70,7 +75,7 @@ export class PartitionAssignment {
     fetchers.update(changed, image);
   }
 
-  /** A log directory failed: what is in it serves nobody any more. */
+  /** Takes all partitions of a failed log directory offline. */
   goOffline(directory: BrokerDirectory): void {
     const { hosted, fetchers } = this.options;
     for (const partition of hosted.all()) {
@@ -80,7 +85,7 @@ export class PartitionAssignment {
     }
   }
 
-  /** Brings one partition to the state decided; undefined when this broker has no replica of it. */
+  /** Applies a partition's state from the metadata. Returns undefined if this broker has no usable replica of it. */
   #assign(
     topicId: Uuid,
     topicPartition: TopicPartition,
@@ -114,7 +119,7 @@ export class PartitionAssignment {
     }
     for (const { topicPartition, role, leader } of changed) {
       const { leaderId, leaderEpoch } = leader;
-      logger.info('leader of a partition changed', {
+      logger.info('partition leader changed', {
         ...topicPartition,
         role: role.kind,
         leader: leaderId,
@@ -159,7 +164,7 @@ export class PartitionAssignment {
     return partition;
   }
 
-  /** Undefined while the replica may be in a directory that is offline. */
+  /** Chooses the replica's log directory. Returns undefined if the replica may be in an offline directory. */
   #placeOf(topicId: Uuid, topicPartition: TopicPartition, state: PartitionState): BrokerDirectory | undefined {
     const { nodeId, directories, logger } = this.options;
     const name = nameOf(topicId, topicPartition);
@@ -173,21 +178,22 @@ export class PartitionAssignment {
     if (directory !== undefined) this.#missing.delete(name);
     else if (!this.#missing.has(name)) {
       this.#missing.add(name);
-      logger.error('replica not found: it may be in a log directory that is offline', { ...topicPartition });
+      logger.error('replica not found, it may be in an offline log directory', { ...topicPartition });
     }
     return directory;
   }
 
   /**
-   * Whether a folder that lost its topic id in a power cut is to make way: its epochs show that it is of a former topic with
-   * the name, or it may be, and somebody else leads who has all that this replica must have.
+   * Whether a log that lost its topic id in a power failure must be set aside as stray. That is so if its epochs show
+   * that it belongs to a deleted topic with the same name, or if it might and the records can be fetched from the
+   * leader.
    */
   #isDoubtful(found: PartitionLog, state: PartitionState): boolean {
     if (found.latestEpoch > state.leaderEpoch) return true;
     return found.logEndOffset > 0 && !isNeeded(state, this.options.nodeId);
   }
 
-  /** A folder left by a topic of the same name that is gone makes way (KIP-516). */
+  /** Opens or creates a log. A directory left by a deleted topic with the same name is set aside as stray (KIP-516). */
   #openLog(
     directory: BrokerDirectory,
     { topicPartition, topicId, settings }: Pick<Partition, 'topicPartition' | 'topicId' | 'settings'>,
@@ -209,7 +215,10 @@ export class PartitionAssignment {
     this.#retire(partition.directory, partition.topicPartition, how, partition.settings.fileDeleteDelayMs);
   }
 
-  /** In a directory that failed the folder stays, and is a stray if that comes back. */
+  /**
+   * Deletes a partition's directory or renames it as stray. In an offline log directory it is left alone, and becomes a
+   * stray when that log directory returns.
+   */
   #retire(
     { logs, failure }: BrokerDirectory,
     topicPartition: TopicPartition,
@@ -219,14 +228,14 @@ export class PartitionAssignment {
     if (failure !== undefined) return;
     const { logger } = this.options;
     const name = topicPartitionName(topicPartition);
-    logger.info('partition retired', { partition: name, how });
+    logger.info('removing partition directory', { partition: name, how });
     const retired = how === 'delete' ? logs.delete(topicPartition, deleteDelayMs) : logs.isolateStray(topicPartition);
     retired.catch((error: unknown) => {
-      logger.error('partition not retired', { partition: name, error });
+      logger.error('failed to remove partition directory', { partition: name, error });
     });
   }
 
-  /** Logs that were found on disk but belong to nothing this broker has a replica of any more. */
+  /** Sets aside the logs on disk that belong to no replica of this broker, and deletes leftovers of completed moves. */
   #isolateStrays(image: MetadataImage): void {
     const { hosted, directories } = this.options;
     for (const directory of directories.online()) {
@@ -240,7 +249,7 @@ export class PartitionAssignment {
     }
   }
 
-  /** A topic's own configuration concerns its partitions, a broker's those of all topics. */
+  /** Applies config changes: a topic's to its partitions, and the broker's to all partitions. */
   #reconfigure(delta: MetadataDelta, image: MetadataImage): void {
     const { hosted, nodeId, settingsOf } = this.options;
     const topics = new Set<string>();
@@ -261,18 +270,18 @@ function nameOf(topicId: Uuid, { partition }: TopicPartition): string {
   return `${topicId}-${partition}`;
 }
 
-/** The directory in which the metadata have the replica of a broker; ZERO_UUID while nobody told. */
+/** Returns the log directory that the metadata assigns to a broker's replica, or ZERO_UUID if there is none yet. */
 function notedDirectory({ replicas, directories }: PartitionState, nodeId: number): Uuid {
   return directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
 }
 
-/** Whether a partition that is in another directory makes a log superfluous, as one that it was moved from. */
+/** Whether the partition's log in another directory is at least as far as this log, as it is after a move. */
 function hasAllOf(partition: Partition | undefined, { latestEpoch, logEndOffset }: PartitionLog): boolean {
   if (partition === undefined) return false;
   return partition.log.latestEpoch >= latestEpoch && partition.log.logEndOffset >= logEndOffset;
 }
 
-/** Whether a replica is to have the records of its partition. */
+/** Whether the partition may depend on this replica's records: it is in the ISR or ELR, or there is no leader. */
 function isNeeded({ leader, isr, elr }: PartitionState, nodeId: number): boolean {
   return leader === NO_NODE || isr.includes(nodeId) || elr.includes(nodeId);
 }

@@ -5,15 +5,15 @@ import type { Partition } from './partition/partition';
 
 const EPOCH_STARTS_MAX = 16;
 
-/** The logs of the replicas on this broker, for administrators. */
+/** Read-only view of this broker's replica logs, for the admin API. */
 export interface ReplicaLogs {
-  /** By topic and partition, behind `after`; at most `limit`. */
+  /** Returns up to `limit` logs, sorted by topic and partition, starting after `after`. */
   list(after: TopicPartition | undefined, limit: number): readonly ReplicaLogState[];
-  /** Undefined when there is no such replica here. */
+  /** Returns the state of one log with its latest leader epochs, or undefined if this broker has no such replica. */
   find(topicPartition: TopicPartition): ReplicaLogState | undefined;
 }
 
-/** What the replicas of a broker say of their logs. */
+/** Creates the `ReplicaLogs` view of the hosted partitions. */
 export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
   const stateOf = (partition: Partition): ReplicaLogState => ({
     ...logOf(partition),
@@ -36,7 +36,7 @@ export function createReplicaLogs(hosted: HostedPartitions): ReplicaLogs {
 
 function logOf({ topicPartition, log, highWatermark, leaderState }: Partition): ReplicaLogState {
   const { logStartOffset, logEndOffset, sizeInBytes } = log;
-  // Not the latest epoch: a leader begins one before it has a record of it.
+  // Not the log's latest epoch: a leader starts an epoch before it has a record in it.
   const lastEpoch = log.epochAt(offset(Math.max(logStartOffset, logEndOffset - 1)));
   const isLeader = leaderState !== undefined;
   return { topicPartition, logStartOffset, logEndOffset, highWatermark, sizeInBytes, isLeader, lastEpoch };
@@ -53,7 +53,7 @@ function epochStartsOf({ log }: Partition): NonNullable<ReplicaLogState['epochSt
   return starts;
 }
 
-/** The order of lists: by topic, then by partition. */
+/** Orders partitions by topic name, then by partition index. */
 export function compare(left: TopicPartition, right: TopicPartition): number {
   if (left.topic !== right.topic) return left.topic < right.topic ? -1 : 1;
   return left.partition - right.partition;

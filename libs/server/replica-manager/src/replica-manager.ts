@@ -7,29 +7,35 @@ import type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery } from '.
 import type { DeletedRecords, RecordDeletion } from './partition/record-deletion';
 
 /**
- * The partitions of a broker as the API handlers see them. Every call answers per partition with Kafka error names and
- * never throws for what a client sent. `respond` is called exactly once, possibly inside the call.
+ * The interface through which API handlers access a broker's partitions. Every method returns a Kafka error per
+ * partition and never throws because of client input. `respond` is called exactly once, possibly synchronously.
  */
 export interface ReplicaManager {
   /**
-   * Appends to the partitions this broker leads, to each in the order of the calls even where batches are decompressed in
-   * between: whoever calls in the order of the requests keeps their order, without waiting for an answer. With acks 0 and 1 `respond` runs once the leader's log has the batches
-   * (and has synced them where flush.messages demands it); with -1 once the high watermark passed them, or the time is up
-   * (REQUEST_TIMED_OUT), or the in-sync set became too small (NOT_ENOUGH_REPLICAS_AFTER_APPEND).
+   * Appends to the partitions that this broker leads. Appends to a partition keep the order of the calls, even if
+   * batches must be decompressed first, so the caller need not wait for one response before the next call. With acks 0
+   * and 1, `respond` runs once the batches are in the leader's log (for acks 1 also fsynced, if `flush.messages`
+   * requires it). With acks -1 it runs once the high watermark has passed them, the timeout expires
+   * (REQUEST_TIMED_OUT), or the ISR becomes too small (NOT_ENOUGH_REPLICAS_AFTER_APPEND).
    */
   append(request: AppendRequest, respond: (outcomes: readonly AppendOutcome[]) => void): void;
-  /** Reads; parks until `minBytes` are there, an entry has an error or diverged, or `maxWaitMs` are over. */
+  /**
+   * Reads records. Waits until `minBytes` are available, a partition has an error or diverges, or `maxWaitMs` has
+   * passed.
+   */
   fetch(request: FetchRequest, respond: (outcomes: readonly FetchOutcome[]) => void): void;
-  /** Ends transactions in the partitions this broker leads; `respond` runs once the markers are committed, or cannot be. */
+  /**
+   * Appends transaction markers to partitions that this broker leads. Responds once they are committed or have failed.
+   */
   writeMarkers(
     request: { readonly entries: readonly MarkerEntry[]; readonly timeoutMs: number },
     respond: (outcomes: readonly AppendOutcome[]) => void,
   ): void;
   /** Deletes committed records from the partitions this broker leads. */
   deleteRecords(deletions: readonly RecordDeletion[]): readonly DeletedRecords[];
-  /** Answers at once unless a compressed batch must be looked into. */
+  /** Looks up offsets. Responds synchronously unless a compressed batch must be searched. */
   listOffsets(queries: readonly OffsetQuery[], respond: (answers: readonly OffsetAnswer[]) => void): void;
-  /** Producers that the replica on this broker knows, leader or not; the error when there is none. */
+  /** Returns the producer states of the local replica, leader or follower, or an error if there is no local replica. */
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]>;
   endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndAnswer[];
 }

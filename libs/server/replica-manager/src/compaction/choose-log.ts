@@ -2,15 +2,15 @@ import type { CleanablePart } from '@milena/log-store';
 import type { TimestampMs } from '@milena/model';
 import type { Partition } from '../partition/partition';
 
-/** A log that can be compacted, and how much of it. */
+/** A compacted topic's log, with the part of it that the cleaner may compact. */
 export interface CleanableLog {
   readonly partition: Partition;
   readonly part: CleanablePart;
-  /** Share of its bytes, 0 to 1, that was never compacted. */
+  /** Dirty (not yet compacted) bytes as a fraction of the clean and cleanable bytes, from 0 to 1. */
   readonly dirtyRatio: number;
 }
 
-/** What there is to compact of a partition. Throws DiskError and MalformedInput. */
+/** Computes the cleanable part of a partition's log. Throws DiskError and MalformedInput. */
 export function cleanableLog(partition: Partition, now: TimestampMs): CleanableLog {
   const { log, firstUncleanableOffset, settings } = partition;
   const { minLagMs, maxLagMs } = settings.compaction;
@@ -19,7 +19,7 @@ export function cleanableLog(partition: Partition, now: TimestampMs): CleanableL
   return { partition, part, dirtyRatio: bytes === 0 ? 0 : part.cleanableBytes / bytes };
 }
 
-/** The dirtiest log that is worth while, or has waited longer than its topic allows; undefined when there is none. */
+/** Returns the dirtiest log that exceeds `min.cleanable.dirty.ratio` or `max.compaction.lag.ms`, if any. */
 export function chooseLog(logs: readonly CleanableLog[]): CleanableLog | undefined {
   const due = logs.filter(({ partition, part, dirtyRatio }) => {
     const isWorthWhile = dirtyRatio > partition.settings.compaction.minDirtyRatio;

@@ -15,7 +15,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import { chooseLog, cleanableLog, type CleanableLog } from './choose-log';
 
-/** What a cleaner works with. */
+/** Dependencies of `LogCleaner`. */
 export interface LogCleanerOptions {
   readonly hosted: HostedPartitions;
   readonly clock: Clock;
@@ -23,23 +23,23 @@ export interface LogCleanerOptions {
   readonly random: Random;
   readonly compressor: Compressor;
   readonly logger: Logger;
-  /** The broker's configuration as it is now. */
+  /** Returns the broker's current effective configuration. */
   readonly server: () => ServerConfig;
-  /** Whether a partition is on its way to another directory, and shall not be compacted before it is there. */
+  /** Whether a partition is moving to another log directory. It is not compacted until the move completes. */
   readonly isMoving: (partition: Partition) => boolean;
 }
 
-/** What the last compaction did, for the metrics. */
+/** Statistics of the last compaction, for the metrics. */
 export interface LastCompaction extends Compaction {
   readonly durationMs: number;
-  /** By how much it was later than the topic allows. */
+  /** Time by which the compaction was later than `max.compaction.lag.ms` allows. */
   readonly delayMs: number;
 }
 
 /**
- * Compacts the logs of topics with `cleanup.policy=compact`, leaders and followers alike, the dirtiest first. Looks for work
- * every `log.cleaner.backoff.ms`, and at once after each log that was done. A log that cannot be read is left alone from
- * then on; it can still be written to.
+ * Compacts the logs of topics with `cleanup.policy=compact`, on leaders and followers, dirtiest first. Checks for work
+ * every `log.cleaner.backoff.ms` and right after each compaction. A log that cannot be read is marked uncleanable and
+ * skipped from then on, but stays writable.
  */
 export class LogCleaner {
   readonly #pace: IoPace;
@@ -61,17 +61,17 @@ export class LogCleaner {
     return this.#last;
   }
 
-  /** Since somebody looked for logs to compact. */
+  /** Time since the cleaner last checked for logs to compact. */
   get sinceLookMs(): number {
     return this.options.clock.monotonicMs() - this.#lastLookMs;
   }
 
-  /** Partitions here whose logs cannot be compacted. */
+  /** Returns the hosted partitions that are marked uncleanable after a compaction failure. */
   uncleanable(): readonly Partition[] {
     return [...this.options.hosted.all()].filter((partition) => this.#uncleanable.has(partition));
   }
 
-  /** Compacted topics' logs here, as far as they can be compacted. */
+  /** Returns the hosted logs of compacted topics, each with its cleanable part. */
   cleanable(): readonly CleanableLog[] {
     const { hosted, clock } = this.options;
     const now = clock.wallMs();
@@ -107,7 +107,7 @@ export class LogCleaner {
     while (this.#running.size > 0) await Promise.all(this.#running.values());
   }
 
-  /** Ends what runs; resolves when nothing of it is left. */
+  /** Aborts running compactions and resolves when they have stopped. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
@@ -170,17 +170,17 @@ export class LogCleaner {
     this.#look();
   }
 
-  /** A full disk will have room again. What else goes wrong would go wrong each time. */
+  /** Handles a compaction error. A full disk is temporary; other errors would recur, so the log becomes uncleanable. */
   #failed(partition: Partition, error: unknown): void {
     const { logger } = this.options;
     if (error instanceof DiskError && error.isForWantOfRoom) {
-      logger.warn('no room to compact a log', { ...partition.topicPartition, error });
+      logger.warn('failed to compact log: disk is full', { ...partition.topicPartition, error });
       return;
     }
     const isExpected = error instanceof DiskError || error instanceof MalformedInput || !(error instanceof Error);
     if (!isExpected) throw error;
     this.#uncleanable.add(partition);
-    logger.error('log cannot be compacted: it is left as it is', { ...partition.topicPartition, error });
+    logger.error('failed to compact log, marking partition as uncleanable', { ...partition.topicPartition, error });
     if (error instanceof DiskError) partition.diskFailed(error);
   }
 }

@@ -6,18 +6,23 @@ import type { ParkedFetches } from './parked-fetches';
 import type { Partition } from '../partition/partition';
 import { failedFetch, readForClient } from './read-for-client';
 
-/** Records of one answer that are read at once. The others are read as the client takes them, so that a slow one holds little. */
+/**
+ * Maximum record bytes per response that are read eagerly. The rest is read while the response is sent, so that a slow
+ * consumer holds little memory.
+ */
 const READ_NOW_BYTES_MAX = 64 * 1024;
 
-/** What a client's fetch works on. */
+/** Dependencies of `clientFetch`. */
 export interface ClientFetchContext {
   readonly hosted: HostedPartitions;
-  /** Who waits for records that they may read. */
+  /** Delayed consumer fetches, by isolation level. */
   readonly parked: Readonly<Record<Isolation, ParkedFetches>>;
   readonly traffic: BrokerTraffic;
 }
 
-/** Carries out a client's fetch: answers at once when there is enough to tell, else parks. `respond` runs once. */
+/**
+ * Handles a consumer fetch: responds at once if there are `minBytes` or an error, else delays it. Calls `respond` once.
+ */
 export function clientFetch(
   context: ClientFetchContext,
   request: FetchRequest,
@@ -51,7 +56,7 @@ interface ReadAll {
   readonly outcomes: FetchOutcome[];
   readonly partitions: readonly Partition[];
   readonly bytes: number;
-  /** An entry failed or diverged: waiting would not help. */
+  /** Whether a partition returned an error or a diverging epoch, so that the response must not be delayed. */
   readonly isDecided: boolean;
 }
 

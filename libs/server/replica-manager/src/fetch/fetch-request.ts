@@ -3,49 +3,51 @@ import type { ErrorName, Offset, TopicPartition, Uuid } from '@milena/model';
 import type { CurrentLeader } from '../partition/current-leader';
 import type { Isolation } from '../partition/isolation';
 
-/** Where a client reads in one partition. */
+/** One partition of a consumer's fetch request. */
 export interface FetchEntry {
   readonly topicPartition: TopicPartition;
   readonly topicId?: Uuid;
   readonly fetchOffset: Offset;
-  /** Leader epoch the client knows; NO_EPOCH skips the check. */
+  /** The leader epoch known to the client. NO_EPOCH skips the check. */
   readonly currentLeaderEpoch: number;
   /** Epoch of the record before `fetchOffset`; NO_EPOCH skips the check for divergence (KIP-595). */
   readonly lastFetchedEpoch: number;
-  /** Most bytes from this partition; the first batch of an answer is sent even when it is larger. */
+  /** Maximum bytes from this partition. The first batch of a response is returned even if it is larger. */
   readonly maxBytes: number;
 }
 
-/** A client's fetch after translation. */
+/** A consumer's fetch request, independent of the protocol version. */
 export interface FetchRequest {
-  /** How long to wait for `minBytes`, milliseconds. */
+  /** Maximum time to wait for `minBytes`. */
   readonly maxWaitMs: number;
   readonly minBytes: number;
-  /** Most bytes in the whole answer; one batch is sent even when it is larger. */
+  /** Maximum bytes in the response. The first batch is returned even if it is larger. */
   readonly maxBytes: number;
   readonly isolation: Isolation;
   readonly entries: readonly FetchEntry[];
 }
 
-/** A transaction whose records a reader of committed data must skip. */
+/** An aborted transaction, whose records a `read_committed` consumer must skip. */
 export interface AbortedTransactionRange {
   readonly producerId: number;
   readonly firstOffset: number;
 }
 
-/** Outcome for one entry; entries and outcomes have the same order. */
+/** The fetch result for one partition. Results have the same order as the request's entries. */
 export interface FetchOutcome {
   readonly topicPartition: TopicPartition;
   readonly topicId?: Uuid;
   readonly error: ErrorName;
-  /** -1 on error, as are the next two. */
+  /** The partition's high watermark. On error it is -1, as are `lastStableOffset` and `logStartOffset`. */
   readonly highWatermark: number;
   readonly lastStableOffset: number;
   readonly logStartOffset: number;
-  /** Set when the client's log position does not lie in this log: where the epoch it fetched last ends here. */
+  /**
+   * Set if the client's position diverges from this log: the largest epoch up to `lastFetchedEpoch` and its end offset.
+   */
   readonly divergingEpoch?: { readonly epoch: number; readonly endOffset: number };
   readonly abortedTransactions: readonly AbortedTransactionRange[];
-  /** Whole batches; the first may begin before `fetchOffset`. Many of them stay in the log until they are sent. */
+  /** Complete batches; the first may start before `fetchOffset`. Large results are read from the log only when sent. */
   readonly records: Buffer | LateBytes;
   readonly currentLeader?: CurrentLeader;
 }

@@ -6,14 +6,14 @@ function scene(max = 10) {
   const time = createVirtualTime();
   const parked = new ParkedFetches(time, max);
   const answered: string[] = [];
-  // Parked fetches look at nothing but a partition's identity.
+  // Delayed fetches use only a partition's object identity.
   const [one, two] = [{}, {}] as unknown as [Partition, Partition];
   const park = (name: string, partitions: Partition[], missingBytes = 1, waitMs = 500) =>
     parked.park(partitions, { missingBytes, waitMs }, () => answered.push(name));
   return { time, parked, answered, one, two, park };
 }
 
-describe('parked fetches', () => {
+describe('delayed fetches', () => {
   test('add up bytes over all their partitions', () => {
     const { parked, answered, one, two, park } = scene();
     park('both', [one, two], 100);
@@ -23,7 +23,7 @@ describe('parked fetches', () => {
     expect(answered).toEqual(['both']);
   });
 
-  test('are answered once, whatever happens afterwards', async () => {
+  test('complete only once', async () => {
     const { time, parked, answered, one, park } = scene();
     const fetch = park('a', [one]);
     parked.grew(one, 1);
@@ -34,7 +34,7 @@ describe('parked fetches', () => {
     expect(parked.size).toBe(0);
   });
 
-  test('are answered together after the work that fed them', () => {
+  test('complete only after a batch of work has finished', () => {
     const { parked, answered, one, two, park } = scene();
     park('a', [one, two]);
     parked.together(() => {
@@ -45,7 +45,7 @@ describe('parked fetches', () => {
     expect(answered).toEqual(['a']);
   });
 
-  test('are answered when a leader changes or the time is over', async () => {
+  test('complete when the leader changes or the wait time expires', async () => {
     const { time, parked, answered, one, two, park } = scene();
     park('changed', [one], 1000, 500);
     park('late', [two], 1000, 500);
@@ -55,7 +55,7 @@ describe('parked fetches', () => {
     expect(answered).toEqual(['changed', 'late']);
   });
 
-  test('beyond the bound are answered at once', () => {
+  test('complete at once when the purgatory is full', () => {
     const { parked, answered, one, park } = scene(1);
     park('a', [one]);
     park('b', [one]);

@@ -2,9 +2,9 @@ import type { Clock, Timers } from '@milena/platform';
 import { DeadlineWheel, NOT_WAITING, type Waiting } from '../deadline-wheel';
 import type { Partition } from '../partition/partition';
 
-/** A fetch that waits for bytes. */
+/** A delayed (long-polling) fetch that waits for data. */
 export interface ParkedFetch {
-  /** Answers it now with what there is; undoes nothing when it was answered already. */
+  /** Completes the fetch now with the available data. Does nothing if it has already completed. */
   answerNow(): void;
 }
 
@@ -28,8 +28,9 @@ class Parked<Source> implements ParkedFetch, Waiting {
 }
 
 /**
- * Long polls, of followers or of clients: each waits for bytes in any of its sources (a client's partitions, a follower's
- * session), for a change of leader, or for its deadline. Bounded; a poll that finds no room is answered at once.
+ * The purgatory for delayed follower or consumer fetches. Each fetch waits for data in any of its sources (a consumer's
+ * partitions or a follower's session), for a leader change, or for its deadline. The size is bounded: a fetch beyond
+ * the limit completes at once.
  */
 export class ParkedFetches<Source = Partition> {
   readonly #bySource = new Map<Source, Set<Parked<Source>>>();
@@ -49,7 +50,7 @@ export class ParkedFetches<Source = Partition> {
     return this.#size;
   }
 
-  /** Parks until `missingBytes` have come or `waitMs` are over, then calls `answer` once. */
+  /** Delays a fetch until `missingBytes` have arrived or `waitMs` have passed, then calls `answer` once. */
   park(
     sources: readonly Source[],
     wait: { readonly missingBytes: number; readonly waitMs: number },
@@ -67,7 +68,7 @@ export class ParkedFetches<Source = Partition> {
     return parked;
   }
 
-  /** About `bytes` more can be read from `source`. */
+  /** Reports that about `bytes` more can be read from `source`, and completes the fetches that now have enough. */
   grew(source: Source, bytes: number): void {
     for (const parked of this.#bySource.get(source) ?? []) {
       parked.missingBytes -= bytes;
@@ -76,13 +77,13 @@ export class ParkedFetches<Source = Partition> {
     this.#answerDue();
   }
 
-  /** Whoever waits for `source` must look again. */
+  /** Completes all fetches that wait for `source`, because its state has changed. */
   changed(source: Source): void {
     for (const parked of this.#bySource.get(source) ?? []) this.#due.push(parked);
     this.#answerDue();
   }
 
-  /** Runs `work` and answers only afterwards, so that one answer carries all that one request brought. */
+  /** Runs `work` and completes fetches only afterwards, so that one response carries all that `work` appended. */
   together<T>(work: () => T): T {
     this.#depth += 1;
     try {
@@ -93,7 +94,7 @@ export class ParkedFetches<Source = Partition> {
     }
   }
 
-  /** Answers everything that waits and stops the timer. */
+  /** Completes all delayed fetches and stops the timer. */
   close(): void {
     const waiting = new Set([...this.#bySource.values()].flatMap((parked) => [...parked]));
     for (const parked of waiting) parked.answerNow();

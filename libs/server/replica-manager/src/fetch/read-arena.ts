@@ -1,22 +1,22 @@
 const FIRST_BYTES = 64 * 1024;
-/** Largest buffer kept between answers: a replica fetch's 10 MiB and one large batch fit. */
+/** Largest buffer that is retained between responses. It fits a 10 MiB replica fetch plus one large batch. */
 const KEPT_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
- * Buffers for records on their way from the log into an answer that copies them: one buffer used again and again, because
- * touching fresh memory costs more than the copy. What was taken is valid until the next `reset`.
+ * Allocates buffers for records that are read from the log and then copied into a response. It reuses one buffer,
+ * because touching fresh memory costs more than the copy. An allocated buffer is valid until the next `reset`.
  */
 export class ReadArena {
   #buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   #used = 0;
 
-  /** A new answer begins; what was taken before may be overwritten. */
+  /** Starts a new response. Buffers allocated earlier may be overwritten. */
   reset(): void {
     this.#used = 0;
     if (this.#buffer.length > KEPT_BYTES_MAX) this.#buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   }
 
-  /** A buffer of exactly `bytes`. */
+  /** Allocates a buffer of exactly `bytes` bytes. */
   readonly take = (bytes: number): Buffer => {
     if (this.#used + bytes > this.#buffer.length) {
       this.#buffer = Buffer.allocUnsafeSlow(Math.max(this.#buffer.length * 2, bytes));

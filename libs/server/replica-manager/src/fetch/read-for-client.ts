@@ -8,7 +8,7 @@ import { locateRecords, type LateBudget } from '../partition/read-records';
 
 const NO_RECORDS = Buffer.alloc(0);
 
-/** Answers a client's fetch of one partition. */
+/** Reads one partition for a consumer fetch. */
 export function readForClient(
   partition: Partition,
   { isolation, ...entry }: FetchEntry & { readonly isolation: Isolation },
@@ -44,7 +44,7 @@ function fetchOutcome(partition: Partition, { topicPartition, topicId }: FetchEn
   };
 }
 
-/** The outcome of a fetch that failed. */
+/** Builds the fetch result for a partition that returns an error. */
 export function failedFetch(
   { topicPartition, topicId }: Pick<FetchEntry, 'topicPartition' | 'topicId'>,
   error: ErrorName,

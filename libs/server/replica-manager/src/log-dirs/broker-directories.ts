@@ -2,46 +2,46 @@ import type { PartitionLog } from '@milena/log-store';
 import { topicPartitionName, ZERO_UUID, type TopicPartition, type Uuid } from '@milena/model';
 import type { BrokerDirectory } from './broker-directory';
 
-/** Replicas that are wanted somewhere before they are here; the oldest is forgotten when there are more. */
+/** Maximum number of preferred log directories remembered for replicas not yet hosted. The oldest is evicted first. */
 const WANTED_MAX = 10_000;
 
-/** A replica, and what the metadata say of where it is. */
+/** A replica and the log directory that the metadata assigns to it. */
 export interface NotedPlace {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
-  /** Id of its directory; ZERO_UUID while the broker has not told. */
+  /** Id of the assigned log directory, or ZERO_UUID if the broker has not reported one yet. */
   readonly directoryId: Uuid;
-  /** Whether the replica existed before the broker started, and is to have records. */
+  /** Whether the replica existed before the broker started and is expected to have records. */
   readonly mayBeElsewhere: boolean;
 }
 
-/** The log directories of a broker, and which replica goes where. */
+/** The log directories of a broker, and the placement of replicas in them. */
 export class BrokerDirectories {
-  /** Where administrators want replicas that are not here yet. */
+  /** Log directories requested through AlterReplicaLogDirs for replicas that this broker does not host yet. */
   readonly #wanted = new Map<string, BrokerDirectory>();
 
-  /** `unopened`: paths of those that could not be opened when the broker started. */
+  /** `unopened` lists the paths of the log directories that could not be opened at startup. */
   constructor(
     readonly all: readonly BrokerDirectory[],
     readonly unopened: readonly string[] = [],
   ) {}
 
-  /** Those that serve. */
+  /** Returns the log directories that have not failed. */
   online(): readonly BrokerDirectory[] {
     return this.all.filter(({ failure }) => failure === undefined);
   }
 
-  /** Those that failed, now or when the broker started. */
+  /** Number of log directories that failed, at startup or since. */
   get offlineCount(): number {
     return this.unopened.length + this.all.length - this.online().length;
   }
 
-  /** Whether producers are refused in one of them for want of room. */
+  /** Whether any online log directory is full and rejects produce requests. */
   get isOneFull(): boolean {
     return this.online().some(({ room }) => room.isFull);
   }
 
-  /** Remembers where a replica is to go that is not here yet. */
+  /** Records the preferred log directory for a replica that this broker does not host yet. */
   want(topicPartition: TopicPartition, directory: BrokerDirectory): void {
     const name = topicPartitionName(topicPartition);
     this.#wanted.delete(name);
@@ -51,9 +51,9 @@ export class BrokerDirectories {
   }
 
   /**
-   * The directory that has the log of a partition. Two may have one: a move was interrupted, or a disk came back that others had
-   * taken the place of. The log of the later epoch, then the longer one, has all that the other was to have. One of a former
-   * topic of the same name has nothing.
+   * Returns the online log directory that holds a partition's log. Two directories may hold one, after an interrupted
+   * move or when a disk returns after the replica was re-created elsewhere. The log with the later epoch, then the
+   * longer log, wins: it has all the required records. A log of a deleted topic with the same name is ignored.
    */
   #holding({ topicPartition, topicId }: NotedPlace): BrokerDirectory | undefined {
     let best: { readonly directory: BrokerDirectory; readonly log: PartitionLog } | undefined;
@@ -66,9 +66,9 @@ export class BrokerDirectories {
   }
 
   /**
-   * The directory for the log of a partition: that which has it, else the one noted, else the one wanted, else that with the
-   * fewest partitions. Undefined when the log may be in a directory that is offline: begun anew elsewhere it would be short of
-   * what it had, and fill other disks.
+   * Chooses the log directory for a replica, in this order: the one that holds its log, the one assigned in the
+   * metadata, the preferred one, the one with the fewest partitions. Returns undefined if the log may be in an offline
+   * directory: re-created elsewhere, it would lack its records and fill up the other disks.
    */
   placeOf(replica: NotedPlace): BrokerDirectory | undefined {
     const { topicPartition, directoryId, mayBeElsewhere } = replica;
@@ -87,7 +87,7 @@ export class BrokerDirectories {
 }
 
 function isAhead(log: PartitionLog, other: PartitionLog): boolean {
-  // One that lost its topic id in a power cut may be of a former topic.
+  // A log that lost its topic id in a power failure may belong to a deleted topic.
   if ((log.topicId === undefined) !== (other.topicId === undefined)) return other.topicId === undefined;
   if (log.latestEpoch !== other.latestEpoch) return log.latestEpoch > other.latestEpoch;
   return log.logEndOffset > other.logEndOffset;

@@ -2,16 +2,16 @@ import type { Uuid } from '@milena/model';
 import type { LogDirectory } from '@milena/log-store';
 import { DiskRoom, type DiskRoomOptions } from './disk-room';
 
-/** A `log.dirs` entry that could be opened. */
+/** A `log.dirs` entry that was opened successfully. */
 export interface OpenedDirectory {
-  /** From its meta.properties: a replaced disk has a new one, and its replicas count for nothing. */
+  /** Directory id from meta.properties. A replaced disk has a new id, so its replicas are treated as lost. */
   readonly id: Uuid;
   readonly logs: LogDirectory;
-  /** Whether it was prepared by this start, so that no former life of the broker had anything in it. */
+  /** Whether the directory was formatted during this startup, so that no previous incarnation wrote to it. */
   readonly isNew?: boolean;
 }
 
-/** One log directory of a running broker: its logs, the room on its disk, and whether it still serves. */
+/** One log directory of a running broker: its logs, its free disk space, and whether it is online. */
 export class BrokerDirectory {
   readonly id: Uuid;
   readonly logs: LogDirectory;
@@ -28,12 +28,14 @@ export class BrokerDirectory {
     return this.logs.path;
   }
 
-  /** Why it serves nobody any more; undefined while it does. */
+  /** The error that took the directory offline, or undefined while it is online. */
   get failure(): Error | undefined {
     return this.#failure;
   }
 
-  /** A write or sync failed: nothing in it is served, or trusted, until the next start. */
+  /**
+   * Takes the directory offline after a failed write or fsync. Its data is neither served nor trusted until restart.
+   */
   fail(error: Error): void {
     this.#failure = error;
     this.room.close();

@@ -2,8 +2,8 @@ import type { PartitionLog } from '@milena/log-store';
 import { success, type Result } from '@milena/model';
 
 /**
- * Copies the next records of a log that is in use to another one of the same partition; the bytes copied, 0 when `to` has all.
- * Where the log was cut meanwhile, or now starts later, the copy begins anew.
+ * Copies the next records, up to `maxBytes`, from a live log to its future log. Returns the bytes copied, or 0 if `to`
+ * has caught up. If `from` was truncated below the end of `to`, or now starts after it, the copy starts over.
  */
 export function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<number> {
   if (!isPrefix(to, from)) to.truncateFullyAndStartAt(from.logStartOffset);
@@ -16,7 +16,7 @@ export function copySlice(from: PartitionLog, to: PartitionLog, maxBytes: number
   return appended.ok ? success(records.length) : appended;
 }
 
-/** Copies what is left at once, and what no record says: the newest epoch, and where the log starts. */
+/** Synchronously copies the remaining records, the latest leader epoch and the log start offset. */
 export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: number): Result<void> {
   for (;;) {
     const copied = copySlice(from, to, maxBytes);
@@ -29,7 +29,10 @@ export function completeCopy(from: PartitionLog, to: PartitionLog, maxBytes: num
   return deleted.ok ? success(undefined) : deleted;
 }
 
-/** Whether `log` has nothing that `other` has not: logs with an epoch in common are the same up to where it ends in both. */
+/**
+ * Whether `log` is a prefix of `other`. Two logs that share a leader epoch are identical up to the smaller of its end
+ * offsets.
+ */
 function isPrefix(log: PartitionLog, other: PartitionLog): boolean {
   if (log.logEndOffset < other.logStartOffset) return false;
   if (log.logEndOffset === log.logStartOffset) return log.logEndOffset <= other.logEndOffset;

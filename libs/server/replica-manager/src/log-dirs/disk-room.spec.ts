@@ -26,11 +26,11 @@ function scene({ usedBytes = 0, reserveBytes = 100 } = {}) {
 }
 
 const messages = ({ logger }: ReturnType<typeof scene>) => logger.lines.map(({ message }) => message);
-const STOPPED = 'the disk is full: producers are refused until there is room, all else goes on';
-const SERVED = 'the disk has room again: producers are served';
+const STOPPED = 'disk is full, rejecting produce requests until space is freed';
+const SERVED = 'disk has free space again, accepting produce requests';
 
-describe('the room on a disk', () => {
-  it('is left to producers down to the reserve, however fast they write between two looks', () => {
+describe('disk space monitor', () => {
+  it('admits produced records down to the reserve, however fast they are written between two checks', () => {
     const { room, use } = scene();
     let written = 0;
     while (room.takesProduced(10)) use((written += 10));
@@ -38,12 +38,12 @@ describe('the room on a disk', () => {
     expect(room.isFull).toBe(true);
   });
 
-  it('takes what leaders have taken in down to half of the reserve', () => {
+  it('admits replicated records down to half of the reserve', () => {
     const { room } = scene({ usedBytes: 905 });
     expect([room.takesProduced(1), room.takesReplicated(45), room.takesReplicated(1)]).toEqual([false, true, false]);
   });
 
-  it('is said to be gone once, and to be there again once a quarter more than the reserve is free', async () => {
+  it('logs a full disk once, and recovers when 125% of the reserve is free', async () => {
     const scened = scene();
     const { room, time, use, looks } = scened;
     use(901);
@@ -57,11 +57,11 @@ describe('the room on a disk', () => {
     expect([room.isFull, room.takesProduced(1), messages(scened)]).toEqual([false, true, [STOPPED, SERVED]]);
   });
 
-  it('is a tenth of a small disk by default', () => {
+  it('reserves a tenth of a small disk by default', () => {
     expect(scene({ reserveBytes: -1 }).room.reserveBytes).toBe(100);
   });
 
-  it('counts as gone until the next look when a write found none, whatever the disk says', async () => {
+  it('treats the disk as full until the next check after a write ran out of space, whatever the disk reports', async () => {
     const { room, time } = scene();
     let isTried = false;
     room.ranOut(new DiskError('EDQUOT', '/others', 'pwrite'));
@@ -71,7 +71,7 @@ describe('the room on a disk', () => {
     expect([room.takesProduced(1), isTried]).toEqual([true, true]);
   });
 
-  it('stops nobody while the disk does not say', async () => {
+  it('rejects nothing while the disk does not report its free space', async () => {
     const { room, time, disk } = scene({ usedBytes: 990 });
     expect(room.isFull).toBe(true);
     disk.wipe();

@@ -1,31 +1,32 @@
 import { DISK_REFILLED, diskReserveBytes } from '@milena/config-schema';
 import { DiskError, type Disk, type DiskSpace, type Logger, type Timer, type Timers } from '@milena/platform';
 
-/** How often the disk is asked while nobody comes near the reserve. */
+/** Interval between periodic checks of the free space. */
 const LOOK_MS = 1_000;
-/** A disk that does not say how much room it has; a write finds out. */
+/** Used if the file system does not report its size. A full disk is then detected only by a failing write. */
 const UNKNOWN: DiskSpace = { totalBytes: Infinity, freeBytes: Infinity };
 
-/** What the room on a disk is watched with. */
+/** Dependencies and settings of `DiskRoom`. */
 export interface DiskRoomOptions {
   readonly disk: Disk;
-  /** The log directory. */
+  /** Path of the log directory. */
   readonly path: string;
   /** `log.dir.reserve.bytes`. */
   readonly reserveBytes: number;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Called at each look that finds producers stopped: whatever may be deleted makes room. */
+  /** Called after each check that finds the disk full, so that retention can free space. */
   readonly onFull: () => void;
 }
 
 /**
- * The room on the disk of a log directory. Producers stop at the reserve. What other leaders took in before they stopped may
- * use half of it; the rest is for what keeps the broker going and makes room: offsets, metadata, checkpoints, compaction.
+ * Monitors the free space on a log directory's disk. Produce requests are rejected once only the reserve is left.
+ * Replication may use half of the reserve, for records that other leaders have already accepted. The rest keeps the
+ * broker running and lets it free space: offsets, metadata, checkpoints and compaction.
  */
 export class DiskRoom {
   #space = UNKNOWN;
-  /** As of the last look, less what was written since. */
+  /** Free space at the last check, minus the bytes written since. */
   #freeBytes = Infinity;
   #isFull = false;
   #timer: Timer | undefined;
@@ -33,12 +34,12 @@ export class DiskRoom {
 
   constructor(private readonly options: DiskRoomOptions) {}
 
-  /** Whether producers are refused. */
+  /** Whether the disk counts as full, so that produce requests are rejected. */
   get isFull(): boolean {
     return this.#isFull;
   }
 
-  /** As of the last look, not older than a second. */
+  /** Total and free space at the last check, at most one second ago. */
   get space(): DiskSpace {
     return this.#space;
   }
@@ -56,14 +57,14 @@ export class DiskRoom {
     this.#timer?.cancel();
   }
 
-  /** Whether a producer's records may be written, which are then counted. */
+  /** Whether `bytes` of produced records may be written. If so, they are deducted from the free space. */
   takesProduced(bytes: number): boolean {
-    // Asked again before it is too late: a second is long for a fast producer.
+    // Check again near the reserve: a fast producer can write a lot between two periodic checks.
     if (!this.#isFull && this.#freeBytes - bytes < this.reserveBytes) this.look();
     return !this.#isFull && this.takesReplicated(bytes);
   }
 
-  /** Whether records that another leader took in may be written, which are then counted. */
+  /** Whether `bytes` of replicated records may be written. If so, they are deducted from the free space. */
   takesReplicated(bytes: number): boolean {
     if (this.#freeBytes - bytes < this.reserveBytes / 2) return false;
     this.#freeBytes -= bytes;
@@ -78,13 +79,13 @@ export class DiskRoom {
     return !this.#isFull || this.#ask().freeBytes >= this.reserveBytes / 4;
   }
 
-  /** A write found no room, whatever the disk says: a quota or the number of files may be the limit. */
+  /** Marks the disk full after a write ran out of space. It may still report free bytes, at a quota or inode limit. */
   ranOut(error: DiskError): void {
     this.#freeBytes = 0;
     this.#setFull(true, { error });
   }
 
-  /** Resolves after the next look, which is the time to try again; never once this is closed. */
+  /** Resolves after the next free space check, when a failed write can be retried. Never resolves after `close`. */
   afterNextLook(): Promise<void> {
     return new Promise((resolve) => this.#waiting.push(resolve));
   }
@@ -114,7 +115,7 @@ export class DiskRoom {
     const { logger, path } = this.options;
     const { freeBytes, totalBytes } = this.#space;
     const found = { path, freeBytes, totalBytes, reserveBytes: this.reserveBytes, ...facts };
-    if (isFull) logger.error('the disk is full: producers are refused until there is room, all else goes on', found);
-    else logger.info('the disk has room again: producers are served', found);
+    if (isFull) logger.error('disk is full, rejecting produce requests until space is freed', found);
+    else logger.info('disk has free space again, accepting produce requests', found);
   }
 }

@@ -1,12 +1,12 @@
 import type { FormerLives } from '@milena/log-store';
 import type { OpenedDirectory } from './broker-directory';
 
-/** No life of the broker is known of which nothing is lost. */
+/** No previous incarnation is known to have all its writes intact. */
 const NONE: FormerLives = { brokerEpoch: undefined, incarnationIds: [] };
 
 /**
- * The lives of a broker of which none of its log directories has lost anything. A directory that is offline may hold replicas
- * of which the controller was not told where they are: then none is.
+ * Returns the broker's previous incarnations whose writes are intact in all its log directories. Returns none if a
+ * directory is offline, because it may hold replicas whose assignment was never reported to the controller.
  */
 export function formerLivesOf(directories: readonly OpenedDirectory[], isOneOffline: boolean): FormerLives {
   const [first, ...others] = directories.filter(({ isNew }) => isNew !== true).map(({ logs }) => logs.formerLives);

@@ -1,23 +1,26 @@
 import type { Clock, Timer, Timers } from '@milena/platform';
 
-/** What the pace is kept with. */
+/** Dependencies and settings of `IoPace`. */
 export interface IoPaceOptions {
   readonly clock: Clock;
   readonly timers: Timers;
-  /** What all work together may read and write; negative for no limit. */
+  /** Maximum combined read and write rate of all tasks. Negative means unlimited. */
   readonly bytesPerSecondMax: () => number;
 }
 
-/** Gives the event loop back after each slice of work on whole logs, for as long as the rate demands that all of it shares. */
+/**
+ * Throttles background I/O on logs (compaction, replica moves) to a shared rate. Tasks yield to the event loop after
+ * each slice of work, for as long as the rate requires.
+ */
 export class IoPace {
   readonly #waiting = new Map<Timer, (goesOn: boolean) => void>();
-  /** When what was read and written so far is paid for. */
+  /** Monotonic time at which the I/O done so far is within the rate limit. */
   #dueMs = 0;
   #isClosed = false;
 
   constructor(private readonly options: IoPaceOptions) {}
 
-  /** Resolves when the next slice may begin; to false when there shall be none. */
+  /** Accounts for `bytes` of I/O. Resolves to true when the next slice may start, or to false once closed. */
   pause = (bytes: number): Promise<boolean> => {
     if (this.#isClosed) return Promise.resolve(false);
     const { clock, bytesPerSecondMax } = this.options;
@@ -27,7 +30,7 @@ export class IoPace {
     return this.rest(this.#dueMs - now);
   };
 
-  /** Resolves after a while; to false when nothing shall go on. */
+  /** Resolves to true after `delayMs`, or to false once closed. */
   rest(delayMs: number): Promise<boolean> {
     if (this.#isClosed) return Promise.resolve(false);
     return new Promise((resolve) => {
@@ -39,7 +42,7 @@ export class IoPace {
     });
   }
 
-  /** Ends all work at its next pause, or at once in it. */
+  /** Stops all tasks: pending and future pauses resolve to false. */
   close(): void {
     this.#isClosed = true;
     for (const [timer, resolve] of this.#waiting) {

@@ -6,12 +6,12 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { BrokerDirectories } from './broker-directories';
 import type { ReplicaMoves } from './replica-moves';
 
-/** A log directory as administrators see it. */
+/** A log directory as reported by DescribeLogDirs. */
 export interface DirectoryState {
   readonly path: string;
-  /** Undefined when the directory failed. */
+  /** Total and free disk space, or undefined if the directory is offline. */
   readonly space: DiskSpace | undefined;
-  /** By topic and partition. */
+  /** The replicas in the directory, sorted by topic and partition. */
   readonly replicas: readonly DescribedReplica[];
 }
 
@@ -19,23 +19,23 @@ export interface DirectoryState {
 export interface DescribedReplica {
   readonly topicPartition: TopicPartition;
   readonly sizeInBytes: number;
-  /** Offsets that its log is behind: behind the high watermark, or on its way here behind the log it is copied from. */
+  /** How far the log end offset is behind the high watermark or, for a future replica, behind the current log. */
   readonly offsetLag: number;
-  /** Whether it is on its way here from another directory. */
+  /** Whether this is a future replica, which is being moved here from another log directory. */
   readonly isFuture: boolean;
 }
 
-/** The log directories of a broker, for its API handlers. */
+/** The log directory operations behind the DescribeLogDirs and AlterReplicaLogDirs handlers. */
 export interface LogDirectories {
   describe(): readonly DirectoryState[];
   /**
-   * Has a replica be in the directory of this path. REPLICA_NOT_AVAILABLE where it is not here yet: it will be put there when it
-   * comes.
+   * Moves a replica to the log directory at `path`. If the broker does not host the replica yet, returns
+   * REPLICA_NOT_AVAILABLE and remembers the directory for when it does.
    */
   place(topicPartition: TopicPartition, path: string): ErrorName;
 }
 
-/** What is told of a broker's log directories, and asked of them. */
+/** Creates the `LogDirectories` of a broker. */
 export function createLogDirectories(
   directories: BrokerDirectories,
   {

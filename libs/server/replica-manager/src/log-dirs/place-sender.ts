@@ -8,10 +8,10 @@ import type { Partition } from '../partition/partition';
 
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 100, maxMs: 5_000 };
-/** What one batch of metadata has room for. */
+/** Maximum number of assignments per request: as many as fit in one metadata batch. */
 const ASSIGNMENTS_MAX = 2_000;
 
-/** What the sender is made from. */
+/** Dependencies of `PlaceSender`. */
 export interface PlaceSenderOptions {
   readonly nodeId: number;
   readonly principal: string;
@@ -22,8 +22,8 @@ export interface PlaceSenderOptions {
 }
 
 /**
- * Tells the active controller in which log directories replicas are (KIP-858), one request at a time, until it has heard:
- * when a directory fails, it must know whom to elect others for.
+ * Reports the log directories of replicas to the active controller (KIP-858), one request at a time, retrying until it
+ * succeeds. The controller needs them to elect new leaders when a directory fails.
  */
 export class PlaceSender {
   readonly #sender: BatchingSender<Partition, undefined, Result<unknown>>;
@@ -39,14 +39,14 @@ export class PlaceSender {
       onResponse: (batch, response, backoffs) => {
         if (response.ok) return 'continue';
         const { code, message } = response.error;
-        if (backoffs === 0) logger.warn('places of replicas not noted yet', { error: code, message });
+        if (backoffs === 0) logger.warn('failed to report replica directory assignments to the controller, retrying', { error: code, message });
         for (const partition of batch.keys()) this.#sender.requeue(partition, undefined);
         return 'back off';
       },
     });
   }
 
-  /** Tells soon where the replica is then. */
+  /** Queues a replica. The directory that it is in when the request is sent is reported. */
   tell(partition: Partition): void {
     this.#sender.enqueue(partition, undefined);
   }

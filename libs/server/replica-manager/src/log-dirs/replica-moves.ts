@@ -9,14 +9,14 @@ import { onDisk } from '../partition/on-disk';
 import type { Partition } from '../partition/partition';
 import { completeCopy, copySlice } from './copy-log';
 
-/** What is copied between two turns of others. */
+/** Bytes copied before a move yields to the event loop. */
 const SLICE_BYTES = 1024 * 1024;
 /** Concurrent moves per target directory: moves that wait for free space in one must not block the moves out of it. */
 const RUNNING_MAX = 4;
-/** Pause where there is no room for the copy, or the log is being compacted. */
+/** Retry delay while the target directory is full or the log is being compacted. */
 const HINDERED_MS = 500;
 
-/** What moves are made with. */
+/** Dependencies and settings of `ReplicaMoves`. */
 export interface ReplicaMovesOptions {
   readonly hosted: HostedPartitions;
   readonly clock: Clock;
@@ -25,12 +25,12 @@ export interface ReplicaMovesOptions {
   /** `replica.alter.log.dirs.io.max.bytes.per.second`, for all moves together. */
   readonly bytesPerSecondMax: () => number;
   readonly isCompacting: (partition: Partition) => boolean;
-  /** The partition is in another directory now. */
+  /** Called when a partition has switched to its new log directory. */
   readonly onMoved: (partition: Partition) => void;
   readonly onDirectoryFailed: (directory: BrokerDirectory, error: unknown) => void;
 }
 
-/** A partition on its way to another log directory. */
+/** A move of a replica to another log directory. `copy` is the future log. */
 export interface ReplicaMove {
   readonly partition: Partition;
   readonly target: BrokerDirectory;
@@ -38,9 +38,9 @@ export interface ReplicaMove {
 }
 
 /**
- * Moves replicas to other log directories of this broker while they are read and written (KIP-113): copies the log slice by
- * slice, and the last records in one turn with the change. The old log is deleted only when the new one is on stable storage:
- * killed at any point, the broker finds one of them whole.
+ * Moves replicas between this broker's log directories while they are read and written (KIP-113). It copies the log in
+ * slices, then copies the last records and switches logs in one turn of the event loop. The old log is deleted only
+ * after the new one is fsynced, so one complete log survives a crash at any point.
  */
 export class ReplicaMoves {
   readonly #moves = new Map<Partition, ReplicaMove>();
@@ -52,7 +52,7 @@ export class ReplicaMoves {
     this.#pace = new IoPace(options);
   }
 
-  /** All that are not finished. */
+  /** Returns the moves that are running or queued. */
   all(): Iterable<ReplicaMove> {
     return this.#moves.values();
   }
@@ -61,7 +61,10 @@ export class ReplicaMoves {
     return this.#moves.has(partition);
   }
 
-  /** Has a partition be in `target`; its way to any other directory ends. KAFKA_STORAGE_ERROR when the disk does not take it. */
+  /**
+   * Starts moving a partition to `target` and cancels its move to any other directory. Returns KAFKA_STORAGE_ERROR if
+   * the future log cannot be created.
+   */
   begin(partition: Partition, target: BrokerDirectory): Result<void> {
     const former = this.#moves.get(partition);
     if (former?.target === target) return success(undefined);
@@ -82,18 +85,22 @@ export class ReplicaMoves {
     return success(undefined);
   }
 
-  /** Begins those anew that the end of the broker's last life interrupted. */
+  /** Restarts the moves that the broker's last shutdown or crash interrupted. */
   resume(directories: BrokerDirectories): void {
     for (const target of directories.online()) {
       for (const topicPartition of target.logs.interruptedMoves) {
         const lookup = this.options.hosted.find(topicPartition, undefined);
         const begun = lookup.found ? this.begin(lookup.partition, target) : success(undefined);
-        if (!begun.ok) this.options.logger.warn('move not resumed', { ...topicPartition, error: begun.error.code });
+        if (!begun.ok)
+          this.options.logger.warn('failed to resume replica move between log directories', {
+            ...topicPartition,
+            error: begun.error.code,
+          });
       }
     }
   }
 
-  /** Ends all until the next start; resolves when nothing is written any more. */
+  /** Stops all moves until the next start. Resolves when their writes have finished. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#pace.close();
@@ -122,7 +129,7 @@ export class ReplicaMoves {
       hasArrived = await this.#move(move);
       if (hasArrived) logger.info('replica moved to another log directory', facts);
     } catch (error) {
-      logger.error('replica not moved to another log directory', { ...facts, error });
+      logger.error('failed to move replica to another log directory', { ...facts, error });
       if (error instanceof DiskError && error.path.startsWith(target.path)) this.#failed(target, error);
     }
     this.#running.delete(move);
@@ -132,11 +139,11 @@ export class ReplicaMoves {
     this.#runNext();
   }
 
-  /** Whether it arrived. */
+  /** Runs a move. Resolves to true if it completed, or to false if it was cancelled. */
   async #move(move: ReplicaMove): Promise<boolean> {
     const { copy } = move;
     if (!(await this.#catchUp(move))) return false;
-    // Most of it at once, so that little comes in while the rest is synced.
+    // Fsync the bulk of the copy first, so that few records arrive while the rest is synced.
     await copy.flush();
     if (!(await this.#catchUp(move))) return false;
     await copy.close();
@@ -145,7 +152,9 @@ export class ReplicaMoves {
     return true;
   }
 
-  /** Copies until there is nothing more, and nobody compacts the log; false when the move is over. */
+  /**
+   * Copies until the future log has caught up and no compaction is running. Resolves to false if the move is cancelled.
+   */
   async #catchUp(move: ReplicaMove): Promise<boolean> {
     const { partition, target, copy } = move;
     while (this.#goesOn(move)) {
@@ -166,7 +175,9 @@ export class ReplicaMoves {
     return isWanted && isHere && partition.role.kind !== 'offline';
   }
 
-  /** The partition goes on with the copy, in one turn; the old log is deleted once that is safe. */
+  /**
+   * Switches the partition to the future log in one turn of the event loop, and deletes the old log after the fsync.
+   */
   async #change({ partition, target, copy }: ReplicaMove): Promise<void> {
     const { topicPartition, topicId, settings, log: former, directory: source } = partition;
     const log = target.logs.adopt(copy, { topicPartition, topicId, config: settings.log });
@@ -190,7 +201,9 @@ export class ReplicaMoves {
     await target.logs.dropFuture(copy).catch((error: unknown) => this.#failed(target, error));
   }
 
-  /** A full disk will have room again. */
+  /**
+   * Handles an error in the target directory. A full disk is temporary; any other error takes the directory offline.
+   */
   #failed(target: BrokerDirectory, error: unknown): void {
     if (error instanceof DiskError && error.isForWantOfRoom) target.room.ranOut(error);
     else this.options.onDirectoryFailed(target, error);

@@ -1,10 +1,10 @@
 import type { ErrorName, Offset } from '@milena/model';
 
-/** Who is told when an offset is reached. */
+/** A produce request that waits in an `AckQueue` until an offset is reached. */
 export interface AckWaiter {
-  /** Nothing is waited for any more: the answer has left. */
+  /** Whether the response has already been sent, so that the request no longer waits. */
   readonly isAnswered: boolean;
-  /** What waited as number `index` of this request is settled: well, or with an error. */
+  /** Completes entry `index` of the request, successfully if `error` is undefined. */
   settle(index: number, error: ErrorName | undefined): void;
 }
 
@@ -15,20 +15,20 @@ interface Entry {
 }
 
 /**
- * Produce requests of one partition that wait until an offset is reached, smallest offset first. A ring without promises
- * or timers: reaching an offset costs one comparison when nobody waits for it. Entries whose request was answered
- * otherwise are dropped when they come to the front.
+ * The produce requests of one partition that wait until an offset is reached, ordered by offset. It uses no promises or
+ * timers, so an advance that completes no request costs one comparison. Entries whose request has already completed are
+ * dropped when they reach the front.
  */
 export class AckQueue {
   #entries: (Entry | undefined)[] = [];
   #head = 0;
 
-  /** Entries that may still wait. */
+  /** Number of entries, including those whose request has already completed. */
   get size(): number {
     return this.#entries.length - this.#head;
   }
 
-  /** `waiter` wants everything below `endOffset`. Appends come in order; only a repeated batch asks for less than the last. */
+  /** Makes `waiter` wait for `endOffset` (exclusive). Entries arrive in offset order, except for duplicate batches. */
   add(endOffset: Offset, waiter: AckWaiter, index: number): void {
     const entries = this.#entries;
     let at = entries.length;
@@ -38,7 +38,7 @@ export class AckQueue {
     else entries.splice(at, 0, entry);
   }
 
-  /** Everything below `offset` is reached. */
+  /** Completes all entries whose end offset is at most `offset`. */
   reached(offset: Offset): void {
     for (let entry = this.#first(); entry !== undefined && entry.endOffset <= offset; entry = this.#first()) {
       this.#drop();
@@ -46,7 +46,7 @@ export class AckQueue {
     }
   }
 
-  /** Nobody's offset will be reached any more. */
+  /** Fails all entries with `error`. */
   fail(error: ErrorName): void {
     for (let entry = this.#first(); entry !== undefined; entry = this.#first()) {
       this.#drop();
@@ -54,7 +54,7 @@ export class AckQueue {
     }
   }
 
-  /** Drops answered requests from the front, so that they do not gather while nothing is reached. */
+  /** Drops completed requests from the front, so that they do not accumulate while the offset does not advance. */
   prune(): void {
     while (this.#first()?.waiter.isAnswered === true) this.#drop();
   }

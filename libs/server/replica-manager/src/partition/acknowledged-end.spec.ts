@@ -1,7 +1,7 @@
 import { offset, type Offset } from '@milena/model';
 import { AcknowledgedEnd } from './acknowledged-end';
 
-/** A log whose syncs a spec completes. */
+/** A log whose fsyncs the spec completes manually. */
 class FakeLog {
   logEndOffset: Offset = offset(0);
   recoveryPoint: Offset = offset(0);
@@ -47,14 +47,14 @@ function scene(flushMessages: number) {
 }
 
 describe('acknowledged end', () => {
-  test('is the log end while no sync is demanded', () => {
+  test('is the log end offset while no fsync is required', () => {
     const { log, end, append } = scene(Number.MAX_SAFE_INTEGER);
     append(10);
     expect(end.offset).toBe(10);
     expect(log.syncs).toBe(0);
   });
 
-  test('with flush.messages=1 never passes what is synced, and appends share a sync', async () => {
+  test('with flush.messages=1 never passes the synced offset, and appends share an fsync', async () => {
     const { log, end, seen, append } = scene(1);
     append(10);
     append(20);
@@ -68,7 +68,7 @@ describe('acknowledged end', () => {
     expect(end.settled()).toBeUndefined();
   });
 
-  test('with more, only the append that makes it too many waits', async () => {
+  test('with a larger flush.messages, only the append that reaches it waits', async () => {
     const { log, end, append } = scene(10);
     append(9);
     expect(end.offset).toBe(9);
@@ -78,7 +78,7 @@ describe('acknowledged end', () => {
     expect(end.offset).toBe(10);
   });
 
-  test('a failed sync moves nothing and is reported', async () => {
+  test('a failed fsync is reported and does not advance the offset', async () => {
     const { log, end, seen, append } = scene(1);
     append(10);
     await log.syncDone(new Error('EIO'));
@@ -86,7 +86,7 @@ describe('acknowledged end', () => {
     expect(seen).toEqual(['Error: EIO']);
   });
 
-  test('once closed, a sync under way reports nothing', async () => {
+  test('an fsync in progress reports nothing after close', async () => {
     const { log, end, seen, append } = scene(1);
     append(10);
     end.close();
@@ -95,7 +95,7 @@ describe('acknowledged end', () => {
   });
 
   test.each([1, Number.MAX_SAFE_INTEGER])(
-    'with flush.messages=%d goes back with a log that was cut, and settles when the cut is synced',
+    'with flush.messages=%d moves back when the log is truncated, and settles when the truncation is synced',
     async (flushMessages) => {
       const { log, end, append } = scene(flushMessages);
       append(10);
@@ -112,7 +112,7 @@ describe('acknowledged end', () => {
     },
   );
 
-  test('a cut during a sync needs another one', async () => {
+  test('a truncation during an fsync requires another fsync', async () => {
     const { log, end, append } = scene(1);
     append(10);
     log.logEndOffset = offset(4);

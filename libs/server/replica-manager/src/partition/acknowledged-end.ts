@@ -2,29 +2,29 @@ import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { PartitionLog } from '@milena/log-store';
 import { DiskError } from '@milena/platform';
 
-/** What the end needs of a log. */
+/** The parts of a log that `AcknowledgedEnd` uses. */
 export type SyncedLog = Pick<PartitionLog, 'logEndOffset' | 'recoveryPoint' | 'flush' | 'failure'>;
 
 /**
- * How far this replica may acknowledge its own log: to its end, unless `flush.messages` demands that records be on stable
- * storage first. As soon as that many records are unsynced, the end waits for a sync; with 1 it never passes what is
- * synced. Concurrent appends share one sync (group commit).
+ * Tracks the offset up to which this replica may acknowledge its own log: the log end offset, unless `flush.messages`
+ * requires an fsync first. Once that many records are unsynced, the offset waits for an fsync; with `flush.messages=1`
+ * it never passes the synced offset. Concurrent appends share one fsync (group commit).
  */
 export class AcknowledgedEnd {
   #offset: Offset;
   #syncing: Promise<void> | undefined;
-  /** Whether the log was cut since the last sync began. */
+  /** Whether the log was truncated since the last fsync began. */
   #isCut = false;
   #closed = false;
 
   constructor(
     private readonly log: SyncedLog,
     private flushMessages: number,
-    /** The end moved after a sync. */
+    /** Called when the offset has advanced after an fsync. */
     private readonly onMoved: () => void,
-    /** A sync failed; the log must not be trusted any more. */
+    /** Called when an fsync fails. The log must no longer be trusted. */
     private readonly onFailed: (error: unknown) => void,
-    /** Told that there was no room on the disk; resolves when a sync may be tried again. */
+    /** Called when the disk is full. Resolves when the fsync may be retried. */
     private readonly untilRoom: (error: DiskError) => Promise<void>,
   ) {
     this.#offset = this.#isSyncDue() ? minOffset(log.recoveryPoint, log.logEndOffset) : log.logEndOffset;
@@ -38,15 +38,15 @@ export class AcknowledgedEnd {
     this.flushMessages = flushMessages;
   }
 
-  /** The log grew: moves the end at once where it may, else starts a sync. */
+  /** Call after an append. Advances the offset at once, or starts an fsync if one is required. */
   appended(): void {
     if (!this.#isSyncDue()) this.#offset = this.log.logEndOffset;
     else this.#syncing ??= this.#sync();
   }
 
   /**
-   * The log was cut, which must be on stable storage before anything is appended: after a power cut new records could stand
-   * beside old ones that were removed.
+   * Call after a truncation. It must be fsynced before the next append; otherwise a power failure could leave new
+   * records next to truncated ones.
    */
   truncated(): void {
     this.#offset = minOffset(this.#offset, this.log.logEndOffset);
@@ -54,12 +54,12 @@ export class AcknowledgedEnd {
     this.#syncing ??= this.#sync();
   }
 
-  /** Settles once the end has caught up with the log, and no cut is unsynced; undefined when it is so. */
+  /** Returns a promise that resolves when the required fsyncs have finished, or undefined if none is in progress. */
   settled(): Promise<void> | undefined {
     return this.#syncing;
   }
 
-  /** Reports nothing any more. */
+  /** Stops calling the callbacks. */
   close(): void {
     this.#closed = true;
   }

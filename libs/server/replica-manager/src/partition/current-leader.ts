@@ -1,6 +1,6 @@
-/** The leader a broker knows for a partition, sent along with errors so that clients need not ask (KIP-951). */
+/** A partition's leader as known to this broker. Errors include it, to save clients a Metadata request (KIP-951). */
 export interface CurrentLeader {
-  /** Node id, NO_NODE for none. */
+  /** Node id of the leader, or NO_NODE if there is none. */
   readonly leaderId: number;
   readonly leaderEpoch: number;
 }

@@ -3,8 +3,8 @@ import type { Partition } from './partition';
 import type { DeletedRecords, RecordDeletion } from './record-deletion';
 
 /**
- * Carries out a RecordDeletion where this broker leads. Followers learn of the new start of the log with their next fetch.
- * OFFSET_OUT_OF_RANGE for an offset above the high watermark: what is not committed is nobody's to delete.
+ * Handles DeleteRecords for a partition that this broker leads. Followers learn the new log start offset with their
+ * next fetch. Returns OFFSET_OUT_OF_RANGE above the high watermark, because uncommitted records must not be deleted.
  */
 export function deleteRecords(partition: Partition, { topicPartition, before }: RecordDeletion): DeletedRecords {
   const failed = (error: ErrorName): DeletedRecords => ({ topicPartition, error, lowWatermark: -1 });

@@ -1,7 +1,9 @@
 import type { EpochEndAnswer, EpochEndQuery } from './offset-query';
 import type { Partition } from './partition';
 
-/** Where `query.leaderEpoch` ends in this leader's log. */
+/**
+ * Handles OffsetForLeaderEpoch for one partition: returns the end offset of `query.leaderEpoch` in the leader's log.
+ */
 export function epochEnd(partition: Partition, query: EpochEndQuery): EpochEndAnswer {
   const { topicPartition } = query;
   const error = partition.leaderError(query.currentLeaderEpoch);

@@ -3,12 +3,12 @@ import type { MetadataImage } from '@milena/metadata';
 import type { CurrentLeader } from './current-leader';
 import type { Partition } from './partition';
 
-/** A partition found, or why not. */
+/** The result of a partition lookup: the hosted partition, or the error to return to the client. */
 export type PartitionLookup =
   | { readonly found: true; readonly partition: Partition }
   | { readonly found: false; readonly error: ErrorName; readonly currentLeader?: CurrentLeader };
 
-/** The partitions this broker has a replica of. */
+/** The partitions of which this broker has a replica. */
 export class HostedPartitions {
   readonly #byName = new Map<string, Partition>();
   readonly #byTopicId = new Map<Uuid, Map<number, Partition>>();
@@ -19,7 +19,7 @@ export class HostedPartitions {
     return this.#byName.size;
   }
 
-  /** All of them, in the order in which they came. */
+  /** Returns all hosted partitions in insertion order. */
   all(): Iterable<Partition> {
     return this.#byName.values();
   }
@@ -44,12 +44,14 @@ export class HostedPartitions {
     return this.#byTopicId.get(topicId)?.get(index);
   }
 
-  /** All partitions of a topic that are here. */
+  /** Returns the hosted partitions of a topic. */
   ofTopic(topicId: Uuid): Iterable<Partition> {
     return this.#byTopicId.get(topicId)?.values() ?? [];
   }
 
-  /** The partition a client names. One that is elsewhere is answered with who leads it. */
+  /**
+   * Looks up the partition in a client request. If only other brokers host it, the error includes the current leader.
+   */
   find(topicPartition: TopicPartition, topicId: Uuid | undefined): PartitionLookup {
     const partition = this.#byName.get(topicPartitionName(topicPartition));
     if (partition !== undefined && (topicId === undefined || topicId === partition.topicId)) {

@@ -1,2 +1,4 @@
-/** What a reader wants: everything up to the high watermark, or only transactions that were committed. */
+/**
+ * A consumer's isolation level: `uncommitted` reads up to the high watermark, `committed` up to the last stable offset.
+ */
 export type Isolation = 'uncommitted' | 'committed';

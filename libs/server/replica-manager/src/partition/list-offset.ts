@@ -10,7 +10,7 @@ import { onDisk } from './on-disk';
 
 const NOT_FOUND = { error: 'NONE', timestamp: -1, offset: -1, leaderEpoch: -1 } as const;
 
-/** Answers a question of ListOffsets; later only where a compressed batch must be looked into. */
+/** Handles ListOffsets for one partition. Returns a promise only if a compressed batch must be searched. */
 export function listOffset(
   partition: Partition,
   query: OffsetQuery,
@@ -30,7 +30,8 @@ export function listOffset(
   if (query.spec === 'earliest') {
     return { ...NOT_FOUND, topicPartition, ...positionOf(partition, partition.log.logStartOffset) };
   }
-  // Until this leader has committed up to where its epoch began, it may know less than clients were told before it.
+  // Until the high watermark reaches this leader's epoch start offset, it may be below offsets that clients already
+  // got.
   if (state === undefined || partition.highWatermark < state.epochStartOffset) return failed('OFFSET_NOT_AVAILABLE');
   if (query.spec === 'latest') return { ...NOT_FOUND, topicPartition, ...positionOf(partition, end) };
   const answered = (found: Result<TimestampedOffset | undefined>): OffsetAnswer => {
@@ -55,7 +56,9 @@ function findByTime(
   );
 }
 
-/** Finds the record in compressed batches; where one cannot be opened, what the log knows of it is the answer. */
+/**
+ * Searches compressed batches for the record. If a batch cannot be decompressed, returns the log's batch-level result.
+ */
 async function lookInside(
   partition: Partition,
   spec: 'max-timestamp' | number,

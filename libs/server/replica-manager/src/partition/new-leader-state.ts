@@ -3,16 +3,16 @@ import { invariant, type Offset } from '@milena/model';
 import { LeaderState } from '@milena/replication';
 import type { PartitionOptions } from './partition-options';
 
-/** What a partition's log and settings say at the moment of becoming leader. */
+/** The log state and settings of a partition at the moment when this broker becomes its leader. */
 export interface LeaderStart {
-  /** Newest epoch the log knows. */
+  /** The latest leader epoch in the log. */
   readonly latestEpoch: number;
   readonly epochStartOffset: Offset;
   readonly highWatermark: Offset;
   readonly minInsyncReplicas: number;
 }
 
-/** The leader's state for the epoch that `state` begins. */
+/** Creates the `LeaderState` for the leader epoch in `state`. */
 export function newLeaderState(
   options: Pick<PartitionOptions<unknown>, 'nodeId' | 'lagTimeMaxMs' | 'isEligible' | 'clock'>,
   state: PartitionState,
@@ -20,7 +20,11 @@ export function newLeaderState(
 ): LeaderState {
   const { nodeId, lagTimeMaxMs, isEligible, clock } = options;
   const { leaderEpoch, partitionEpoch, replicas, isr } = state;
-  invariant(leaderEpoch >= start.latestEpoch, 'a leader epoch is never older than its log', { leaderEpoch, ...start });
+  invariant(
+    leaderEpoch >= start.latestEpoch,
+    'the new leader epoch must not be older than the latest epoch in the log',
+    { leaderEpoch, ...start },
+  );
   return new LeaderState({
     ...start,
     localId: nodeId,

@@ -2,40 +2,42 @@ import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
 import type { CurrentLeader } from './current-leader';
 import type { Isolation } from './isolation';
 
-/** Which offset is asked for: by timestamp in milliseconds, or one of Kafka's special timestamps -1, -2 and -3. */
+/** The offset to look up: a timestamp in milliseconds, or one of Kafka's special timestamps -1, -2 and -3. */
 export type OffsetSpec = 'latest' | 'earliest' | 'max-timestamp' | number;
 
-/** A question of ListOffsets for one partition. */
+/** One partition of a ListOffsets request. */
 export interface OffsetQuery {
   readonly topicPartition: TopicPartition;
   readonly topicId?: Uuid;
   readonly spec: OffsetSpec;
-  /** Leader epoch the client knows; NO_EPOCH skips the check. */
+  /** The leader epoch known to the client. NO_EPOCH skips the check. */
   readonly currentLeaderEpoch: number;
   readonly isolation: Isolation;
 }
 
-/** Answer to an OffsetQuery. */
+/** The ListOffsets result for one partition. */
 export interface OffsetAnswer {
   readonly topicPartition: TopicPartition;
   readonly error: ErrorName;
-  /** Timestamp of the record found; -1 when none was asked for or found. */
+  /** Timestamp of the record found, or -1 if none was found or the lookup was not by timestamp. */
   readonly timestamp: number;
-  /** -1 when there is no such record. */
+  /** The offset found, or -1 if no record matches. */
   readonly offset: number;
-  /** Epoch of the record found; -1 when unknown. */
+  /** Leader epoch of the record found, or -1 if unknown. */
   readonly leaderEpoch: number;
   readonly currentLeader?: CurrentLeader;
 }
 
-/** A question of OffsetForLeaderEpoch for one partition. */
+/** One partition of an OffsetForLeaderEpoch request. */
 export interface EpochEndQuery {
   readonly topicPartition: TopicPartition;
   readonly currentLeaderEpoch: number;
   readonly leaderEpoch: number;
 }
 
-/** Answer to an EpochEndQuery: the largest epoch of the log not above the one asked for, and where it ends; -1 for none. */
+/**
+ * The OffsetForLeaderEpoch result: the log's largest epoch up to the requested one and its end offset, or -1 for none.
+ */
 export interface EpochEndAnswer {
   readonly topicPartition: TopicPartition;
   readonly error: ErrorName;

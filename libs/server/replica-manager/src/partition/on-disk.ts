@@ -1,7 +1,7 @@
 import { failure, type Result } from '@milena/model';
 import { DiskError } from '@milena/platform';
 
-/** Works on a log; a failing disk becomes KAFKA_STORAGE_ERROR, after `onFailed` was told. */
+/** Runs a log operation. On a DiskError it calls `onFailed` and returns KAFKA_STORAGE_ERROR. */
 export function onDisk<T>(work: () => Result<T>, onFailed?: (error: DiskError) => void): Result<T> {
   try {
     return work();

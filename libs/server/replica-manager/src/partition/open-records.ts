@@ -2,17 +2,17 @@ import { failure, success, type Result } from '@milena/model';
 import type { Compressor, DecompressionFailure } from '@milena/platform';
 import { BATCH_HEADER_BYTES, type Compression } from '@milena/record-batch';
 
-/** How a batch is opened. */
+/** Options of `openRecords`. */
 export interface OpenRecordsOptions {
   readonly compressor: Compressor;
   readonly compression: Compression;
-  /** What the records may come to, as the topic's settings have it. */
+  /** Maximum decompressed size of the records, from the topic's settings. */
   readonly recordsBytesMax: number;
 }
 
 /**
- * The records of a whole batch, uncompressed; a promise where they are decompressed away from the event loop. Failures, as
- * Kafka has them: UNKNOWN_SERVER_ERROR for bytes that the codec did not make, INVALID_RECORD for too many.
+ * Returns the uncompressed records of a complete batch, as a promise if they are decompressed off the event loop.
+ * Errors match Kafka's: UNKNOWN_SERVER_ERROR for corrupt compressed data, INVALID_RECORD if the records are too large.
  */
 export function openRecords(
   batch: Buffer,
@@ -23,8 +23,8 @@ export function openRecords(
   const opened = (records: Buffer | DecompressionFailure): Result<Buffer> => {
     if (Buffer.isBuffer(records)) return success(records);
     return records === 'damaged'
-      ? failure('UNKNOWN_SERVER_ERROR', `the records are not what ${compression} makes`)
-      : failure('INVALID_RECORD', `the records come to more than ${recordsBytesMax} bytes when decompressed`);
+      ? failure('UNKNOWN_SERVER_ERROR', `Failed to decompress the record batch: it is not valid ${compression} data.`)
+      : failure('INVALID_RECORD', `The record batch exceeds the limit of ${recordsBytesMax} bytes when decompressed.`);
   };
   const records = compressor.decompress(compression, bytes, recordsBytesMax);
   return records instanceof Promise ? records.then(opened) : opened(records);

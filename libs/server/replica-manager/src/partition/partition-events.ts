@@ -1,22 +1,27 @@
 import type { IsrProposal } from '@milena/replication';
 import type { Isolation } from './isolation';
 
-/** What a partition tells the broker. Called inside the operation that caused it, after the partition's own state is complete. */
+/**
+ * Callbacks from a partition to the replica manager. They run synchronously inside the operation that caused them,
+ * after the partition has updated its own state.
+ */
 export interface PartitionEvents<Partition> {
-  /** The leader's log grew by `bytes`: followers may fetch them. */
+  /** The leader appended `bytes`, which followers may now fetch. */
   onAppended(partition: Partition, bytes: number): void;
-  /** The high watermark or the last stable offset moved: clients of that isolation may read about `bytes` more. */
+  /**
+   * The high watermark or last stable offset advanced: consumers at this isolation level can read about `bytes` more.
+   */
   onReadable(partition: Partition, isolation: Isolation, bytes: number): void;
-  /** The high watermark moved, on a leader or a follower. */
+  /** The high watermark advanced, on a leader or a follower. */
   onCommitted(partition: Partition): void;
-  /** Its log may start later than it did. */
+  /** The log start offset may have advanced. */
   onRecordsDeleted(partition: Partition): void;
-  /** Leader, leader epoch or existence changed: whoever waits for this partition must look again. */
+  /** The leader or leader epoch changed, or the partition was closed. Delayed requests must check it again. */
   onRoleChanged(partition: Partition): void;
-  /** This broker has no replica of it any more. */
+  /** This broker no longer has a replica of the partition. */
   onRemoved(partition: Partition): void;
-  /** The leader wants another ISR. */
+  /** The leader proposes an ISR change, which must be sent to the controller. */
   onProposal(partition: Partition, proposal: IsrProposal): void;
-  /** The disk failed a write or sync of the log; the partition is offline until the broker restarts. */
+  /** A write or fsync of the log failed. The partition is offline until the broker restarts. */
   onFailed(partition: Partition, error: unknown): void;
 }

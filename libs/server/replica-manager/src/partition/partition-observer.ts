@@ -1,19 +1,19 @@
 import type { Partition } from './partition';
 
 /**
- * Who follows what becomes of the replicas of this broker. Called inside the operation that caused it, after the partition's
- * own state is complete; the observer must not come back into the partition before it returns.
+ * Observes state changes of this broker's replicas. Methods run synchronously inside the operation that caused them,
+ * after the partition has updated its own state. They must not re-enter the partition.
  */
 export interface PartitionObserver {
-  /** The partition is here now, or its leader or leader epoch changed. */
+  /** The partition was added to this broker, or its leader or leader epoch changed. */
   roleChanged(partition: Partition): void;
-  /** The high watermark moved. */
+  /** The partition's high watermark advanced. */
   committed(partition: Partition): void;
-  /** The broker has no replica of it any more. */
+  /** This broker no longer has a replica of the partition. */
   removed(partition: Partition): void;
 }
 
-/** Tells several observers, in order. */
+/** Combines several observers into one that calls them in order. */
 export function observers(all: readonly PartitionObserver[]): PartitionObserver {
   return {
     roleChanged: (partition) => all.forEach((observer) => observer.roleChanged(partition)),

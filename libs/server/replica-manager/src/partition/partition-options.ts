@@ -5,17 +5,17 @@ import type { BrokerDirectory } from '../log-dirs/broker-directory';
 import type { PartitionEvents } from './partition-events';
 import type { TopicSettings } from './topic-settings';
 
-/** What a partition is made from. */
+/** Dependencies and initial state of a `Partition`. */
 export interface PartitionOptions<Partition> {
   readonly nodeId: number;
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
-  /** Where its log is. */
+  /** The log directory that holds the partition's log. */
   readonly directory: BrokerDirectory;
   readonly log: PartitionLog;
-  /** From the high watermark checkpoint; 0 when unknown. */
+  /** Initial high watermark, from the checkpoint file. The log start offset if there is no checkpoint. */
   readonly highWatermark: Offset;
-  /** Set while records are missing that this replica had. */
+  /** Set if records that this replica used to have are missing from its log. */
   readonly missingRecords?: MissingRecords | undefined;
   readonly settings: TopicSettings;
   readonly lagTimeMaxMs: number;

@@ -9,7 +9,7 @@ import { listOffset } from './list-offset';
 import type { EpochEndAnswer, EpochEndQuery, OffsetAnswer, OffsetQuery } from './offset-query';
 import type { DeletedRecords, RecordDeletion } from './record-deletion';
 
-/** What clients and peers ask about single partitions; see ReplicaManager for each. */
+/** Implements the per-partition lookups and DeleteRecords of `ReplicaManager`, which documents each method. */
 export class PartitionQueries {
   constructor(
     private readonly hosted: HostedPartitions,
@@ -38,7 +38,7 @@ export class PartitionQueries {
   producers(topicPartition: TopicPartition): Result<readonly ProducerEntry[]> {
     const lookup = this.hosted.find(topicPartition, undefined);
     if (lookup.found) return success([...lookup.partition.log.producers()]);
-    return failure(lookup.error, `${topicPartitionName(topicPartition)} is not on this broker`);
+    return failure(lookup.error, `This broker has no replica of partition ${topicPartitionName(topicPartition)}.`);
   }
 
   endOffsetForEpoch(queries: readonly EpochEndQuery[]): readonly EpochEndAnswer[] {
@@ -50,7 +50,7 @@ export class PartitionQueries {
   }
 }
 
-/** What an answer says of a partition that is not here. */
+/** Builds the common result fields for a partition that this broker does not host. */
 function notHere(
   { topicPartition }: { readonly topicPartition: TopicPartition },
   { error, currentLeader }: Extract<PartitionLookup, { readonly found: false }>,

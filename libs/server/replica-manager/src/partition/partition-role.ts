@@ -1,10 +1,12 @@
 import type { LeaderState } from '@milena/replication';
 
-/** What this broker is to a partition it has a replica of. */
+/** This broker's role for a partition of which it has a replica. */
 export type PartitionRole =
   | { readonly kind: 'leader'; readonly state: LeaderState }
   | { readonly kind: 'follower' }
-  /** Elected to lead while records are missing from its log: nothing can be read or written until another replica leads. */
+  /**
+   * Elected leader, but records are missing from the log. No reads or writes are served until another replica leads.
+   */
   | { readonly kind: 'incomplete' }
-  /** The log failed: nothing can be read or written. */
+  /** The log has failed. No reads or writes are served. */
   | { readonly kind: 'offline' };

@@ -35,16 +35,16 @@ import type { PartitionRole } from './partition-role';
 import type { TopicSettings } from './topic-settings';
 import { UnreadableBytes } from './unreadable-bytes';
 
-/** One partition with a replica on this broker: its log, its role, and who waits for it. */
+/** A partition with a replica on this broker: its log, its role, and the produce requests that wait on it. */
 export class Partition {
   readonly topicPartition: TopicPartition;
   readonly topicId: Uuid;
-  /** Produce requests that wait for the high watermark. */
+  /** Produce requests with acks=all that wait for the high watermark. */
   readonly replicatedAcks = new AckQueue();
-  /** Produce requests that wait until this replica may acknowledge its own log. */
+  /** Produce requests with acks=1 that wait for a local fsync. */
   readonly localAcks = new AckQueue();
   readonly #options: PartitionOptions<Partition>;
-  /** Where the log ended when this broker began to work with it, if it may have lost records before. */
+  /** The log end offset when the partition was opened, if records may have been lost before; otherwise undefined. */
   readonly #doubtfulEnd: Offset | undefined;
   #directory: BrokerDirectory;
   #log: PartitionLog;
@@ -57,7 +57,7 @@ export class Partition {
   #role: PartitionRole = { kind: 'follower' };
   #leader: CurrentLeader = { leaderId: NO_NODE, leaderEpoch: NO_EPOCH };
   #highWatermark: Offset;
-  /** The last stable offset that readers have been told of. */
+  /** The last stable offset that delayed fetches were last notified of. */
   #stableEnd: Offset = ZERO_OFFSET;
   #missingRecords: MissingRecords | undefined;
 
@@ -73,7 +73,7 @@ export class Partition {
     this.#missingRecords = options.missingRecords;
     this.#highWatermark = maxOffset(log.logStartOffset, minOffset(options.highWatermark, log.logEndOffset));
     this.#acknowledged = this.#createAcknowledgedEnd();
-    // What a former life left unsynced must not be acknowledged by the first fetch either.
+    // Records that a previous incarnation left unsynced must not be acknowledged by the first fetch either.
     this.#acknowledged.appended();
   }
 
@@ -91,7 +91,7 @@ export class Partition {
     );
   }
 
-  /** Where its log is. */
+  /** The log directory that holds the partition's log. */
   get directory(): BrokerDirectory {
     return this.#directory;
   }
@@ -100,17 +100,17 @@ export class Partition {
     return this.#log;
   }
 
-  /** Whether the log is known to have had all its records when the broker started, or has grown since. */
+  /** Whether the log is known to have been intact when the broker started, or its end offset has changed since. */
   get isWhole(): boolean {
     return this.log.logEndOffset !== this.#doubtfulEnd;
   }
 
-  /** Whether records are missing that this replica had. */
+  /** Whether records that this replica used to have are missing from its log. */
   get isIncomplete(): boolean {
     return this.#missingRecords !== undefined;
   }
 
-  /** Goes on with a log in another directory, which has all that the present one has. */
+  /** Switches to a complete copy of the log in another log directory. */
   moveTo(directory: BrokerDirectory, log: PartitionLog): void {
     this.#acknowledged.close();
     this.#directory = directory;
@@ -124,12 +124,12 @@ export class Partition {
     return this.#role;
   }
 
-  /** The leader's state while this broker leads. */
+  /** The leader state, or undefined if this broker is not the leader. */
   get leaderState(): LeaderState | undefined {
     return this.#role.kind === 'leader' ? this.#role.state : undefined;
   }
 
-  /** Leader and leader epoch as of the newest metadata. */
+  /** The leader and leader epoch according to the latest metadata. */
   get leader(): CurrentLeader {
     return this.#leader;
   }
@@ -142,23 +142,27 @@ export class Partition {
     return this.leaderState?.highWatermark ?? this.#highWatermark;
   }
 
-  /** Where clients may read to: the high watermark, or the last stable offset for those who want no open transactions. */
+  /**
+   * Returns the offset up to which consumers may read: the high watermark, or the last stable offset for `committed`.
+   */
   readableEnd(isolation: Isolation): Offset {
     const committed = minOffset(this.highWatermark, this.log.logEndOffset);
     return isolation === 'uncommitted' ? committed : this.log.lastStableOffset(committed);
   }
 
-  /** Where compaction has to stop: what comes after is not committed, or not decided (the last stable offset). */
+  /** The offset at which compaction must stop: the last stable offset. Later records are uncommitted or undecided. */
   get firstUncleanableOffset(): Offset {
     return this.readableEnd('committed');
   }
 
-  /** Where this replica's log may be acknowledged to: its end, or what is synced when records must be synced first. */
+  /**
+   * The offset up to which this replica may acknowledge: the log end offset, or less while a required fsync is pending.
+   */
   get acknowledgedEnd(): Offset {
     return this.#acknowledged.offset;
   }
 
-  /** Why this broker cannot serve as the leader of `currentLeaderEpoch`; NO_EPOCH skips the check of the epoch. */
+  /** Returns an error if this broker cannot serve as leader in `currentLeaderEpoch`. NO_EPOCH skips the epoch check. */
   leaderError(currentLeaderEpoch: number): ErrorName | undefined {
     if (this.#role.kind === 'offline' || this.#role.kind === 'incomplete') return 'KAFKA_STORAGE_ERROR';
     if (currentLeaderEpoch !== NO_EPOCH) {
@@ -168,7 +172,9 @@ export class Partition {
     return this.#role.kind === 'leader' ? undefined : 'NOT_LEADER_OR_FOLLOWER';
   }
 
-  /** Takes in what the metadata log says of this partition; the broker is one of its replicas. */
+  /**
+   * Applies the partition's state from the metadata log, becoming leader or follower. This broker must be a replica.
+   */
   follow(state: PartitionState): void {
     if (this.#role.kind === 'offline' || state.leaderEpoch < this.#leader.leaderEpoch) return;
     const isSameEpoch = state.leaderEpoch === this.#leader.leaderEpoch;
@@ -184,8 +190,8 @@ export class Partition {
   }
 
   /**
-   * Begins to lead, or goes on leading in a new epoch, as when a reassignment took replicas away. In that case whoever
-   * waits for the high watermark goes on waiting: the records are in this log, and this log still decides.
+   * Becomes leader, or continues as leader in a new epoch, as after a reassignment that removed replicas. In that case
+   * produce requests keep waiting for the high watermark, because their records are still in the leader's log.
    */
   #lead(state: PartitionState): void {
     if (this.#role.kind === 'leader') this.#highWatermark = this.highWatermark;
@@ -225,7 +231,7 @@ export class Partition {
     this.localAcks.fail(error);
   }
 
-  /** Appends validated batches as the leader; the caller has checked that this broker leads. */
+  /** Appends validated batches. The caller must have checked that this broker is the leader. */
   appendAsLeader(batches: Buffer): Result<LogAppend> {
     const before = this.log.logEndOffset;
     const appended = this.#onLog(() => this.log.appendAsLeader(batches, this.#leader.leaderEpoch));
@@ -238,8 +244,9 @@ export class Partition {
   }
 
   /**
-   * Appends what the leader sent, and takes over its high watermark and log start. KAFKA_STORAGE_ERROR while there is no room:
-   * the replica then falls behind and leaves the ISR, but still takes over the log start offset, which frees space.
+   * Appends fetched records and adopts the leader's high watermark and log start offset. Returns KAFKA_STORAGE_ERROR
+   * while the disk is full: the replica then falls behind and leaves the ISR, but still adopts the log start offset,
+   * which frees space.
    */
   appendAsFollower(records: Buffer, leader: { highWatermark: number; logStartOffset: number }): Result<void> {
     const isTaken = this.directory.room.takesReplicated(records.length) || isInternalTopic(this.topicPartition.topic);
@@ -257,34 +264,36 @@ export class Partition {
       return deleted?.ok === false ? deleted : { ok: true, value: undefined };
     });
     if (this.#highWatermark > committed) {
-      // Lets the log forget the transactions that have ended for certain.
+      // Called for its side effect: the log drops the completed transactions below the high watermark.
       this.log.lastStableOffset(this.#highWatermark);
       this.#options.events.onCommitted(this);
     }
-    return records.length > 0 && !isTaken ? failure('KAFKA_STORAGE_ERROR', 'the disk is full') : outcome;
+    return records.length > 0 && !isTaken
+      ? failure('KAFKA_STORAGE_ERROR', 'The disk of the log directory is full.')
+      : outcome;
   }
 
-  /** All that is committed is in this log. */
+  /** Clears the missing-records state once the log has all committed records again. */
   #recordsAreBack(): void {
     this.#missingRecords?.resolve();
     this.#missingRecords = undefined;
   }
 
-  /** Deletes committed records below `before`; the start of the log afterwards. */
+  /** Deletes committed records below `before`. Returns the new log start offset. */
   deleteRecordsBefore(before: Offset): Result<Offset> {
     const start = this.#onLog(() => this.log.deleteRecordsBefore(before));
     this.#options.events.onRecordsDeleted(this);
     return start;
   }
 
-  /** Deletes the committed segments that retention lets go; how many. Throws DiskError. */
+  /** Deletes the committed segments that exceed the retention limits and returns their number. Throws DiskError. */
   deleteOldSegments(now: TimestampMs): number {
     const segments = this.log.deleteOldSegments(now, this.highWatermark);
     if (segments > 0) this.#options.events.onRecordsDeleted(this);
     return segments;
   }
 
-  /** Cuts a follower's log back to `to`. */
+  /** Truncates a follower's log to offset `to`. */
   truncateTo(to: Offset): Result<void> {
     return this.#onLog(() => {
       this.log.truncateTo(to);
@@ -292,7 +301,7 @@ export class Partition {
     });
   }
 
-  /** Throws a follower's log away; it goes on at `startOffset`. */
+  /** Truncates a follower's log fully and restarts it at `startOffset`. */
   restartAt(startOffset: Offset): Result<void> {
     return this.#onLog(() => {
       this.log.truncateFullyAndStartAt(startOffset);
@@ -306,10 +315,14 @@ export class Partition {
     return { ok: true, value: undefined };
   }
 
-  /** Settles once this replica may acknowledge all of its log; undefined when it may already. */
+  /**
+   * Returns a promise that resolves when this replica may acknowledge its entire log, or undefined if it already may.
+   */
   acknowledgeable = (): Promise<void> | undefined => this.#acknowledged.settled();
 
-  /** A follower fetched: moves the high watermark and may propose to take it into the ISR. */
+  /**
+   * Records a follower's fetch offset. This may advance the high watermark and propose adding the follower to the ISR.
+   */
   followerFetched(fetch: { replicaId: number; brokerEpoch: number; fetchOffset: Offset }): void {
     const state = this.leaderState;
     if (state === undefined) return;
@@ -320,19 +333,19 @@ export class Partition {
     this.#advance(state);
   }
 
-  /** Proposes to drop followers that fell behind. */
+  /** Proposes removing lagging followers from the ISR. */
   shrinkInSyncSet(): void {
     const proposal = this.leaderState?.proposeShrink(this.log.logEndOffset, this.#now());
     if (proposal !== undefined) this.#options.events.onProposal(this, proposal);
   }
 
-  /** The controller accepted a proposal of this partition. */
+  /** Applies an ISR change that the controller accepted. */
   proposalAccepted(proposal: IsrProposal, decision: IsrDecision): void {
     const state = this.leaderState;
     if (state?.proposalAccepted(proposal, decision) === true) this.#inSyncSetChanged(state);
   }
 
-  /** The controller refused a proposal, or its answer was lost; true when it must be sent again. */
+  /** Handles an ISR change that the controller rejected or did not respond to. Returns true if it must be retried. */
   proposalFailed(proposal: IsrProposal, error: ErrorName): boolean {
     const state = this.leaderState;
     if (state === undefined) return false;
@@ -341,7 +354,7 @@ export class Partition {
     return retry;
   }
 
-  /** The topic's configuration changed. */
+  /** Applies a changed topic configuration. */
   reconfigure(settings: TopicSettings): void {
     this.#settings = settings;
     this.log.reconfigure(settings.log);
@@ -354,7 +367,7 @@ export class Partition {
     this.#inSyncSetChanged(state);
   }
 
-  /** The broker has no replica of this partition any more, or stops; the log is closed by its owner. */
+  /** Fails waiting requests when the replica is removed or the broker stops. The log is closed by its log directory. */
   close(error: ErrorName): void {
     this.#acknowledged.close();
     this.#stopLeading(error);
@@ -369,7 +382,7 @@ export class Partition {
   #acknowledgedEndMoved(): void {
     const state = this.leaderState;
     if (state === undefined) return;
-    // What is committed was acknowledged before: a recovery point from before a restart does not take it back.
+    // Committed records were already acknowledged, even if the recovery point from before a restart is lower.
     state.localEndMoved(maxOffset(this.acknowledgedEnd, state.highWatermark));
     this.localAcks.reached(this.acknowledgedEnd);
     this.#advance(state);
@@ -386,12 +399,12 @@ export class Partition {
   }
 
   #becameReadable(isolation: Isolation, end: Offset): void {
-    // What former leaders appended is in no sum, but whoever waits for it must wake up too.
+    // Report at least 1 byte: records appended by previous leaders are not counted, but must also wake delayed fetches.
     const bytes = Math.max(1, this.#unreadable[isolation].readable(end));
     this.#options.events.onReadable(this, isolation, bytes);
   }
 
-  /** A failed disk is an answer to whoever asked. */
+  /** Runs a log operation, handles a disk failure, and returns it to the caller as KAFKA_STORAGE_ERROR. */
   #onLog<T>(work: () => Result<T>): Result<T> {
     const outcome = onDisk(work, (error) => this.diskFailed(error));
     if (this.log.failure !== undefined) this.diskFailed(this.log.failure);
@@ -399,8 +412,8 @@ export class Partition {
   }
 
   /**
-   * A write or sync failed. The partition goes offline also when the log is whole: a leader that can write nothing must not
-   * stand in the way of those who can. Only on a full disk it stays, for there will be room again, and can be read meanwhile.
+   * Handles a failed write or fsync. The partition goes offline even if its log is intact, so that a leader that cannot
+   * write does not block replicas that can. The exception is a full disk, which is temporary and still allows reads.
    */
   diskFailed(error: unknown): void {
     if (this.#role.kind === 'offline') return;
@@ -409,11 +422,11 @@ export class Partition {
       return;
     }
     this.goOffline();
-    // A write that found no room may have broken the log only by failing to be taken back.
+    // Prefer the log's own error: running out of space breaks a log only if the rollback of the write fails too.
     this.#options.events.onFailed(this, this.log.failure ?? error);
   }
 
-  /** Serves nobody any more, until the broker restarts. */
+  /** Takes the partition offline until the broker restarts. */
   goOffline(): void {
     if (this.#role.kind === 'offline') return;
     this.#acknowledged.close();

@@ -5,32 +5,32 @@ import { onDisk } from './on-disk';
 
 const NO_RECORDS = Buffer.alloc(0);
 
-/** Bytes that a read may still take from the whole answer. */
+/** The remaining size limit of a fetch response. */
 export interface ReadBudget {
-  /** What is left for this partition and those after it. */
+  /** Bytes left for this partition and the following ones. */
   readonly bytes: number;
-  /** Whether the first batch may exceed it: so that an answer never stays empty because of a large batch. */
+  /** Whether the first batch may exceed the limit, so that a large batch never results in an empty response. */
   readonly minOneBatch: boolean;
 }
 
-/** Of an answer that copies its records: they are read into what `allocate` gives. */
+/** The read budget of a response that copies its records. They are read into buffers from `allocate`. */
 export interface CopyingBudget extends ReadBudget {
   readonly allocate: (bytes: number) => Buffer;
 }
 
-/** Of an answer to a client: beyond `readNowMax` bytes records stay in the log until they are sent. */
+/** The read budget of a consumer's response. Records beyond `readNowMax` bytes are read only when they are sent. */
 export interface LateBudget extends ReadBudget {
   readonly readNowMax: number;
 }
 
-/** Offsets [from, upTo) of a partition, and how many bytes of them are wanted. */
+/** The offsets [from, upTo) of a partition to read, and the maximum number of bytes. */
 export interface ReadRange {
   readonly from: Offset;
   readonly upTo: Offset;
   readonly maxBytes: number;
 }
 
-/** Reads whole batches; nothing when the budget is used up. */
+/** Reads complete batches into memory. Returns no records if the budget is exhausted. */
 export function readRecords(partition: Partition, range: ReadRange, budget: CopyingBudget): Result<Buffer> {
   const wanted = toRead(partition, range, budget);
   if (!wanted.ok || wanted.value === undefined) return wanted.ok ? success(NO_RECORDS) : wanted;
@@ -39,7 +39,7 @@ export function readRecords(partition: Partition, range: ReadRange, budget: Copy
   return found.ok ? success(found.value.records) : found;
 }
 
-/** The same, but large ones are only found. */
+/** Finds complete batches in the log. Small results are read at once, large ones only when they are sent. */
 export function locateRecords(partition: Partition, range: ReadRange, budget: LateBudget): Result<LocatedRecords> {
   const wanted = toRead(partition, range, budget);
   if (!wanted.ok) return wanted;
@@ -48,14 +48,17 @@ export function locateRecords(partition: Partition, range: ReadRange, budget: La
   return onDisk(() => partition.log.locate(read, budget.readNowMax));
 }
 
-/** What to ask the log for; undefined when there is nothing to read. */
+/** Validates the range and returns the parameters of the log read, or undefined if there is nothing to read. */
 function toRead(
   { log }: Partition,
   { from, upTo, maxBytes }: ReadRange,
   { bytes, minOneBatch }: ReadBudget,
 ): Result<LogRead | undefined> {
   if (from < log.logStartOffset || from > log.logEndOffset) {
-    return failure('OFFSET_OUT_OF_RANGE', `${from} is outside [${log.logStartOffset}, ${log.logEndOffset}]`);
+    return failure(
+      'OFFSET_OUT_OF_RANGE',
+      `Offset ${from} is out of range [${log.logStartOffset}, ${log.logEndOffset}].`,
+    );
   }
   const bytesMax = Math.min(maxBytes, bytes);
   const isNothing = from >= upTo || (bytesMax <= 0 && !minOneBatch);

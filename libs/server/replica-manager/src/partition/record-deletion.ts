@@ -1,16 +1,16 @@
 import type { ErrorName, TopicPartition } from '@milena/model';
 
-/** Asks that records below an offset are no longer there (DeleteRecords). */
+/** One partition of a DeleteRecords request. */
 export interface RecordDeletion {
   readonly topicPartition: TopicPartition;
-  /** First offset that stays, never above the high watermark. */
+  /** The first offset to retain. It must not exceed the high watermark. */
   readonly before: number | 'high-watermark';
 }
 
-/** What became of a RecordDeletion. */
+/** The DeleteRecords result for one partition. */
 export interface DeletedRecords {
   readonly topicPartition: TopicPartition;
   readonly error: ErrorName;
-  /** First offset the leader has now; -1 on error. */
+  /** The leader's new log start offset, or -1 on error. */
   readonly lowWatermark: number;
 }

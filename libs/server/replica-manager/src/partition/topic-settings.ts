@@ -9,51 +9,51 @@ import type { LogConfig } from '@milena/log-store';
 import type { MetadataImage } from '@milena/metadata';
 import type { Compression } from '@milena/record-batch';
 
-/** What the records of a compressed batch may come to in any topic that does not say less. */
+/** Lowest built-in limit on the decompressed size of a batch. `max.decompressed.message.bytes` can set a lower one. */
 const RECORDS_BYTES_MIN = 64 * 1024 * 1024;
-/** The same, as a multiple of `max.message.bytes`. */
+/** Built-in limit on the decompressed size of a batch, as a multiple of `max.message.bytes`. */
 const RECORDS_RATIO = 8;
 
-/** What a partition needs of its topic's configuration. Numbers beyond 2^53 are saturated, so Long.MAX means never. */
+/** The topic configuration that a partition uses. Values above 2^53 are saturated, so Long.MAX_VALUE means never. */
 export interface TopicSettings {
   readonly log: LogConfig;
   readonly minInsyncReplicas: number;
   readonly messageBytesMax: number;
-  /** What the records of a compressed batch may come to. */
+  /** Maximum decompressed size of the records in one batch. */
   readonly recordsBytesMax: number;
-  /** Whether old records of a key give way to newer ones, so that each must have one. */
+  /** Whether `cleanup.policy` includes `compact`, so that every record must have a key. */
   readonly isCompacted: boolean;
   readonly compaction: CompactionSettings;
-  /** How batches are stored; `producer` keeps them as they come. */
+  /** `compression.type`: the codec with which batches are stored. `producer` retains the producer's codec. */
   readonly compression: TopicCompression;
   readonly timestampBeforeMaxMs: number;
   readonly timestampAfterMaxMs: number;
-  /** Unsynced records that demand a sync before the next acknowledgement; 1 syncs before every one. */
+  /** `flush.messages`: number of unsynced records at which an acknowledgement waits for an fsync. 1 means always. */
   readonly flushMessages: number;
-  /** Longest time a record stays unsynced. */
+  /** `flush.ms`: maximum time for which a record stays unsynced. */
   readonly flushMs: number;
-  /** How long the files of a deleted partition stay. */
+  /** `file.delete.delay.ms`: how long the files of a deleted partition are retained. */
   readonly fileDeleteDelayMs: number;
 }
 
-/** When a compacted topic is compacted. */
+/** The log compaction settings of a topic. */
 export interface CompactionSettings {
-  /** `min.cleanable.dirty.ratio`: share of the bytes that were never compacted above which it is worth while. */
+  /** `min.cleanable.dirty.ratio`: the fraction of uncompacted bytes above which a log is compacted. */
   readonly minDirtyRatio: number;
-  /** `min.compaction.lag.ms` and `max.compaction.lag.ms`: how long a record stays uncompacted. */
+  /** `min.compaction.lag.ms`: minimum time for which a record stays uncompacted. `maxLagMs` is the maximum. */
   readonly minLagMs: number;
   readonly maxLagMs: number;
-  /** How long tombstones stay. */
+  /** `delete.retention.ms`: how long tombstones are retained. */
   readonly deleteRetentionMs: number;
 }
 
-/** `compression.type` of a topic, with the level of its codec; undefined for the codec's usual one. */
+/** A topic's `compression.type` and the compression level. An undefined level means the codec's default. */
 export interface TopicCompression {
   readonly type: Compression | 'producer';
   readonly level: number | undefined;
 }
 
-/** The settings of a topic: its own configuration over the broker's over the defaults. */
+/** Resolves a topic's settings. Topic configs override broker configs, which override the defaults. */
 export function topicSettings(image: MetadataImage, topic: string, layers: ServerConfigLayers): TopicSettings {
   const server = layeredServerConfig(layers);
   const config = resolveTopicConfig(image.config({ type: 'TOPIC', name: topic }), server);
@@ -78,7 +78,7 @@ export function topicSettings(image: MetadataImage, topic: string, layers: Serve
   };
 }
 
-/** Few bytes can unfold to any amount; Kafka's default of 2 GiB would be no limit. */
+/** Limits the decompressed size to stop decompression bombs. Kafka's default of 2 GiB is effectively no limit. */
 function recordsBytesMax(config: TopicConfig): number {
   const bearable = Math.max(RECORDS_BYTES_MIN, RECORDS_RATIO * config.number('max.message.bytes'));
   return Math.min(config.number('max.decompressed.message.bytes'), bearable);
@@ -104,7 +104,7 @@ function topicCompression(config: TopicConfig): TopicCompression {
 function logConfig(config: TopicConfig, server: ServerConfig): LogConfig {
   const policy = config.list('cleanup.policy');
   const isDeleted = policy.includes('delete');
-  // Only closed segments are compacted.
+  // The active segment is never compacted, so it must roll within `max.compaction.lag.ms`.
   const segmentMsMax = policy.includes('compact') ? config.number('max.compaction.lag.ms') : Infinity;
   return {
     segmentBytes: config.number('segment.bytes'),

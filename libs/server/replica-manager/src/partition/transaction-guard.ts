@@ -3,38 +3,40 @@ import { NO_OFFSET, type ErrorName, type ProducerId } from '@milena/model';
 import type { ProducerEntry } from '@milena/replication';
 
 /**
- * Keeps a producer from opening a transaction that nobody will end (KIP-890). The first records of a transaction may be written
- * only after its coordinator was asked, and only if nothing of the producer came in between: a marker would mean that the
- * transaction is over.
+ * Prevents hanging transactions (KIP-890). A transaction's first records may be appended only after its coordinator has
+ * verified the partition, and only if the producer's state in the log has not changed since the verification began: a
+ * marker in between would mean that the transaction has ended.
  */
 export class TransactionGuard {
   #before: ProducerEntry | undefined;
 
   constructor(
-    /** Its log is another one once it was moved to another directory. */
+    /** The partition rather than its log, because a move to another log directory replaces the log. */
     private readonly partition: { readonly log: Pick<PartitionLog, 'producer'> },
     private readonly producer: { readonly producerId: ProducerId; readonly producerEpoch: number },
   ) {
     this.#before = this.#now;
   }
 
-  /** The transaction has records here, so that its coordinator knows of this partition. */
+  /** Whether the transaction already has records in this partition, so that no verification is needed. */
   get isOpen(): boolean {
     const entry = this.#now;
     return entry?.epoch === this.producer.producerEpoch && entry.currentTxnFirstOffset !== NO_OFFSET;
   }
 
-  /** Whether the producer may write now, its coordinator having agreed if the transaction was not open. */
+  /**
+   * Whether the producer may append now, assuming that the coordinator verified a transaction that was not yet open.
+   */
   get admits(): boolean {
     return this.isOpen || this.#now === this.#before;
   }
 
-  /** The coordinator is about to be asked. */
+  /** Records the producer's current state. Call before each verification request. */
   renew(): void {
     this.#before = this.#now;
   }
 
-  /** Whether the log knows nothing of the producer, so that any sequence number could be the next. */
+  /** Whether the log has no state for the producer, so that it would accept any sequence number. */
   get isUnknown(): boolean {
     return this.#now === undefined;
   }
@@ -44,12 +46,12 @@ export class TransactionGuard {
   }
 }
 
-/** How often a coordinator is asked whose answer was overtaken. */
+/** Maximum number of verification attempts when the producer's state keeps changing during verification. */
 const ATTEMPTS = 5;
 
 /**
- * Has the coordinator agree to what the producer begins in some partitions; NONE when it has. An answer that was overtaken by
- * something of the producer, as by the marker of its transaction before, is asked for again.
+ * Verifies partitions with the transaction coordinator and returns NONE on success. Retries if the producer's state
+ * changed during the request, for example because the marker of its previous transaction arrived.
  */
 export async function agreed(guards: readonly TransactionGuard[], ask: () => Promise<ErrorName>): Promise<ErrorName> {
   for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {

@@ -1,11 +1,11 @@
 import type { Offset } from '@milena/model';
 
-/** Appends told apart before they are lumped together. */
+/** Maximum number of appends that are tracked separately. Further appends are merged into the last entry. */
 const STEPS_MAX = 1024;
 
 /**
- * Sizes of what was appended but cannot be read yet, so that a moving high watermark, or last stable offset, can say how many
- * bytes became readable without looking into the log.
+ * Tracks the sizes of appends that consumers cannot read yet. When the high watermark or last stable offset advances,
+ * this gives the number of newly readable bytes without reading the log.
  */
 export class UnreadableBytes {
   #steps: { endOffset: Offset; bytes: number }[] = [];
@@ -20,7 +20,7 @@ export class UnreadableBytes {
     }
   }
 
-  /** Bytes below `offset`, which can be read now, that were not yet reported. */
+  /** Returns the number of bytes below `offset` that have become readable since the last call. */
   readable(offset: Offset): number {
     let bytes = 0;
     let count = 0;

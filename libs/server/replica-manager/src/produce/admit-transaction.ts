@@ -5,22 +5,25 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import { agreed, TransactionGuard } from '../partition/transaction-guard';
 import type { AppendEntry, AppendTransaction } from './append-request';
 
-/** A producer that is about to write its transaction's first records to some partitions. */
+/** A request to verify or add the partitions to which a producer is about to write its transaction's first records. */
 export interface TransactionBeginning extends AppendTransaction {
   readonly producerId: ProducerId;
   readonly producerEpoch: number;
   readonly partitions: readonly TopicPartition[];
 }
 
-/** Asks the coordinator of a transactional id; NONE when the transaction has the partitions. */
+/** Calls the transaction coordinator. Resolves to NONE if the partitions are part of the transaction. */
 export type AskCoordinator = (beginning: TransactionBeginning) => Promise<ErrorName>;
 
-/** Whether an entry may be appended: guarded, or refused by the coordinator. Undefined for one outside of transactions. */
+/**
+ * The verification state of a produce entry: its guard and the coordinator's error, if any. Undefined if not
+ * transactional.
+ */
 export type Admission = { readonly guard: TransactionGuard; readonly error?: ErrorName } | undefined;
 
 /**
- * Has the coordinator agree to what the entries of a request begin. Undefined when nobody has to be asked: `admissions` are
- * ready then.
+ * Verifies with the coordinator the partitions in which a produce request opens a transaction. `asked` resolves to the
+ * result. It is undefined if no verification is needed; `admissions` is then final.
  */
 export function admitTransaction(
   hosted: HostedPartitions,
@@ -55,7 +58,7 @@ export function admitTransaction(
   return { admissions, asked };
 }
 
-/** Undefined for bytes that are no batch: whoever checks them refuses them. */
+/** Returns undefined for a malformed batch, which validation rejects later. */
 function headerOf(batch: Buffer): BatchHeader | undefined {
   try {
     return readBatchHeader(batch);
@@ -65,7 +68,9 @@ function headerOf(batch: Buffer): BatchHeader | undefined {
   }
 }
 
-/** Why a batch of a transaction that its coordinator agreed to may not be written now; undefined when it may. */
+/**
+ * Returns the error if a transactional batch must not be appended despite a successful verification, else undefined.
+ */
 export function admissionError(
   admission: Admission,
   batch: Buffer,
@@ -73,7 +78,8 @@ export function admissionError(
 ): ErrorName | undefined {
   if (admission === undefined) return undefined;
   if (!admission.guard.admits) return 'INVALID_TXN_STATE';
-  // Every epoch begins at 0 where each transaction has its own: a later batch means that the first ones were lost.
+  // With transaction protocol v2 each transaction has a new epoch and starts at sequence 0, so earlier batches were
+  // lost.
   const isGap = addsPartitions && admission.guard.isUnknown && readBatchHeader(batch).baseSequence !== 0;
   return isGap ? 'OUT_OF_ORDER_SEQUENCE_NUMBER' : undefined;
 }

@@ -2,26 +2,34 @@ import type { LogAppend } from '@milena/log-store';
 import { failure, type Result } from '@milena/model';
 import type { Partition } from '../partition/partition';
 
-/** What the broker itself writes to a partition it leads. */
+/** Broker-generated batches, such as coordinator records, for a partition that this broker leads. */
 export interface BrokerAppend {
-  /** The epoch in which the broker decided what to write; in another one it must not be written. */
+  /** The leader epoch in which the batches were generated. The append fails in any other epoch. */
   readonly leaderEpoch: number;
   readonly batches: Buffer;
 }
 
 /**
- * Appends what the broker itself has to say, uncompressed and as it is. When that is committed the partition's high watermark tells. Failures: this
- * broker does not lead in that epoch, NOT_ENOUGH_REPLICAS, and those of the log.
+ * Appends broker-generated, uncompressed batches without validating their records. They are committed when the high
+ * watermark passes them. Fails if this broker is not the leader in that epoch, with NOT_ENOUGH_REPLICAS, with
+ * MESSAGE_TOO_LARGE, or with an error of the log.
  */
 export function appendForBroker(partition: Partition, { leaderEpoch, batches }: BrokerAppend): Result<LogAppend> {
   const error = partition.leaderError(leaderEpoch);
   const state = partition.leaderState;
-  if (error !== undefined || state === undefined) return failure(error ?? 'NOT_LEADER_OR_FOLLOWER', 'not the leader');
+  if (error !== undefined || state === undefined)
+    return failure(
+      error ?? 'NOT_LEADER_OR_FOLLOWER',
+      'This broker cannot serve as the leader of the partition in this epoch.',
+    );
   if (!state.hasEnoughInSync) {
-    const message = `${state.isr.length} replicas are in sync, the topic asks for ${state.effectiveMinIsr}`;
+    const message = `The ISR size of ${state.isr.length} is below min.insync.replicas (${state.effectiveMinIsr}).`;
     return failure('NOT_ENOUGH_REPLICAS', message);
   }
   const { messageBytesMax } = partition.settings;
   if (batches.length <= messageBytesMax) return partition.appendAsLeader(batches);
-  return failure('MESSAGE_TOO_LARGE', `record batch of ${batches.length} bytes, the topic allows ${messageBytesMax}`);
+  return failure(
+    'MESSAGE_TOO_LARGE',
+    `The record batch of ${batches.length} bytes exceeds the topic's max.message.bytes (${messageBytesMax}).`,
+  );
 }

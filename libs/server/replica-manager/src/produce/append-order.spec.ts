@@ -4,7 +4,7 @@ import { AppendOrder } from './append-order';
 const on = (...partitions: readonly number[]): TopicPartition[] =>
   partitions.map((partition) => ({ topic: 'orders', partition }));
 
-/** Lets every promise that can settle do so. */
+/** Waits until all pending promise callbacks have run. */
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 describe('AppendOrder', () => {
@@ -14,7 +14,7 @@ describe('AppendOrder', () => {
     expect(append).toHaveBeenCalledTimes(1);
   });
 
-  it('keeps the order of each partition, however long the checks take, and holds up no other partition', async () => {
+  it('keeps the order within each partition, however long validation takes, and does not delay other partitions', async () => {
     const order = new AppendOrder();
     const appended: string[] = [];
     const pass: (() => void)[] = [];

@@ -1,17 +1,17 @@
 import { topicPartitionName, type TopicPartition } from '@milena/model';
 
 /**
- * Keeps appends to a partition in the order in which they were asked for, although some batches must be decompressed first
- * and others need not: the sequence numbers of an idempotent producer, and the order that a connection promises, depend on
- * it. Checks run side by side; only the appends wait for one another. While nothing is being decompressed nothing waits.
+ * Keeps the appends to a partition in request order, although some batches must be decompressed first and others not.
+ * The sequence numbers of idempotent producers and the ordering guarantee of a connection depend on this. Validation
+ * runs concurrently; only the appends wait for each other, and only while a batch is being decompressed.
  */
 export class AppendOrder {
-  /** The append that comes last, by partition; only while it has not happened. */
+  /** The last pending append of each partition. */
   readonly #last = new Map<string, Promise<void>>();
 
   /**
-   * Runs `append` once `ready` has settled and every earlier append to one of the partitions has run; inside the call when
-   * there is nothing to wait for.
+   * Runs `append` after `ready` has settled and all earlier appends to any of the partitions have run. Runs it
+   * synchronously if there is nothing to wait for.
    */
   run(partitions: readonly TopicPartition[], ready: Promise<unknown> | undefined, append: () => void): void {
     if (ready === undefined && this.#last.size === 0) return append();

@@ -3,29 +3,33 @@ import type { TraceContext } from '@milena/platform';
 import type { RefusedRecord } from '@milena/record-batch';
 import type { CurrentLeader } from '../partition/current-leader';
 
-/** What a producer waits for: nothing, the leader's log, or every replica of the maximal ISR. */
+/**
+ * A producer's `acks`: wait for nothing (0), for the leader's log (1), or for every replica of the maximal ISR (-1).
+ */
 export type RequiredAcks = 0 | 1 | -1;
 
-/** Whole record batches for one partition. */
+/** The records for one partition of a produce request. */
 export interface AppendEntry {
   readonly topicPartition: TopicPartition;
-  /** When given, the partition's topic must have this id: a topic made anew under the old name is another topic. */
+  /** If set, the topic must have this id. A re-created topic with the same name is a different topic. */
   readonly topicId?: Uuid;
-  /** One whole batch, as `checkProducedFrame` has it. Offsets and the leader epoch are written into these bytes. */
+  /**
+   * One complete batch that has passed `checkProducedFrame`. Offsets and the leader epoch are written into it in place.
+   */
   readonly batches: Buffer;
 }
 
 /** The transaction that a produce request belongs to. */
 export interface AppendTransaction {
   readonly transactionalId: string;
-  /** Whether partitions are added to the transaction by writing to them (KIP-890); older clients have done so before. */
+  /** Whether producing adds a partition to the transaction (KIP-890). Older clients send AddPartitionsToTxn first. */
   readonly addsPartitions: boolean;
 }
 
-/** A produce request after translation. */
+/** A produce request, independent of the protocol version. */
 export interface AppendRequest {
   readonly acks: RequiredAcks;
-  /** How long the caller waits for the replicas, milliseconds. */
+  /** Maximum time to wait for acknowledgements. */
   readonly timeoutMs: number;
   readonly entries: readonly AppendEntry[];
   /** Set for a transactional producer. */
@@ -33,30 +37,32 @@ export interface AppendRequest {
   /** The request's span, when it is traced. */
   readonly trace?: TraceContext | undefined;
   /**
-   * Called when everything is in the log and only replicas are waited for: the same client's next request may be appended
-   * behind it. Not called when the answer is there at once, nor when so many requests wait that their number would be one for
-   * the next to be refused for.
+   * Called when all batches are appended and the request only waits for acknowledgements, so that the client's next
+   * request may be appended. Not called if the response is immediate, or if so many requests wait that further
+   * pipelining could get requests rejected.
    */
   readonly onWaiting?: (() => void) | undefined;
-  /** Hears of each batch that other threads worked on: how long, milliseconds, and whether it was too large or unreadable. */
+  /**
+   * Called for each batch that used worker threads, with the time in ms and whether the batch was too large or corrupt.
+   */
   readonly onWork?: ((ms: number, isWasted: boolean) => void) | undefined;
 }
 
-/** Outcome for one entry; entries and outcomes have the same order. */
+/** The produce result for one partition. Results have the same order as the request's entries. */
 export interface AppendOutcome {
   readonly topicPartition: TopicPartition;
   readonly topicId?: Uuid;
   readonly error: ErrorName;
-  /** One sentence about the error. */
+  /** Error message for the client. */
   readonly message?: string;
-  /** Offset of the first record; -1 on error. */
+  /** Offset of the first appended record, or -1 on error. */
   readonly baseOffset: number;
-  /** When the leader stamped the records (LogAppendTime); -1 when the producer's timestamps were kept. */
+  /** The leader's append time on a LogAppendTime topic, or -1 if the producer's timestamps were retained. */
   readonly appendTimestamp: number;
-  /** -1 on errors that say nothing of the log. */
+  /** The partition's log start offset, or -1 for errors that do not report it. */
   readonly logStartOffset: number;
-  /** Set when single records are to blame; the others of the batch were not written either. */
+  /** The invalid records, if individual records caused the error. The entire batch is rejected. */
   readonly refusedRecords?: readonly RefusedRecord[];
-  /** Set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH. */
+  /** The current leader, set with NOT_LEADER_OR_FOLLOWER and FENCED_LEADER_EPOCH. */
   readonly currentLeader?: CurrentLeader;
 }

@@ -1,10 +1,10 @@
 import type { Tracer } from '@milena/platform';
 import type { AppendEntry, AppendOutcome, AppendRequest } from './append-request';
 
-/** Topics that a span names. */
+/** Maximum number of topics listed in a span's attributes. */
 const TOPICS_MAX = 10;
 
-/** Appends under the span `append` of the request's trace; without a trace it only appends. */
+/** Runs `append`, inside an `append` span if the request is traced. */
 export function spanOfAppend<Appended extends { readonly outcomes: readonly AppendOutcome[] }>(
   tracer: Tracer,
   { trace, entries }: AppendRequest,
@@ -17,7 +17,7 @@ export function spanOfAppend<Appended extends { readonly outcomes: readonly Appe
   return appended;
 }
 
-/** Begins the span of a request's wait, `wait for replication` or `wait for sync`; its answer ends it. */
+/** Starts the span `wait for replication` or `wait for sync`. Returns a wrapper of `respond` that ends the span. */
 export function spanOfWait(
   tracer: Tracer,
   { trace, acks }: AppendRequest,

@@ -11,7 +11,7 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { AckWait, PendingAcks } from './pending-acks';
 
-/** What produce requests work on. */
+/** Dependencies of `appendToPartitions`. */
 export interface AppendContext {
   readonly hosted: HostedPartitions;
   readonly pendingAcks: PendingAcks;
@@ -19,16 +19,16 @@ export interface AppendContext {
   readonly tracer: Tracer;
 }
 
-/** What was found out about the entries of a request, in their order. */
+/** The validation and transaction verification results for the entries of a produce request, in request order. */
 export interface CheckedEntries {
-  /** Undefined where this broker did not lead. */
+  /** The validated batch of each entry, or undefined if this broker was not the leader. */
   readonly batches: readonly (BatchResult<Buffer> | undefined)[];
   readonly admissions: readonly Admission[];
 }
 
 /**
- * Carries out a produce request whose batches are prepared: every entry is appended on its own; what is not yet
- * acknowledged by as many replicas as `acks` demands is parked. `respond` runs once.
+ * Executes a produce request whose batches are validated. Each entry is appended independently, and the response is
+ * delayed until all have the acknowledgements that `acks` requires. Calls `respond` once.
  */
 export function appendToPartitions(
   context: AppendContext,
@@ -64,7 +64,7 @@ function appendAll(context: AppendContext, request: AppendRequest, { batches, ad
   return { outcomes, waits };
 }
 
-/** Which offset an acknowledgement waits for, and in which queue. */
+/** Returns the offset acknowledged so far for this `acks` setting, and the queue in which to wait for more. */
 function waitFor(partition: Partition, acks: RequiredAcks) {
   if (acks === -1) {
     return { reached: partition.highWatermark, queue: partition.replicatedAcks };
@@ -74,13 +74,13 @@ function waitFor(partition: Partition, acks: RequiredAcks) {
 
 interface AppendedEntry {
   readonly outcome: AppendOutcome;
-  /** Set when it is here. */
+  /** Set if this broker hosts the partition. */
   readonly partition?: Partition;
-  /** Set when something was appended: the offset its acknowledgement waits for. */
+  /** Set if the append succeeded: the end offset that must be acknowledged. */
   readonly endOffset?: ReturnType<typeof addOffset>;
 }
 
-/** Failures with which Kafka does not tell where the log starts. */
+/** Errors for which Kafka does not return the log start offset. */
 const WITHOUT_LOG_START: ReadonlySet<ErrorName> = new Set([
   'CORRUPT_MESSAGE',
   'KAFKA_STORAGE_ERROR',
@@ -116,15 +116,18 @@ function appendEntry(
     return { outcome: failedAppend(entry, error, { currentLeader: partition.leader }), partition };
   }
   if (acks === -1 && !state.hasEnoughInSync) {
-    const message = `${state.isr.length} replicas are in sync, the topic asks for ${state.effectiveMinIsr}`;
+    const message = `The ISR size of ${state.isr.length} is below min.insync.replicas (${state.effectiveMinIsr}).`;
     return refusedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
   if (acks !== 0 && !context.pendingAcks.hasRoom) {
-    const message = 'too many produce requests wait';
+    const message = 'Too many produce requests are waiting for acknowledgements on this broker. Retry later.';
     return refusedByLeader(entry, partition, { code: 'NOT_ENOUGH_REPLICAS', message });
   }
   if (!partition.directory.room.takesProduced(entry.batches.length)) {
-    return refusedByLeader(entry, partition, { code: 'KAFKA_STORAGE_ERROR', message: 'the disk is full' });
+    return refusedByLeader(entry, partition, {
+      code: 'KAFKA_STORAGE_ERROR',
+      message: 'The disk of the log directory is full.',
+    });
   }
   if (admission?.error !== undefined) return { outcome: failedAppend(entry, admission.error), partition };
   const refusal =
@@ -142,7 +145,7 @@ function appendEntry(
   };
 }
 
-/** The outcome of an entry that is in the log. */
+/** Builds the produce result for a successful append. */
 export function appendedOutcome(
   { topicPartition, topicId }: Pick<AppendEntry, 'topicPartition' | 'topicId'>,
   appended: LogAppend,

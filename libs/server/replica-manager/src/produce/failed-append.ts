@@ -1,7 +1,7 @@
 import type { ErrorName, TopicPartition, Uuid } from '@milena/model';
 import type { AppendOutcome } from './append-request';
 
-/** The outcome of an entry that failed. */
+/** Builds the produce result for a failed append. */
 export function failedAppend(
   entry: { readonly topicPartition: TopicPartition; readonly topicId?: Uuid },
   error: ErrorName,

@@ -27,7 +27,7 @@ function scene(max = 10) {
 }
 
 describe('pending acknowledgements', () => {
-  test('keep half of their room for clients that have no request there', () => {
+  test('reserve half of their capacity for clients that have no request waiting', () => {
     const { acks, park } = scene(4);
     const queue = new AckQueue();
     const rooms = [0, 1, 2, 3].map((end) => {
@@ -42,7 +42,7 @@ describe('pending acknowledgements', () => {
     ]);
   });
 
-  test('are answered in the order in which their offsets are reached', () => {
+  test('complete in the order in which their offsets are reached', () => {
     const { answers, park } = scene();
     const queue = new AckQueue();
     park('a', [[queue, 10]]);
@@ -66,7 +66,7 @@ describe('pending acknowledgements', () => {
     expect(answers).toEqual(['a: NOT_LEADER_OR_FOLLOWER -1,NONE 7']);
   });
 
-  test('a deadline turns only what still waits into a time-out, and nothing is answered twice', async () => {
+  test('a deadline times out only the entries that still wait, and no request completes twice', async () => {
     const { time, acks, answers, park } = scene();
     const [one, two] = [new AckQueue(), new AckQueue()];
     park('a', [
@@ -81,7 +81,7 @@ describe('pending acknowledgements', () => {
     expect(acks.size).toBe(0);
   });
 
-  test('requests that timed out do not gather in a queue that never moves', async () => {
+  test('timed-out requests do not accumulate in a queue that never advances', async () => {
     const { time, park } = scene();
     const queue = new AckQueue();
     for (let round = 1; round <= 5; round++) {
@@ -91,7 +91,7 @@ describe('pending acknowledgements', () => {
     expect(queue.size).toBe(0);
   });
 
-  test('a repeated batch is acknowledged with its own offset, not behind later ones', () => {
+  test('a duplicate batch is acknowledged at its own offset, without waiting for later batches', () => {
     const { answers, park } = scene();
     const queue = new AckQueue();
     park('first', [[queue, 10]]);
@@ -101,7 +101,7 @@ describe('pending acknowledgements', () => {
     expect(answers).toEqual(['first: NONE 7', 'repeated: NONE 7']);
   });
 
-  test('a queue survives thousands of waiters in order', () => {
+  test('a queue keeps thousands of waiters in order', () => {
     const { answers, park } = scene(5000);
     const queue = new AckQueue();
     for (let end = 1; end <= 3000; end++) park(String(end), [[queue, end]]);
@@ -113,7 +113,7 @@ describe('pending acknowledgements', () => {
     expect(queue.size).toBe(0);
   });
 
-  test('there is room for so many and no more', () => {
+  test('the number of waiting requests is bounded', () => {
     const { acks, park } = scene(2);
     const queue = new AckQueue();
     park('a', [[queue, 1]]);
@@ -124,7 +124,7 @@ describe('pending acknowledgements', () => {
     expect(acks.hasRoom).toBe(true);
   });
 
-  test('closing answers everything', () => {
+  test('closing completes all requests', () => {
     const { acks, answers, park } = scene();
     park('a', [[new AckQueue(), 1]]);
     acks.close('NOT_LEADER_OR_FOLLOWER');

@@ -53,8 +53,9 @@ class PendingRequest implements AckWaiter, Waiting {
 }
 
 /**
- * Produce requests whose answers wait for the high watermark or for a sync, with their deadlines. What is waited for
- * stands in the queues of the partitions; one wheel holds all deadlines. Bounded: ask `hasRoom` before appending.
+ * The purgatory for produce requests that wait for the high watermark or an fsync. The awaited offsets are in the
+ * partitions' `AckQueue`s, and one timing wheel holds all deadlines. The size is bounded: check `hasRoom` before
+ * appending.
  */
 export class PendingAcks {
   readonly #requests = new Set<PendingRequest>();
@@ -75,14 +76,14 @@ export class PendingAcks {
     return this.#requests.size < this.max;
   }
 
-  /** Whether clients may have more than one request here each: half of the room is kept for those that have none. */
+  /** Whether clients may pipeline produce requests. Half of the capacity is reserved for clients with none waiting. */
   get hasRoomForMany(): boolean {
     return this.#requests.size * 2 < this.max;
   }
 
   /**
-   * Answers with `outcomes` once all `waits` (at least one) are settled, those that fail or time out replaced by errors.
-   * `outcomes` belongs to this call from now on.
+   * Responds with `outcomes` once all `waits` (at least one) have completed. The outcomes of waits that fail or time
+   * out are replaced with errors. Takes ownership of `outcomes`.
    */
   park(
     outcomes: AppendOutcome[],
@@ -99,7 +100,7 @@ export class PendingAcks {
     this.#wheel.add(request, timeoutMs);
   }
 
-  /** Answers everything that waits with `error` and stops the timer. */
+  /** Fails all waiting requests with `error` and stops the timer. */
   close(error: ErrorName): void {
     for (const request of [...this.#requests]) request.giveUp(error);
     this.#wheel.close();

@@ -12,7 +12,7 @@ import {
 import { openRecords } from '../partition/open-records';
 import type { TopicSettings } from '../partition/topic-settings';
 
-/** What preparing a batch depends on. */
+/** Dependencies and settings of `prepareBatch`. */
 export interface BatchPreparation {
   readonly settings: TopicSettings;
   readonly nowMs: number;
@@ -20,9 +20,9 @@ export interface BatchPreparation {
 }
 
 /**
- * Checks a client's batch, down to each record, and makes of it what the topic stores: the largest timestamp in its header
- * is true, and it is compressed as `compression.type` says. `batch` is changed in place or replaced. An uncompressed batch
- * of an ordinary topic is ready at once; where work leaves the event loop there is a promise, which never rejects.
+ * Validates a produced batch and all its records, and converts it to the stored form: the header's max timestamp is
+ * corrected, and the batch is compressed according to `compression.type`. `batch` is modified in place or replaced.
+ * Returns a promise, which never rejects, only if compression or decompression runs off the event loop.
  */
 export function prepareBatch(
   batch: Buffer,
@@ -48,15 +48,15 @@ function stored(
   const checked = checkRecords(records.value, header, rulesOf(preparation));
   if (!checked.ok) return checked;
   const { settings } = preparation;
-  // With LogAppendTime the log writes the time when it appends.
+  // With LogAppendTime the log sets the timestamp when it appends.
   if (settings.log.timestampType === 'CreateTime') stampTimestamps(batch, 'CreateTime', checked.value);
   const { type } = settings.compression;
   return type === 'producer' || type === header.compression
     ? success(batch)
-    : compressedAnew(batch, records.value, type, preparation);
+    : recompress(batch, records.value, type, preparation);
 }
 
-async function compressedAnew(
+async function recompress(
   batch: Buffer,
   records: Buffer,
   type: BatchHeader['compression'],
@@ -66,7 +66,7 @@ async function compressedAnew(
   const bytes = type === 'none' ? records : await compressor.compress(type, records, compression.level);
   const replaced = replaceRecords(batch, type, bytes);
   if (replaced.length <= messageBytesMax) return success(replaced);
-  const message = `record batch of ${replaced.length} bytes with ${type}, the topic allows ${messageBytesMax}`;
+  const message = `The record batch of ${replaced.length} bytes (compression ${type}) exceeds max.message.bytes (${messageBytesMax}).`;
   return failure('MESSAGE_TOO_LARGE', message);
 }
 

@@ -4,20 +4,22 @@ import type { AppendRequest } from './append-request';
 import type { HostedPartitions } from '../partition/hosted-partitions';
 import { prepareBatch } from './prepare-batch';
 
-/** Of one request so many wait for the compressor at a time: other requests come between, however many batches it has. */
+/** Maximum batches of one request that use the compressor at once, so that a large request does not starve others. */
 const LANES = 2;
-/** Time on the event loop after which the remaining batches of a request wait for its next turn. */
+/** Time on the event loop after which a request yields before it validates its remaining batches. */
 const SLICE_MS = 10;
 
-/** The batches of a request, checked and as their topics store them. */
+/** The batches of a produce request, validated and converted to their stored form. */
 export interface PreparedEntries {
-  /** In the order of the entries, complete once `ready` has settled; undefined where this broker did not lead. */
+  /**
+   * One result per entry, in order, filled in once `ready` has settled. Undefined if this broker was not the leader.
+   */
   readonly batches: readonly (BatchResult<Buffer> | undefined)[];
-  /** Undefined when all batches are ready at once. */
+  /** Settles when all batches are prepared. Undefined if they were all prepared synchronously. */
   readonly ready: Promise<unknown> | undefined;
 }
 
-/** What preparing depends on. */
+/** Dependencies of `prepareEntries`. */
 export interface PrepareContext {
   readonly hosted: HostedPartitions;
   readonly clock: Clock;
@@ -25,7 +27,9 @@ export interface PrepareContext {
   readonly compressor: Compressor;
 }
 
-/** Prepares every entry for a partition that this broker leads; what becomes of the others the append tells. */
+/**
+ * Prepares the batch of every partition that this broker leads. The append reports the errors for the other entries.
+ */
 export function prepareEntries(context: PrepareContext, { entries, onWork }: AppendRequest): PreparedEntries {
   const { hosted, clock } = context;
   const batches: (BatchResult<Buffer> | undefined)[] = [];
@@ -74,7 +78,10 @@ function createSlices({ clock, timers }: PrepareContext) {
   };
 }
 
-/** Whether it held too much, or no records. Single records that a topic does not take are a mistake of sound clients. */
+/**
+ * Whether a batch was corrupt or too large when decompressed. Invalid single records do not count, because well-behaved
+ * clients send them too.
+ */
 function isUnreadable(batch: BatchResult<Buffer>): boolean {
   if (batch.ok || batch.error.records !== undefined) return false;
   return batch.error.code === 'INVALID_RECORD' || batch.error.code === 'UNKNOWN_SERVER_ERROR';

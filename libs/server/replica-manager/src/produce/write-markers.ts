@@ -10,15 +10,15 @@ import { appendedOutcome } from './append-to-partitions';
 import { failedAppend } from './failed-append';
 import type { AckWait, PendingAcks } from './pending-acks';
 
-/** The end of a producer's transaction in one partition. */
+/** A transaction marker to write to one partition. */
 export interface MarkerEntry {
   readonly topicPartition: TopicPartition;
-  /** When given, the partition's topic must have this id. */
+  /** If set, the topic must have this id. */
   readonly topicId?: Uuid;
   readonly marker: Omit<NewTransactionMarker, 'timestamp'> & OfferedMarker;
 }
 
-/** What writing markers works on. */
+/** Dependencies of `writeMarkers`. */
 export interface MarkerContext {
   readonly hosted: HostedPartitions;
   readonly pendingAcks: PendingAcks;
@@ -26,8 +26,8 @@ export interface MarkerContext {
 }
 
 /**
- * Ends transactions in the partitions that this broker leads; each is answered once its marker is committed. A full disk does
- * not keep a transaction from ending. `respond` runs once.
+ * Appends transaction markers to partitions that this broker leads, and calls `respond` once, when all are committed or
+ * have failed. Markers may use the disk reserve, so that a full disk does not keep a transaction open.
  */
 export function writeMarkers(
   context: MarkerContext,
@@ -40,7 +40,7 @@ export function writeMarkers(
     const lookup = context.hosted.find(entry.topicPartition, entry.topicId);
     const written = lookup.found
       ? writeMarker(lookup.partition, entry, context.clock)
-      : failure(lookup.error, 'not here');
+      : failure(lookup.error, 'This broker has no replica of the partition.');
     outcomes.push(written.ok ? appendedOutcome(entry, written.value) : failedAppend(entry, written.error.code));
     if (!lookup.found || !written.ok) continue;
     const endOffset = addOffset(written.value.lastOffset, 1);
@@ -53,8 +53,9 @@ export function writeMarkers(
 
 function writeMarker(partition: Partition, { marker }: MarkerEntry, clock: Clock): Result<LogAppend> {
   const error = partition.leaderError(NO_EPOCH);
-  if (error !== undefined) return failure(error, 'not the leader');
-  if (partition.leaderState?.hasEnoughInSync !== true) return failure('NOT_ENOUGH_REPLICAS', 'too few are in sync');
+  if (error !== undefined) return failure(error, 'This broker cannot serve as the leader of the partition.');
+  if (partition.leaderState?.hasEnoughInSync !== true)
+    return failure('NOT_ENOUGH_REPLICAS', 'The ISR is smaller than min.insync.replicas.');
   const accepted = refuseMarker(partition.log.producer(marker.producerId), marker);
   if (!accepted.ok) return accepted;
   return partition.appendAsLeader(encodeTransactionMarker({ ...marker, timestamp: timestampMs(clock.wallMs()) }));

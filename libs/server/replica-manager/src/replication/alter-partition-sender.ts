@@ -10,7 +10,7 @@ import type { Partition } from '../partition/partition';
 const CALL_TIMEOUT_MS = 5_000;
 const BACKOFF = { initialMs: 50, maxMs: 1_000 };
 
-/** What the sender is made from. */
+/** Dependencies of `AlterPartitionSender`. */
 export interface AlterPartitionSenderOptions {
   readonly nodeId: number;
   readonly principal: string;
@@ -18,13 +18,13 @@ export interface AlterPartitionSenderOptions {
   readonly controllerChannel: ActiveControllerChannel;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Runs the work of one answer, so that what it causes is told together. */
+  /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
 
 /**
- * Carries ISR proposals to the active controller: one request at a time, with everything that has gathered meanwhile.
- * Bounded by the partitions this broker leads, since each has at most one proposal.
+ * Sends ISR changes to the active controller, one AlterPartition request at a time, batching the changes queued in the
+ * meantime. The queue is bounded because each partition has at most one pending change.
  */
 export class AlterPartitionSender {
   readonly #sender: BatchingSender<Partition, IsrProposal, Result<AlterPartitionResponse>>;
@@ -44,7 +44,7 @@ export class AlterPartitionSender {
     });
   }
 
-  /** Sends a proposal soon; a newer one of the same partition replaces one that has not left. */
+  /** Queues an ISR change. It replaces an unsent change of the same partition. */
   enqueue(partition: Partition, proposal: IsrProposal): void {
     this.#sender.enqueue(partition, proposal);
   }
@@ -59,7 +59,7 @@ export class AlterPartitionSender {
     for (const [{ topicId, topicPartition, settings }, { leaderEpoch, partitionEpoch, newIsr }] of proposals) {
       const { partition } = topicPartition;
       const siblings = topics.get(topicId) ?? [];
-      // Whoever leads has what a recovering leader was elected for: from its first change on, the partition is recovered.
+      // A leader has no recovery work to do after an unclean election, so its first ISR change marks it RECOVERED.
       const what = { leaderEpoch, partitionEpoch, newIsr, leaderRecoveryState: 'RECOVERED' as const };
       siblings.push({ partition, ...what, minInsyncReplicas: settings.minInsyncReplicas });
       topics.set(topicId, siblings);
@@ -75,7 +75,11 @@ export class AlterPartitionSender {
   #settle(proposals: ReadonlyMap<Partition, IsrProposal>, response: Result<AlterPartitionResponse>): void {
     if (!response.ok) {
       const { code, message } = response.error;
-      this.options.logger.warn('isr change not decided', { error: code, message, partitions: proposals.size });
+      this.options.logger.warn('failed to send ISR changes to the controller', {
+        error: code,
+        message,
+        partitions: proposals.size,
+      });
     }
     const outcomes = new Map<string, AlterPartitionOutcome['result']>();
     for (const { topicId, partitions } of response.ok ? response.value.topics : []) {

@@ -3,17 +3,17 @@ import type { Offset } from '@milena/model';
 import type { Connector, Platform } from '@milena/platform';
 import { ReplicaFetchers } from './replica-fetchers';
 
-/** What a broker's fetchers are made from. */
+/** Dependencies of `createReplicaFetchers`. */
 export interface BrokerFetchersOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
   readonly connector: Connector;
   readonly brokerEpoch: () => number;
-  /** Runs the work of one answer, so that what it causes is told together. */
+  /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: <T>(work: () => T) => T;
 }
 
-/** The fetchers of a broker, with the limits that its configuration gives them. */
+/** Creates a broker's replica fetchers with the limits from its `replica.fetch.*` configuration. */
 export function createReplicaFetchers(options: BrokerFetchersOptions): ReplicaFetchers {
   const { platform, config, connector, brokerEpoch, together } = options;
   const { server, nodeId, clusterId, interBrokerListenerName } = config;

@@ -10,13 +10,13 @@ import type { Partition } from '../partition/partition';
 
 const FIRST_BACKOFF_MS = 10;
 
-/** How a follower goes on after an answer about one partition. */
+/** When a follower fetches a partition next: at once (`again`), after a backoff (`later`), or `never`. */
 export type AfterAnswer = 'again' | 'later' | 'never';
 
-/** One partition that this broker follows, with its backoff. A new leader epoch makes a new one. */
+/** The fetch state and backoff of one followed partition. Each leader epoch gets a new instance. */
 export class FetchedPartition {
   readonly leaderEpoch: number;
-  /** The position that the leader was told last, and the number of the first request that had it. */
+  /** The fetch position last sent to the leader, and the number of the first request that contained it. */
   #asked = { since: Infinity, fetchOffset: -1, lastFetchedEpoch: -1 };
   #failures = 0;
   #readyAtMs = Number.NEGATIVE_INFINITY;
@@ -28,12 +28,12 @@ export class FetchedPartition {
     this.leaderEpoch = partition.leader.leaderEpoch;
   }
 
-  /** When it may be fetched again, monotonic milliseconds. */
+  /** Monotonic time at which the partition's backoff ends. */
   get readyAtMs(): number {
     return this.#readyAtMs;
   }
 
-  /** What the request of this number says of this partition. */
+  /** Builds this partition's entry for the fetch request with number `request`. */
   ask(request: number, maxBytes: number): ReplicaFetchPartition {
     const { log, topicId, topicPartition } = this.partition;
     const { logEndOffset: fetchOffset, latestEpoch: lastFetchedEpoch, logStartOffset } = log;
@@ -54,7 +54,9 @@ export class FetchedPartition {
     return this.#asked.fetchOffset === logEndOffset && this.#asked.lastFetchedEpoch === latestEpoch;
   }
 
-  /** Takes in the answer to the request of this number; what was read for another position than the log's is ignored. */
+  /**
+   * Handles this partition's result for request number `request`. A result for an outdated fetch position is ignored.
+   */
   take(request: number, result: ReplicaFetchResult, nowMs: number): AfterAnswer {
     const { partition } = this;
     if (partition.role.kind !== 'follower' || partition.leader.leaderEpoch !== this.leaderEpoch) return 'never';
@@ -74,7 +76,7 @@ export class FetchedPartition {
     const { partition } = this;
     const { divergingEpoch, error } = result;
     if (error === 'OFFSET_OUT_OF_RANGE') return this.#outOfRange(result);
-    if (error !== 'NONE') return { ok: false, error: { code: error, message: 'the leader refused the fetch' } };
+    if (error !== 'NONE') return { ok: false, error: { code: error, message: 'The leader rejected the fetch.' } };
     if (divergingEpoch !== undefined) return this.#truncate(divergingEpoch);
     return partition.appendAsFollower(result.records, result);
   }
@@ -85,12 +87,21 @@ export class FetchedPartition {
     const truncated = partition.truncateTo(truncationOffset(partition.log, divergingEpoch));
     const { logEndOffset, latestEpoch } = partition.log;
     if (!truncated.ok || logEndOffset < before.end || latestEpoch < before.epoch) return truncated;
-    return { ok: false, error: { code: 'OFFSET_OUT_OF_RANGE', message: 'the divergence leaves nothing to cut' } };
+    return {
+      ok: false,
+      error: {
+        code: 'OFFSET_OUT_OF_RANGE',
+        message: 'The leader reported a diverging epoch, but there is nothing to truncate.',
+      },
+    };
   }
 
   #outOfRange({ logStartOffset, logEndOffset }: ReplicaFetchResult): Result<unknown> {
     if (logStartOffset < 0 || logEndOffset < 0) {
-      return { ok: false, error: { code: 'OFFSET_OUT_OF_RANGE', message: 'the leader did not say its range' } };
+      return {
+        ok: false,
+        error: { code: 'OFFSET_OUT_OF_RANGE', message: 'The leader did not return its log start and end offsets.' },
+      };
     }
     const leader = { logStartOffset: offset(logStartOffset), logEndOffset: offset(logEndOffset) };
     const action = outOfRangeAction(this.partition.log, leader);
@@ -100,7 +111,10 @@ export class FetchedPartition {
       case 'restart-at':
         return this.partition.restartAt(action.offset);
       case 'continue':
-        return { ok: false, error: { code: 'OFFSET_OUT_OF_RANGE', message: 'the epoch is not in the leader log' } };
+        return {
+          ok: false,
+          error: { code: 'OFFSET_OUT_OF_RANGE', message: "The last fetched epoch is not in the leader's log." },
+        };
     }
   }
 }

@@ -6,7 +6,7 @@ import { replicaResult } from './read-for-follower';
 
 const RECORD = { records: Buffer.alloc(1) };
 
-/** As much of a partition as following needs; a byte is a record. */
+/** A minimal fake partition for a follower. Each byte counts as one record. */
 function followerOf(partition: number): Partition {
   const log = { logStartOffset: 0, logEndOffset: 0, latestEpoch: 0 };
   const appendAsFollower = ({ length }: Buffer) => success((log.logEndOffset += length));
@@ -14,7 +14,7 @@ function followerOf(partition: number): Partition {
   return { topicId: 't', topicPartition: { partition }, log, appendAsFollower, ...standing } as unknown as Partition;
 }
 
-/** Three partitions, which request 1 has named. */
+/** Sets up three partitions, all listed in request 1. */
 function following() {
   const [fetched, partitions] = [new FetchedPartitions({ maxBytes: 9, backoffMaxMs: 99 }), [0, 1, 2].map(followerOf)];
   for (const partition of partitions) fetched.add(partition);
@@ -35,37 +35,37 @@ function following() {
   return { fetched, partitions, ask, take };
 }
 
-describe('a follower names', () => {
-  test('only what it was answered about, and last what got records', () => {
+describe("a follower's next request lists", () => {
+  test('only the partitions in the last response, with those that got records last', () => {
     const { ask, take } = following();
     take(1, RECORD, {});
     expect([ask(2), ask(3)]).toEqual(['also 1@0 0@1', 'also']);
   });
 
-  test('what was refused when its backoff is over', () => {
+  test('a rejected partition once its backoff has expired', () => {
     const { ask, take } = following();
     take(1, { error: 'UNKNOWN_LEADER_EPOCH' });
     expect([ask(2), ask(3, 10)]).toEqual(['also', 'also 0@0']);
   });
 
-  test('all that are left when it follows one no more', () => {
+  test('all remaining partitions after one is removed', () => {
     const { fetched, partitions, ask } = following();
     fetched.remove(partitions[1]!);
     expect([ask(2), ask(3)]).toEqual(['only 0@0 2@0', 'also']);
   });
 });
 
-describe('of two requests under way', () => {
-  test('that both bring a record, it is appended once', () => {
+describe('with two requests in flight', () => {
+  test('a record that both return is appended once', () => {
     const { fetched, partitions, ask, take } = following();
-    fetched.beginAnew();
+    fetched.resetSession();
     ask(2);
     take(1, RECORD);
     take(2, RECORD);
     expect(partitions[0]!.log.logEndOffset).toBe(1);
   });
 
-  test('the first brings nothing for a partition that was followed anew between them', () => {
+  test('the first response is ignored for a partition that was re-added between them', () => {
     const { fetched, partitions, ask, take } = following();
     fetched.add(partitions[0]!);
     ask(2);

@@ -7,13 +7,15 @@ const keyOf = ({ topicId, partition }: Pick<ReplicaFetchPartition, 'topicId' | '
 const keyOfPartition = ({ topicId, topicPartition: { partition } }: Partition): string => keyOf({ topicId, partition });
 
 /**
- * The partitions that a broker follows at one leader, and which of them its next request has to name: the leader keeps a position
- * until it has answered about it (decision 54).
+ * The partitions that a broker fetches from one leader, and which of them the next request must list. The leader
+ * retains a partition's fetch position until it includes that partition in a response (decision 54).
  */
 export class FetchedPartitions {
-  /** Whoever got records last is last here and in `#due`, so that a bounded answer starves nobody. */
+  /**
+   * A partition that received records moves to the end, here and in `#due`, so that size limits starve no partition.
+   */
   readonly #all = new Map<string, FetchedPartition>();
-  /** Those of which the leader has no position. */
+  /** The partitions for which the leader has no fetch position. */
   readonly #due = new Set<FetchedPartition>();
   #isIncremental = false;
 
@@ -23,19 +25,19 @@ export class FetchedPartitions {
     return this.#all.size === 0;
   }
 
-  /** Those that the next request names, once their backoff is over. */
+  /** The partitions that the next request must list, once their backoff has expired. */
   get due(): readonly FetchedPartition[] {
     return [...(this.#isIncremental ? this.#due : this.#all.values())];
   }
 
-  /** Follows a partition in its present leader epoch. */
+  /** Starts fetching a partition in its current leader epoch. */
   add(partition: Partition): void {
     const former = this.#all.get(keyOfPartition(partition));
     if (former !== undefined) this.#due.delete(former);
     this.#putLast(new FetchedPartition(partition, this.limits.backoffMaxMs));
   }
 
-  /** Whether `partition` is followed in its present leader epoch. */
+  /** Whether `partition` is being fetched in its current leader epoch. */
   has(partition: Partition): boolean {
     const fetched = this.#all.get(keyOfPartition(partition));
     return fetched?.partition === partition && fetched.leaderEpoch === partition.leader.leaderEpoch;
@@ -45,15 +47,15 @@ export class FetchedPartitions {
     const key = keyOfPartition(partition);
     if (this.#all.get(key)?.partition !== partition) return;
     this.#all.delete(key);
-    this.beginAnew();
+    this.resetSession();
   }
 
-  /** The leader has other positions than it should, or none: the next request names all. */
-  beginAnew(): void {
+  /** Makes the next request a full fetch. Call when the leader's session state is stale or lost. */
+  resetSession(): void {
     this.#isIncremental = false;
   }
 
-  /** What the request of this number says; undefined when every partition waits for the end of its backoff. */
+  /** Builds the partition list of request number `request`. Returns undefined if all partitions are backing off. */
   ask(request: number, nowMs: number): Pick<ReplicaFetchRequest, 'isIncremental' | 'partitions'> | undefined {
     const { due } = this;
     const delayed = due.filter(({ readyAtMs }) => readyAtMs > nowMs);
@@ -66,7 +68,7 @@ export class FetchedPartitions {
     return { isIncremental, partitions: ready.map((each) => each.ask(request, this.limits.maxBytes)) };
   }
 
-  /** Takes in the answer to that request. Of a partition that it does not name nothing is new. */
+  /** Handles the response to request number `request`. Partitions that it omits have not changed. */
   take(request: number, results: readonly ReplicaFetchResult[], nowMs: number): void {
     const served: FetchedPartition[] = [];
     for (const result of results) {

@@ -3,20 +3,22 @@ import type { Partition } from '../partition/partition';
 
 type Offsets = Pick<ReplicaFetchResult, 'highWatermark' | 'logStartOffset' | 'logEndOffset'>;
 
-/** An answer about a partition that has nothing to read. */
+/** The offsets last sent to a follower for a partition that had no records to return. */
 interface Told extends Offsets {
-  /** What the follower asked for: one that is elsewhere now may not have taken in the answer. */
+  /**
+   * The follower's fetch position at that time. If it has changed since, the follower may have ignored the response.
+   */
   readonly asked: ReplicaFetchPartition;
 }
 
 /**
- * What a follower was told last of each partition it fetches on one stream. An answer names only those with news: of
- * thousands of partitions nearly all are idle nearly always (KIP-227).
+ * Tracks what was last sent to a follower for each partition on one stream, so that a response lists only the
+ * partitions that changed (KIP-227). Of thousands of partitions, most are usually idle.
  */
 export class FollowerNews {
   readonly #told = new WeakMap<Partition, Told>();
 
-  /** Whether the follower must be told this, which counts as told then. */
+  /** Whether the response must include this result. If so, the result is recorded as sent. */
   isNews(partition: Partition, asked: ReplicaFetchPartition, result: ReplicaFetchResult): boolean {
     const { error, divergingEpoch, records, highWatermark, logStartOffset, logEndOffset } = result;
     if (error !== 'NONE' || divergingEpoch !== undefined || records.length > 0) {
@@ -28,7 +30,7 @@ export class FollowerNews {
     return true;
   }
 
-  /** Whether it was told these offsets where it is now. */
+  /** Whether these offsets were already sent to the follower at its current fetch position. */
   isKnown(partition: Partition, asked: ReplicaFetchPartition, offsets: Offsets): boolean {
     const told = this.#told.get(partition);
     return (

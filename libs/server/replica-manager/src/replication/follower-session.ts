@@ -5,7 +5,7 @@ import type { Partition } from '../partition/partition';
 import { FollowerNews } from './follower-news';
 import { followerObjection, readForFollower, replicaResult } from './read-for-follower';
 
-/** What was read for a follower at one of its positions. */
+/** The result of reading one partition at a follower's fetch position. */
 export interface PositionRead {
   readonly partition: Partition;
   readonly position: ReplicaFetchPartition;
@@ -13,19 +13,21 @@ export interface PositionRead {
 }
 
 /**
- * Where a follower reads in the partitions of this leader, as it said on one stream (decision 54). A position holds until an
- * answer names its partition, or the follower says another one. One at which there is nothing to tell and nothing to decide
- * rests: requests do not look at it.
+ * A follower's fetch session on one stream: its fetch position in each partition (decision 54). A position is retained
+ * until a response includes its partition or the follower sends a new one. A partition with nothing to return and no
+ * effect on the ISR or high watermark is idle, and requests skip it.
  */
 export class FollowerSession {
   readonly #positions = new Map<Partition, ReplicaFetchPartition>();
-  /** Those that do not rest, in the order in which they are served. */
+  /** The positions of the partitions that are not idle, in the order in which they are served. */
   #awake = new Map<Partition, ReplicaFetchPartition>();
   readonly #news = new FollowerNews();
 
   constructor(private readonly hosted: HostedPartitions) {}
 
-  /** Takes in the positions of a request; gives the answers to those of partitions that are not here. */
+  /**
+   * Stores the fetch positions of a request. Returns error results for the partitions that this broker does not host.
+   */
   take({ isIncremental, partitions }: ReplicaFetchRequest): readonly ReplicaFetchResult[] {
     if (!isIncremental) this.clear();
     return partitions.flatMap((position) => {
@@ -42,7 +44,7 @@ export class FollowerSession {
     this.#awake.clear();
   }
 
-  /** Something happened to a partition; false when the follower has no position in it. */
+  /** Marks a partition as no longer idle. Returns false if the session has no position for it. */
   wake(partition: Partition): boolean {
     const position = this.#positions.get(partition);
     if (position !== undefined) this.#awake.set(partition, position);
@@ -53,7 +55,7 @@ export class FollowerSession {
     this.#awake = new Map(this.#positions);
   }
 
-  /** Counts positions as acknowledgements, unless the answer is an error or a divergence (KAFKA-13141). */
+  /** Counts the fetch offsets as acknowledgements, unless the result is an error or a diverging epoch (KAFKA-13141). */
   count({ replicaId, brokerEpoch }: ReplicaFetchRequest): void {
     for (const [partition, position] of this.#awake) {
       if (followerObjection(partition, replicaId, position) !== undefined) continue;
@@ -62,7 +64,7 @@ export class FollowerSession {
     }
   }
 
-  /** What there is for the follower now; records are valid until the arena is used again. */
+  /** Reads all partitions that are not idle. The records are valid until the arena is reused. */
   read({ replicaId, maxBytes }: ReplicaFetchRequest, arena: ReadArena): readonly PositionRead[] {
     arena.reset();
     let bytes = 0;
@@ -74,7 +76,7 @@ export class FollowerSession {
     });
   }
 
-  /** What of it is news, which counts as told. */
+  /** Returns the results that the response must include, records them as sent, and drops their positions. */
   tell(read: readonly PositionRead[]): readonly ReplicaFetchResult[] {
     const news = read.filter(({ partition, position, result }) => this.#news.isNews(partition, position, result));
     for (const { partition } of news) {
@@ -84,7 +86,7 @@ export class FollowerSession {
     return news.map(({ result }) => result);
   }
 
-  /** The follower is in sync, has all records, and knows that they are committed. */
+  /** Whether a partition is idle: the follower is in the ISR, has all records, and knows that they are committed. */
   #mayRest(partition: Partition, position: ReplicaFetchPartition, replicaId: number): boolean {
     const { highWatermark, leaderState, log } = partition;
     const { logStartOffset, logEndOffset } = log;

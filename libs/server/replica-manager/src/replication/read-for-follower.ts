@@ -5,8 +5,8 @@ import { readRecords, type CopyingBudget } from '../partition/read-records';
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
- * Judges a follower's position: undefined when it is a prefix of the leader's log, else what it is answered with. Only a
- * position that passes may be counted as an acknowledgement.
+ * Validates a follower's fetch position. Returns undefined if its log is a prefix of the leader's, otherwise the error
+ * or diverging epoch to respond with. Only a valid position may count as an acknowledgement.
  */
 export function followerObjection(
   partition: Partition,
@@ -15,7 +15,7 @@ export function followerObjection(
 ): ReplicaFetchResult | undefined {
   const error = partition.leaderError(fetch.currentLeaderEpoch);
   if (error !== undefined) return replicaResult(fetch, { error, currentLeader: partition.leader });
-  // The follower knows of an assignment that this leader has not seen yet.
+  // The follower has seen a replica assignment that this leader has not applied yet.
   if (partition.leaderState?.follower(replicaId) === undefined) {
     return replicaResult(fetch, { error: 'UNKNOWN_LEADER_EPOCH' });
   }
@@ -31,7 +31,7 @@ export function followerObjection(
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, divergingEpoch: divergence });
 }
 
-/** Reads for a follower whose position raised no objection. */
+/** Reads records for a follower whose fetch position has passed `followerObjection`. */
 export function readForFollower(
   partition: Partition,
   fetch: ReplicaFetchPartition,
@@ -45,7 +45,7 @@ export function readForFollower(
   return replicaResult(fetch, { highWatermark, logStartOffset, logEndOffset, records: read.value });
 }
 
-/** A result with everything unknown but what is given. */
+/** Builds a partition's fetch result from `facts`. The defaults are no error, no records and offsets of -1. */
 export function replicaResult(
   { topicId, partition }: Pick<ReplicaFetchPartition, 'topicId' | 'partition'>,
   facts: Partial<ReplicaFetchResult>,

@@ -6,63 +6,63 @@ import type { FetchedPartition } from './fetched-partition';
 import { FetchedPartitions } from './fetched-partitions';
 
 const FIRST_BACKOFF_MS = 10;
-/** How long beyond its wait an answer may take before the connection counts as dead. */
-const ANSWER_PATIENCE_MS = 10_000;
+/** Time beyond the fetch's maximum wait after which a missing response means that the connection is dead. */
+const RESPONSE_GRACE_MS = 10_000;
 
-/** How a follower fetches. */
+/** The `replica.fetch.*` settings of a follower. */
 export interface ReplicaFetchLimits {
   readonly waitMaxMs: number;
   readonly minBytes: number;
-  /** Per partition. */
+  /** Maximum bytes per partition (`replica.fetch.max.bytes`). */
   readonly maxBytes: number;
-  /** Per answer. */
+  /** Maximum bytes per response (`replica.fetch.response.max.bytes`). */
   readonly responseMaxBytes: number;
   readonly backoffMaxMs: number;
 }
 
-/** What a fetcher is made from. */
+/** Dependencies and settings of `ReplicaFetcher`. */
 export interface ReplicaFetcherOptions {
   readonly leaderId: number;
-  /** The leader's peer listener. */
+  /** The leader's inter-broker listener. */
   readonly endpoint: Endpoint;
   readonly clusterId: Uuid;
   readonly nodeId: number;
-  /** This broker's current epoch. */
+  /** Returns this broker's current broker epoch. */
   readonly brokerEpoch: () => Offset;
   readonly limits: ReplicaFetchLimits;
   readonly connector: Connector;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Runs the work of one answer, so that what it causes is told together. */
+  /** Runs the handling of one response, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
 
 /**
- * Follows one leader broker: all its partitions over one long-lived stream, one request at a time. The next request leaves
- * only when the answer before is in the log, and, where flush.messages demands it, synced: its offsets acknowledge. A
- * partition that is new sends a second request at once, which ends the wait of the first at the leader.
+ * Replicates all partitions from one leader broker over one long-lived stream, one request at a time. Fetch offsets are
+ * acknowledgements, so the next request is sent only after the previous response is appended and, if `flush.messages`
+ * requires it, fsynced. Adding a partition sends a second request at once, which ends the long poll of the first.
  */
 export class ReplicaFetcher {
-  /** What is added takes effect with `wake`. */
+  /** The partitions to fetch. Call `wake` after adding one. */
   readonly partitions: FetchedPartitions;
   readonly #channel: Channel;
   #stream: ChannelStream | undefined;
   #requests = 0;
-  /** Numbers of those that have no answer yet. */
+  /** Numbers of the requests in flight. */
   #sent: number[] = [];
   #isSyncing = false;
   #isClosed = false;
   #failures = 0;
   #pause: Timer | undefined;
-  #patience: Timer | undefined;
+  #responseTimer: Timer | undefined;
 
   constructor(private readonly options: ReplicaFetcherOptions) {
     this.partitions = new FetchedPartitions(options.limits);
     this.#channel = options.connector.connect(options.endpoint, 'replica');
   }
 
-  /** Partitions were added: fetch at once, whatever is being waited for. */
+  /** Fetches at once, even during a long poll or backoff. Call after adding partitions. */
   wake(): void {
     if (this.#stream === undefined && this.#pause !== undefined) this.#failures = 0;
     this.#fetch(1);
@@ -71,14 +71,14 @@ export class ReplicaFetcher {
   close(): void {
     this.#isClosed = true;
     this.#pause?.cancel();
-    this.#patience?.cancel();
+    this.#responseTimer?.cancel();
     this.#stream?.cancel();
     this.#channel.close();
   }
 
-  /** Sends a request unless more than `underWay` have no answer yet. */
-  #fetch(underWay: 0 | 1): void {
-    if (this.#isClosed || this.#isSyncing || this.#sent.length > underWay) return;
+  /** Sends a request unless more than `inFlightMax` requests are already in flight. */
+  #fetch(inFlightMax: 0 | 1): void {
+    if (this.#isClosed || this.#isSyncing || this.#sent.length > inFlightMax) return;
     const syncs = this.partitions.due.flatMap(({ partition }) => partition.acknowledgeable() ?? []);
     if (syncs.length > 0) {
       void this.#fetchAfter(syncs);
@@ -107,18 +107,20 @@ export class ReplicaFetcher {
     this.#expectAnswer();
   }
 
-  /** Partitions that failed are tried again when their backoff is over, whatever is being waited for then. */
+  /**
+   * Schedules a fetch for when the first backoff of a failed partition expires, even if a long poll is then in flight.
+   */
   #fetchAgainFor(delayed: readonly FetchedPartition[]): void {
     if (delayed.length === 0) return;
     const readyAtMs = Math.min(...delayed.map((each) => each.readyAtMs));
     this.#pauseFor(readyAtMs - this.options.clock.monotonicMs(), 1);
   }
 
-  #pauseFor(ms: number, underWay: 0 | 1): void {
+  #pauseFor(ms: number, inFlightMax: 0 | 1): void {
     this.#pause?.cancel();
     this.#pause = this.options.timers.after(ms, () => {
       this.#pause = undefined;
-      this.#fetch(underWay);
+      this.#fetch(inFlightMax);
     });
   }
 
@@ -136,21 +138,22 @@ export class ReplicaFetcher {
   }
 
   #expectAnswer(): void {
-    this.#patience?.cancel();
-    const patienceMs = this.options.limits.waitMaxMs + ANSWER_PATIENCE_MS;
-    this.#patience = this.options.timers.after(patienceMs, () => {
+    this.#responseTimer?.cancel();
+    const timeoutMs = this.options.limits.waitMaxMs + RESPONSE_GRACE_MS;
+    this.#responseTimer = this.options.timers.after(timeoutMs, () => {
       this.#stream?.cancel();
     });
   }
 
   #closed(failure: ChannelFailure | undefined): void {
-    this.#patience?.cancel();
+    this.#responseTimer?.cancel();
     this.#stream = undefined;
     this.#sent = [];
-    this.partitions.beginAnew();
+    this.partitions.resetSession();
     if (this.#isClosed) return;
     const { leaderId, logger } = this.options;
-    if (this.#failures === 0) logger.warn('fetch stream to the leader broke', { leaderId, reason: failure?.reason });
+    if (this.#failures === 0)
+      logger.warn('replica fetch stream to the leader failed, reconnecting', { leaderId, reason: failure?.reason });
     this.#backOff();
   }
 
@@ -163,12 +166,18 @@ export class ReplicaFetcher {
 
   #answered(response: ReplicaFetchResponse): void {
     const request = this.#sent.shift();
-    invariant(request !== undefined, 'an answer without a request', { leaderId: this.options.leaderId });
-    if (this.#sent.length === 0) this.#patience?.cancel();
-    if (!response.keepsPositions) this.partitions.beginAnew();
+    invariant(request !== undefined, 'a fetch response must match a request in flight', {
+      leaderId: this.options.leaderId,
+    });
+    if (this.#sent.length === 0) this.#responseTimer?.cancel();
+    if (!response.keepsPositions) this.partitions.resetSession();
     if (response.error !== 'NONE') {
       const { leaderId, logger } = this.options;
-      logger.warn('leader refused the fetch', { leaderId, error: response.error, message: response.errorMessage });
+      logger.warn('leader rejected replica fetch request', {
+        leaderId,
+        error: response.error,
+        message: response.errorMessage,
+      });
       if (this.#sent.length === 0) this.#backOff();
       return;
     }

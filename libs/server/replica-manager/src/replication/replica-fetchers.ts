@@ -3,20 +3,22 @@ import { endpointText, type Endpoint } from '@milena/model';
 import type { Partition } from '../partition/partition';
 import { ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher';
 
-/** What all fetchers of a broker share. */
+/** The options that all replica fetchers of a broker share. */
 export interface ReplicaFetchersOptions extends Omit<ReplicaFetcherOptions, 'leaderId' | 'endpoint'> {
-  /** Name of the listener under which leaders are reached. */
+  /** Name of the listener on which followers connect to leaders. */
   readonly interBrokerListenerName: string;
 }
 
-/** The fetchers of a broker: one per leader it follows. */
+/** Manages a broker's replica fetchers, one per leader from which it replicates. */
 export class ReplicaFetchers {
   readonly #byLeader = new Map<number, { readonly fetcher: ReplicaFetcher; readonly address: string }>();
   readonly #leaderOf = new Map<Partition, number>();
 
   constructor(private readonly options: ReplicaFetchersOptions) {}
 
-  /** Brings the fetchers in line with what these partitions say of their leaders, and with where those are reached. */
+  /**
+   * Assigns these partitions to the fetchers of their current leaders, and reconnects to leaders whose address changed.
+   */
   update(partitions: Iterable<Partition>, image: MetadataImage): void {
     const woken = this.#reconnect(image);
     for (const partition of partitions) {
@@ -31,7 +33,7 @@ export class ReplicaFetchers {
     for (const fetcher of woken) fetcher.wake();
   }
 
-  /** Stops following a partition that is no longer here. */
+  /** Stops fetching a partition. */
   remove(partition: Partition): void {
     const leaderId = this.#leaderOf.get(partition);
     if (leaderId === undefined) return;
@@ -45,7 +47,7 @@ export class ReplicaFetchers {
     this.#leaderOf.clear();
   }
 
-  /** Leaders that moved to another address get a new fetcher. */
+  /** Replaces the fetchers of leaders whose address changed. Returns the new fetchers. */
   #reconnect(image: MetadataImage): Set<ReplicaFetcher> {
     const woken = new Set<ReplicaFetcher>();
     for (const [leaderId, { fetcher, address }] of this.#byLeader) {
@@ -63,7 +65,7 @@ export class ReplicaFetchers {
     return woken;
   }
 
-  /** The fetcher that must be woken for this partition; undefined when nothing changed or nobody is to be followed. */
+  /** Assigns a partition to its leader's fetcher and returns that. Undefined if nothing changed or there is none. */
   #assign(partition: Partition, image: MetadataImage): ReplicaFetcher | undefined {
     const { leaderId } = partition.leader;
     const current = this.#leaderOf.get(partition);

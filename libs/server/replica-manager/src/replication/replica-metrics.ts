@@ -3,16 +3,16 @@ import type { HostedPartitions } from '../partition/hosted-partitions';
 import type { Partition } from '../partition/partition';
 import type { PendingAcks } from '../produce/pending-acks';
 
-/** What the gauges look at. */
+/** The state from which the replica manager gauges are computed. */
 export interface ReplicaMetricsSource {
   readonly hosted: HostedPartitions;
   readonly pendingAcks: PendingAcks;
 }
 
-/** Counts the proposals to change an in-sync set. */
+/** Counters of proposed ISR shrinks and expansions. */
 export type InSyncSetChanges = Readonly<Record<'shrink' | 'expand', Counter>>;
 
-/** Registers the metrics of a broker's replicas under the names that Kafka's dashboards know. */
+/** Registers the replica manager metrics under Kafka's names, so that existing dashboards work. */
 export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: ReplicaMetricsSource): InSyncSetChanges {
   const count = (matches: (partition: Partition) => boolean) => (): number => {
     let matching = 0;
@@ -20,35 +20,35 @@ export function registerReplicaMetrics(meter: Meter, { hosted, pendingAcks }: Re
     return matching;
   };
   const name = (what: string): string => `kafka_server_replicamanager_${what}`;
-  meter.gauge(name('partitioncount'), 'Partitions with a replica here.', () => hosted.size);
-  meter.gauge(name('leadercount'), 'Partitions led from here.', count(isLed));
+  meter.gauge(name('partitioncount'), 'Number of partitions with a replica on this broker.', () => hosted.size);
+  meter.gauge(name('leadercount'), 'Number of partitions that this broker leads.', count(isLed));
   meter.gauge(
     name('underreplicatedpartitions'),
-    'Partitions led from here with a replica out of sync.',
+    'Number of partitions led by this broker that have a replica outside the ISR.',
     count(isShort),
   );
   meter.gauge(
     name('underminisrpartitioncount'),
-    'Partitions led from here below min.insync.replicas.',
+    'Number of partitions led by this broker whose ISR is smaller than min.insync.replicas.',
     count(isUnderMin),
   );
   meter.gauge(
     name('atminisrpartitioncount'),
-    'Partitions led from here exactly at min.insync.replicas.',
+    'Number of partitions led by this broker whose ISR size equals min.insync.replicas.',
     count(isAtMin),
   );
   meter.gauge(
     name('offlinereplicacount'),
-    'Replicas here whose log failed, or lost records and should lead.',
+    'Number of replicas on this broker whose log failed, or that were elected leader with records missing.',
     count(({ role }) => role.kind === 'offline' || role.kind === 'incomplete'),
   );
   const purgatory = 'kafka_server_delayedoperationpurgatory_purgatorysize';
-  meter.gauge(purgatory, 'Requests that wait for replicas or a sync.', () => [
+  meter.gauge(purgatory, 'Number of produce requests waiting for replication or an fsync.', () => [
     { labels: { delayedOperation: 'Produce' }, value: pendingAcks.size },
   ]);
   return {
-    shrink: meter.counter(name('isrshrinks_total'), 'Replicas proposed to leave an in-sync set.'),
-    expand: meter.counter(name('isrexpands_total'), 'Replicas proposed to join an in-sync set.'),
+    shrink: meter.counter(name('isrshrinks_total'), 'Number of ISR shrinks that this broker proposed.'),
+    expand: meter.counter(name('isrexpands_total'), 'Number of ISR expansions that this broker proposed.'),
   };
 }
 

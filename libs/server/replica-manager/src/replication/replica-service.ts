@@ -18,7 +18,7 @@ import { ReadArena } from '../fetch/read-arena';
 
 const REST_MS_MAX = 2_000;
 
-/** What the leader's side of replication works on. */
+/** Dependencies and settings of `serveReplicas`. */
 export interface ReplicaServiceOptions {
   readonly clusterId: Uuid;
   readonly hosted: HostedPartitions;
@@ -28,33 +28,38 @@ export interface ReplicaServiceOptions {
   readonly clock: Clock;
   readonly image: () => MetadataImage;
   readonly logger: Logger;
-  /** Runs work whose effects on parked fetches are answered together. */
+  /** Runs `work`, deferring the completion of delayed fetches until it has finished. */
   readonly together: (work: () => void) => void;
 }
 
-/** Serves followers: `ReplicaService` on the peer listener. Call before the host starts to listen. */
+/**
+ * Registers `ReplicaService`, which serves followers on the inter-broker listener. Call it before the host starts
+ * listening.
+ */
 export function serveReplicas(serviceHost: ServiceHost, options: ReplicaServiceOptions): void {
   const arena = new ReadArena();
   serviceHost.stream(replicaFetchRpc.method, (stream) => new FollowerStream(stream, options, arena));
   serviceHost.unary(offsetForLeaderEpochRpc.method, (bytes) => Promise.resolve(answerEpochEnds(bytes, options)));
 }
 
-/** Why a follower is not served at all: another cluster, or a registration that is not its broker's newest. */
+/** Returns the error for a follower's entire request: a wrong cluster id, an unknown broker or a stale broker epoch. */
 function requestError(
   { clusterId, image }: ReplicaServiceOptions,
   request: { readonly clusterId: Uuid; readonly replicaId: number; readonly brokerEpoch: Offset },
 ): readonly [ErrorName, string] | undefined {
-  if (request.clusterId !== clusterId) return ['INCONSISTENT_CLUSTER_ID', `this is cluster ${clusterId}`];
+  if (request.clusterId !== clusterId)
+    return ['INCONSISTENT_CLUSTER_ID', `Cluster id mismatch: the leader belongs to cluster ${clusterId}.`];
   const broker = image().broker(request.replicaId);
-  if (broker === undefined) return ['BROKER_ID_NOT_REGISTERED', `broker ${request.replicaId} is not known here`];
-  // A larger epoch than ours means that our metadata is behind; the follower is who it says it is.
+  if (broker === undefined)
+    return ['BROKER_ID_NOT_REGISTERED', `Broker ${request.replicaId} is not registered in the leader's metadata.`];
+  // A larger broker epoch is accepted: it only means that this broker's metadata is behind.
   if (request.brokerEpoch < broker.epoch) {
-    return ['STALE_BROKER_EPOCH', `broker ${broker.id} is registered with epoch ${broker.epoch}`];
+    return ['STALE_BROKER_EPOCH', `Stale broker epoch: broker ${broker.id} is registered with epoch ${broker.epoch}.`];
   }
   return undefined;
 }
 
-/** One follower's stream. At most one request waits; the next one ends its wait. */
+/** The leader's side of one follower's fetch stream. At most one request is delayed; the next request completes it. */
 class FollowerStream implements StreamHandlers {
   #parked: ParkedFetch | undefined;
   #isOpen = true;
@@ -64,7 +69,7 @@ class FollowerStream implements StreamHandlers {
   constructor(
     private readonly stream: ChannelStream,
     private readonly options: ReplicaServiceOptions,
-    /** Shared by all streams: an answer is read and encoded in one go. */
+    /** Shared by all streams, which is safe because a response is read and encoded synchronously. */
     private readonly arena: ReadArena,
   ) {
     this.#session = new FollowerSession(options.hosted);
@@ -92,14 +97,14 @@ class FollowerStream implements StreamHandlers {
 
   #fetch(request: ReplicaFetchRequest): void {
     const session = this.#session;
-    const strangers = session.take(request);
+    const notHosted = session.take(request);
     this.#wakeAllIfDue();
     session.count(request);
     const read = session.read(request, this.arena);
     const missingBytes = request.minBytes - read.reduce((sum, { result }) => sum + result.records.length, 0);
     const isDecided = read.some(({ result }) => result.error !== 'NONE' || result.divergingEpoch !== undefined);
-    if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || strangers.length > 0) {
-      this.#send(request, [...session.tell(read), ...strangers]);
+    if (request.maxWaitMs === 0 || missingBytes <= 0 || isDecided || notHosted.length > 0) {
+      this.#send(request, [...session.tell(read), ...notHosted]);
       return;
     }
     this.#parked = this.options.followers.parked.park([session], { missingBytes, waitMs: request.maxWaitMs }, () => {
@@ -108,7 +113,10 @@ class FollowerStream implements StreamHandlers {
     });
   }
 
-  /** Positions that rest show that their follower is still level, also to an in-sync set that it was taken out of. */
+  /**
+   * Periodically revisits idle partitions, so that the follower still counts as caught up and rejoins an ISR from which
+   * it was removed.
+   */
   #wakeAllIfDue(): void {
     const { clock, lagTimeMaxMs } = this.options;
     const nowMs = clock.monotonicMs();
@@ -122,7 +130,8 @@ class FollowerStream implements StreamHandlers {
     partitions: readonly ReplicaFetchResult[],
     [error, errorMessage]: readonly [ErrorName, string] = ['NONE', ''],
   ): void {
-    if (error !== 'NONE') this.options.logger.warn('replica fetch refused', { replicaId, error, errorMessage });
+    if (error !== 'NONE')
+      this.options.logger.warn('rejected replica fetch request from follower', { replicaId, error, errorMessage });
     this.stream.send(
       replicaFetchRpc.encodeResponse(
         { error, errorMessage, partitions, keepsPositions: error === 'NONE' },

@@ -1,4 +1,4 @@
-/** What clients sent to and read from a topic, or from all of them, since the broker started. */
+/** Counters of client traffic for one topic, or for all topics, since the broker started. */
 export class TopicTraffic {
   messagesIn = 0;
   bytesIn = 0;
@@ -10,14 +10,14 @@ export class TopicTraffic {
 }
 
 /**
- * Counts the traffic of clients, in all and by topic, as Kafka's BrokerTopicMetrics do: a request counts once for each
- * partition in it. Counting allocates nothing. Topics are those with a partition here, so that no client can invent more.
+ * Counts client traffic in total and per topic, like Kafka's BrokerTopicMetrics: a request counts once per partition in
+ * it. Counting does not allocate. Only hosted topics are tracked, so that clients cannot create unbounded entries.
  */
 export class BrokerTraffic {
   readonly all = new TopicTraffic();
   readonly #topics = new Map<string, TopicTraffic>();
 
-  /** Records were appended for a producer. */
+  /** Counts a successful append for a producer. */
   produced(topic: string, bytes: number, messages: number): void {
     const traffic = this.#topic(topic);
     traffic.produceRequests += 1;
@@ -28,7 +28,7 @@ export class BrokerTraffic {
     this.all.messagesIn += messages;
   }
 
-  /** A producer was refused; `topic` only when this broker has the partition. */
+  /** Counts a failed append. Pass `topic` only if this broker hosts the partition. */
   produceFailed(topic?: string): void {
     this.all.produceRequests += 1;
     this.all.failedProduceRequests += 1;
@@ -38,7 +38,7 @@ export class BrokerTraffic {
     traffic.failedProduceRequests += 1;
   }
 
-  /** A consumer was answered. */
+  /** Counts a successful consumer fetch of one partition. */
   fetched(topic: string, bytes: number): void {
     const traffic = this.#topic(topic);
     traffic.fetchRequests += 1;
@@ -47,7 +47,7 @@ export class BrokerTraffic {
     this.all.bytesOut += bytes;
   }
 
-  /** A consumer was refused; `topic` only when this broker has the partition. */
+  /** Counts a failed consumer fetch. Pass `topic` only if this broker hosts the partition. */
   fetchFailed(topic?: string): void {
     this.all.fetchRequests += 1;
     this.all.failedFetchRequests += 1;
@@ -57,7 +57,7 @@ export class BrokerTraffic {
     traffic.failedFetchRequests += 1;
   }
 
-  /** The counts by topic; those of topics that are not among `hosted` are forgotten. */
+  /** Returns the per-topic counters, after dropping those of topics that are not in `hosted`. */
   topics(hosted: ReadonlySet<string>): ReadonlyMap<string, TopicTraffic> {
     for (const topic of [...this.#topics.keys()]) if (!hosted.has(topic)) this.#topics.delete(topic);
     return this.#topics;
