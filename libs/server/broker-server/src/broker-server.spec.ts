@@ -3,7 +3,7 @@ import { success } from '@milena/model';
 import { BrokerScene } from './testing/broker-scene';
 
 describe('start', () => {
-  test('a broker is ready once it is registered and unfenced, without waiting for a beat', async () => {
+  test('a broker is ready once it is registered and unfenced, without waiting for the heartbeat interval', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     expect(scene.broker(1).server.ready).toBe(true);
@@ -11,7 +11,7 @@ describe('start', () => {
     expect(scene.log.image.broker(1)).toMatchObject({ fenced: false });
   });
 
-  test('keeps trying until a controller answers', async () => {
+  test('retries until a controller responds', async () => {
     const scene = new BrokerScene();
     scene.controller.isDown = true;
     const { server } = await scene.launch(1);
@@ -22,7 +22,7 @@ describe('start', () => {
     expect(server.ready).toBe(true);
   });
 
-  test('an id that a live broker holds is refused with the controller naming id and holder', async () => {
+  test('the id of a live broker is rejected with an error that names the id and its holder', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.controller.alive.add(1);
@@ -36,7 +36,7 @@ describe('start', () => {
     });
   });
 
-  test('an id whose holder died is taken over when its session has lapsed', async () => {
+  test('the id of a dead broker can be taken over once its session has expired', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.kill(1);
@@ -50,7 +50,7 @@ describe('start', () => {
     expect(server.ready).toBe(true);
   });
 
-  test('a late registration by a life that is over takes the id only until its session lapses', async () => {
+  test('a delayed registration from a dead incarnation holds the id only until its session expires', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     const { server } = scene.broker(1);
@@ -68,7 +68,7 @@ describe('start', () => {
     expect(scene.log.image.broker(1)).toMatchObject({ incarnationId, fenced: false });
   });
 
-  test('a broker that comes back acts on nothing that is history', async () => {
+  test('a restarted broker does not act on metadata from before its registration', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -90,7 +90,7 @@ describe('start', () => {
 });
 
 describe('heartbeats', () => {
-  test('go on at their beat', async () => {
+  test('are sent at the configured interval', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     const before = scene.controller.heartbeats;
@@ -98,7 +98,7 @@ describe('heartbeats', () => {
     expect(scene.controller.heartbeats - before).toBe(10);
   });
 
-  test('a broker that was fenced while alive asks to be unfenced at once', async () => {
+  test('a live broker that was fenced requests to be unfenced at once', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.controller.fence(1);
@@ -108,7 +108,7 @@ describe('heartbeats', () => {
     expect(scene.broker(1).server.ready).toBe(true);
   });
 
-  test('a broker whose registration is gone registers again', async () => {
+  test('a broker that was unregistered registers again', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     const { epoch } = scene.log.image.broker(1)!;
@@ -131,7 +131,7 @@ describe('without any controller', () => {
     expect(scene.readable(1)).toEqual(['a']);
   });
 
-  test('a broker says that it is not ready once its session may have lapsed, and ready when it is heard again', async () => {
+  test('a broker is not ready once its session may have expired, and is ready again after a successful heartbeat', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     const { server } = scene.broker(1);
@@ -145,7 +145,7 @@ describe('without any controller', () => {
     expect(server.ready).toBe(true);
   });
 
-  test('a broker told to stop stops within its bound', async () => {
+  test('a controlled shutdown ends within its timeout', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.controller.isDown = true;
@@ -158,7 +158,7 @@ describe('without any controller', () => {
 });
 
 describe('controlled shutdown', () => {
-  test('moves leaderships away first, and the next start is a clean one', async () => {
+  test('moves leaderships away first, and the next start sees a clean shutdown', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -177,8 +177,8 @@ describe('controlled shutdown', () => {
   });
 });
 
-describe('a broker that dies', () => {
-  /** A partition that only broker 1 has, after that died and came back. */
+describe('a broker that crashes', () => {
+  /** Returns the state of a partition whose only replica is broker 1, after that broker crashed and restarted. */
   async function afterDeath(mode: 'process' | 'power') {
     const scene = new BrokerScene();
     scene.log.append([{ type: 'FeatureLevelRecord', name: 'eligible.leader.replicas.version', featureLevel: 1 }]);
@@ -192,17 +192,17 @@ describe('a broker that dies', () => {
     return scene.partition;
   }
 
-  test('has lost nothing when only its process was killed: it leads as one that is in sync', async () => {
+  test('loses no records if only its process was killed, and leads in state RECOVERED', async () => {
     expect(await afterDeath('process')).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERED' });
   });
 
-  test('may have lost records when its machine went down: it leads as one that recovers', async () => {
+  test('may lose records in a power failure, and leads in state RECOVERING', async () => {
     expect(await afterDeath('power')).toMatchObject({ leader: 1, leaderRecoveryState: 'RECOVERING' });
   });
 });
 
-describe('an empty disk under an old id', () => {
-  test('joins no in-sync set before it has everything', async () => {
+describe('a broker that restarts with an empty disk', () => {
+  test('does not join the ISR before it has caught up', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -222,8 +222,8 @@ describe('an empty disk under an old id', () => {
   });
 });
 
-describe('a follower of an older life', () => {
-  test('is not served: its leader knows of a newer registration', async () => {
+describe('a follower with a stale broker epoch', () => {
+  test('is rejected by a leader that knows the newer registration', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -244,7 +244,7 @@ describe('a follower of an older life', () => {
 });
 
 describe('a failing disk', () => {
-  test('ends the broker: what a failed sync promised must not be believed', async () => {
+  test('stops the broker, because data cannot be trusted after a failed fsync', async () => {
     const scene = new BrokerScene({ syncLatencyMs: { min: 1, max: 1 } });
     await scene.start(1);
     scene.createTopic([1], {}, { 'flush.messages': '1' });
@@ -255,18 +255,21 @@ describe('a failing disk', () => {
     expect((await scene.produced(1, ['b'])).error).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  test.each(['EROFS', 'EIO'])('ends a leader that can append no more (%s): another one can lead', async (code) => {
-    const scene = new BrokerScene();
-    await scene.start(1);
-    scene.createTopic([1]);
-    await scene.time.advance(100);
-    await scene.produced(1, ['a']);
-    scene.disk(1).fail({ operation: 'pwrite', code, pathIncludes: '.log' });
-    expect((await scene.produced(1, ['b'])).error).toBe('KAFKA_STORAGE_ERROR');
-    expect(scene.broker(1).fatal).toMatchObject([{ code, path: expect.stringContaining('.log') }]);
-  });
+  test.each(['EROFS', 'EIO'])(
+    'stops a leader that can no longer append (%s), so that another broker can lead',
+    async (code) => {
+      const scene = new BrokerScene();
+      await scene.start(1);
+      scene.createTopic([1]);
+      await scene.time.advance(100);
+      await scene.produced(1, ['a']);
+      scene.disk(1).fail({ operation: 'pwrite', code, pathIncludes: '.log' });
+      expect((await scene.produced(1, ['b'])).error).toBe('KAFKA_STORAGE_ERROR');
+      expect(scene.broker(1).fatal).toMatchObject([{ code, path: expect.stringContaining('.log') }]);
+    },
+  );
 
-  test('ends a follower that can append no more', async () => {
+  test('stops a follower that can no longer append', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -281,7 +284,7 @@ describe('a failing disk', () => {
   });
 });
 
-test('producer ids come in blocks, each id once, and a missing controller is a retriable error', async () => {
+test('producer ids are unique and allocated in blocks, and an unavailable controller is a retriable error', async () => {
   const scene = new BrokerScene();
   await scene.start(1, 2);
   const [one, two] = [1, 2].map((id) => scene.broker(id).server.context.producerIds);

@@ -39,77 +39,78 @@ import {
 } from '@milena/transaction-coordinator';
 import { serveBrokerAdmin } from './admin/broker-admin-service';
 
-/** Everything a broker is made from. */
+/** Dependencies and settings of `createBrokerServer`. */
 export interface BrokerServerOptions {
   readonly platform: Platform;
   readonly config: BrokerConfig;
   readonly metadataLog: MetadataLog;
   readonly controllerChannel: ActiveControllerChannel;
-  /** Registration and heartbeats travel on connections of their own, so that a busy path never delays a sign of life. */
+  /** Dedicated controller channel for registration and heartbeats, so that other requests never delay a heartbeat. */
   readonly lifecycleChannel: ActiveControllerChannel;
   /**
-   * Registers this broker in ZooKeeper mode, where the metadata log tells nothing from before; otherwise the active
-   * controller does.
+   * Set in ZooKeeper mode, where the metadata log has no history from before the start. If unset, the broker registers
+   * with the active controller.
    */
   readonly registrar?: Registrar;
-  /** Controllers to ask about the quorum while the metadata log knows no leader. */
+  /** Controller endpoints to send quorum requests to while the leader of the metadata log is unknown. */
   readonly controllers?: readonly Endpoint[];
   readonly connector: Connector;
-  /** The peer listener; the broker registers its services before it starts to listen. */
+  /** The inter-broker gRPC listener. The broker registers its services with it before it starts listening. */
   readonly serviceHost: ServiceHost;
-  /** Those of `log.dirs` that could be opened, and the paths of the others, which stay offline until the next start. */
+  /** The `log.dirs` entries that were opened. The others (`unopenedDirectories`) stay offline until the next start. */
   readonly logDirectories: readonly OpenedDirectory[];
   readonly unopenedDirectories?: readonly string[];
   /**
-   * Where coordinators keep their state. If it is a log directory, the broker cannot go on when that one fails, though others
-   * are left; it is the one that has the metadata log, without which nothing goes on either.
+   * Directory of the coordinators' state stores. If it is a log directory, its failure takes the broker down even if
+   * other log directories remain. It also holds the metadata log, which the broker cannot run without either.
    */
   readonly stateFolder: string;
-  /** Called with the configuration in force whenever keys of this broker, or of all, have changed. */
+  /** Called with the effective configuration whenever a per-broker or cluster-wide dynamic broker config changes. */
   readonly onConfigured?: (server: ServerConfig) => void;
-  /** Makes the Kafka API handlers: `createApiHandler` of this lib, or a fake in specs. */
+  /** Creates the Kafka API handler: `createApiHandler`, or a fake in specs. */
   readonly requestHandler: RequestHandlerFactory;
   /**
-   * Called once when the broker cannot go on after it has started: its last log directory failed, or another live broker took
-   * its id. The process should stop.
+   * Called once if the started broker cannot continue: its last log directory failed, or another live broker took its
+   * id. The process should then stop.
    */
   readonly onFatal: (error: Error) => void;
   /**
-   * True where the process has other roles, which failed log directories must not end: the broker then stays without its
-   * replicas, and has itself fenced so that others lead them.
+   * Set if the process has other roles that must survive the failure of the log directories. The broker then keeps
+   * running without replicas and requests to be fenced, so that other brokers take over its leaderships.
    */
   readonly staysWithoutLogs?: boolean;
 }
 
-/** A broker minus its sockets. */
+/** A complete broker, except for its sockets. */
 export interface BrokerServer {
   /**
-   * Resolves once the broker is registered, unfenced and caught up with the metadata log, however long no controller
-   * answers. Rejects with BrokerStartFailure when the cluster refuses this broker, and when it is stopped before.
+   * Resolves once the broker is registered, unfenced and caught up with the metadata log; it waits indefinitely for a
+   * controller. Rejects with `BrokerStartFailure` if the cluster rejects the broker, and with an Error if the broker is
+   * stopped first.
    */
   start(): Promise<void>;
-  /** Registered, unfenced, caught up, and heard by the active controller within its session. */
+  /** Whether the broker is registered, unfenced and caught up, and a heartbeat succeeded within the session timeout. */
   readonly ready: boolean;
-  /** Whether it is ready and has room for what producers send. */
+  /** Whether the broker is ready and no log directory is full. */
   readonly takesRecords: boolean;
-  /** Why no log directory serves anybody any more; undefined while one does. */
+  /** The error that took all log directories offline, or undefined while at least one is online. */
   readonly directoryFailure: Error | undefined;
   readonly context: BrokerContext;
   readonly handleRequest: RequestHandler;
   /**
-   * Moves leaderships away; resolves when the controller agrees or the configured time is over, and at once when
-   * `controlled.shutdown.enable` is off.
+   * Moves leaderships to other brokers. Resolves when the controller approves the shutdown or the timeout expires, and
+   * at once if `controlled.shutdown.enable` is false.
    */
   beginControlledShutdown(): Promise<void>;
-  /** Deletes what retention lets go and asks how much room there is, without waiting for the next look. */
+  /** Applies retention and checks free disk space now, without waiting for the next periodic check. */
   lookAtDisks(): void;
   /** Compacts the logs that are due now; resolves when the log cleaner is idle. */
   compactLogs(): Promise<void>;
-  /** Ends all work and closes the logs cleanly. */
+  /** Stops all work and closes the logs cleanly. */
   stop(): Promise<void>;
 }
 
-/** Makes a broker. Its services are registered with the service host at once, so that it may start to listen. */
+/** Creates a broker and registers its services with the service host, which may then start listening. */
 export function createBrokerServer(options: BrokerServerOptions): BrokerServer {
   return new Broker(options);
 }
@@ -136,7 +137,7 @@ class Broker implements BrokerServer {
     const brokerEpoch = (): number => this.#lifecycle.brokerEpoch;
     const image = (): MetadataImage => this.#follower.image;
     this.#incarnationId = randomUuid((count) => platform.random.bytes(count));
-    // Before this life's own registration the log tells history: taking part in it would mean to lead in epochs long over.
+    // Records before this incarnation's registration are history: acting on them would mean leading in stale epochs.
     const isOwnRegistration = (record: MetadataRecord): boolean =>
       record.type === 'RegisterBrokerRecord' && record.incarnationId === this.#incarnationId;
     this.#follower = new MetadataFollower({
@@ -166,7 +167,7 @@ class Broker implements BrokerServer {
       principal,
       image,
       brokerEpoch,
-      tellsPlaces: options.registrar === undefined,
+      reportsDirectories: options.registrar === undefined,
       observer: observers([this.#groups.observer, this.#transactions.observer, this.#shares.observer]),
       askCoordinator: (beginning) => askCoordinator(this.#transactions, beginning),
       onDirectoryFailed: (directory, error) => this.#directoryFailed(directory, toError(error)),
@@ -242,7 +243,7 @@ class Broker implements BrokerServer {
   }
 
   async stop(): Promise<void> {
-    this.#started?.reject(new Error('the broker was stopped before it was ready'));
+    this.#started?.reject(new Error('The broker was stopped before it became ready.'));
     this.#started = undefined;
     const { brokerEpoch } = this.#lifecycle;
     const isGone = this.#lifecycle.close();
@@ -257,7 +258,7 @@ class Broker implements BrokerServer {
     this.options.platform.logger.info('broker stopped');
   }
 
-  /** What cannot be closed in order is worth an error only where the directory was to be sound. */
+  /** Closes all log directories. Throws a close error only for a directory that had not already failed. */
   async #closeDirectories(brokerEpoch: number | undefined): Promise<void> {
     const { all } = this.#replicas.directories;
     const outcomes = await Promise.allSettled(all.map(({ logs }) => logs.close(brokerEpoch)));
@@ -293,7 +294,7 @@ class Broker implements BrokerServer {
       ...platform,
       channel: lifecycleChannel,
       controllerEpoch: () => metadataLog.leader().epoch,
-      holderPatienceMs: server.number('broker.session.timeout.ms') + server.number('broker.heartbeat.interval.ms'),
+      duplicateIdTimeoutMs: server.number('broker.session.timeout.ms') + server.number('broker.heartbeat.interval.ms'),
       request: {
         principal,
         clusterId,
@@ -338,7 +339,10 @@ class Broker implements BrokerServer {
     else started.reject(failure);
   }
 
-  /** The broker goes on with its other log directories, if it has any and the controller can be told which one failed. */
+  /**
+   * Handles a log directory failure. The broker continues with its other log directories, unless none is left, the
+   * failed one holds the coordinators' state, or the failure cannot be reported to the controller (ZooKeeper mode).
+   */
   #directoryFailed(directory: BrokerDirectory, error: Error): void {
     if (directory.failure !== undefined) return;
     directory.fail(error);
@@ -346,11 +350,11 @@ class Broker implements BrokerServer {
     const { directories } = this.#replicas;
     const { path } = directory;
     const isLast = directories.online().length === 0 || path === stateFolder || registrar !== undefined;
-    if (!isLast) platform.logger.error('a log directory is offline until the next start', { path, error });
+    if (!isLast) platform.logger.error('log directory failed and is offline until restart', { path, error });
     else if (staysWithoutLogs !== true) return this.#failed(error);
     else {
       this.#directoryFailure = error;
-      const message = 'the log directories are offline until the next start; the other roles of this process go on';
+      const message = 'all log directories are offline until restart; the other roles of this process keep running';
       platform.logger.error(message, { path, error });
       for (const other of directories.online()) other.fail(error);
     }

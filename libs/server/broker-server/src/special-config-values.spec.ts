@@ -2,11 +2,11 @@ import { parseValue, SERVER_KEYS, TOPIC_KEYS, type KeyDefinition } from '@milena
 import { BrokerScene } from './testing/broker-scene';
 
 const SPECIAL_VALUES = ['-1', '0', '2147483647', '9223372036854775807'];
-/** Two idle brokers need a few hundred timer events in this time; a task without a pause needs any number. */
+/** Two idle brokers need a few hundred timer events in this time. A busy loop exceeds any limit. */
 const IDLE_MS = 6_000;
 const EVENTS_MAX = 2_000;
 
-/** The settings with which a broker does not simply work. Kafka behaves the same with each. */
+/** The settings with which a broker does not work normally. Kafka behaves the same with each. */
 const EXPECTED: Readonly<Record<string, string>> = {
   'log.cleaner.backoff.ms=0': 'polls without a pause',
   'log.retention.hours=0': 'rejected at start',

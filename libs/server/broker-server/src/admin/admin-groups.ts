@@ -24,7 +24,7 @@ import {
 } from '@milena/model';
 import { compare } from '@milena/replica-manager';
 
-/** Lists groups coordinated here by id, behind the one that was named. */
+/** Lists up to `limit` of the groups that this broker coordinates, sorted by group id, starting after `after`. */
 export async function listGroups(
   groups: GroupCoordinators,
   { after, limit, states }: BrokerListGroupsRequest,
@@ -38,7 +38,7 @@ export async function listGroups(
   return success({ error: listed.error, groups: page });
 }
 
-/** Describes a group; GROUP_ID_NOT_FOUND when nobody knows it. */
+/** Describes a classic, consumer or streams group. Returns GROUP_ID_NOT_FOUND if the group does not exist. */
 export async function describeGroup(
   groups: GroupCoordinators,
   groupId: string,
@@ -50,7 +50,7 @@ export async function describeGroup(
   return success({ state, protocolType, protocolName: protocol, members });
 }
 
-/** A group of the KIP-848 protocol, with what its members read and have in the bytes of classic ones. */
+/** Describes a KIP-848 consumer group, encoding subscriptions and assignments in the classic consumer protocol. */
 async function describeConsumers(
   groups: GroupCoordinators,
   groupId: string,
@@ -77,7 +77,7 @@ async function describeConsumers(
   });
 }
 
-/** A group of Kafka Streams: its members read what their active tasks read. */
+/** Describes a streams group. A member's assignment consists of the input partitions of its active tasks. */
 async function describeStreams(
   groups: GroupCoordinators,
   groupId: string,
@@ -97,7 +97,7 @@ async function describeStreams(
   });
 }
 
-/** Deletes a group without members. */
+/** Deletes an empty group. */
 export async function deleteGroup(
   groups: GroupCoordinators,
   groupId: string,
@@ -107,13 +107,13 @@ export async function deleteGroup(
   return error === 'NONE' ? success({}) : refusal(error, groupId);
 }
 
-/** Lists what a group committed by topic and partition, behind the one that was named. */
+/** Lists up to `limit` committed offsets of a group, sorted by topic and partition, starting after `after`. */
 export async function listGroupOffsets(
   groups: GroupCoordinators,
   { groupId, after, limit }: BrokerListGroupOffsetsRequest,
   image: () => MetadataImage,
 ): Promise<Result<BrokerListGroupOffsetsResponse>> {
-  // A group that nobody knows has committed nothing, which administrators want to be told apart.
+  // Describe first: an offset fetch does not distinguish an unknown group from a group without offsets.
   const described = await describeGroup(groups, groupId, image);
   if (!described.ok) return described;
   const { error, topics } = await groups.fetchOffsets({ groupId });
@@ -136,7 +136,7 @@ export async function listGroupOffsets(
   });
 }
 
-/** Commits offsets as Kafka's administrators do, without being a member. */
+/** Commits offsets without being a group member, as Kafka's admin client does. The group must be empty. */
 export async function commitGroupOffsets(
   groups: GroupCoordinators,
   { groupId, topic, offsets }: BrokerCommitGroupOffsetsRequest,
@@ -154,7 +154,7 @@ export async function commitGroupOffsets(
     : refusal(error === 'UNKNOWN_MEMBER_ID' ? 'NON_EMPTY_GROUP' : error, groupId);
 }
 
-/** Forgets offsets in a topic that no member reads. */
+/** Deletes a group's committed offsets for a topic to which no member is subscribed. */
 export async function deleteGroupOffsets(
   groups: GroupCoordinators,
   { groupId, topic, partitions }: BrokerDeleteGroupOffsetsRequest,

@@ -27,7 +27,7 @@ import type { ServiceHost, UnaryHandler } from '@milena/platform';
 import { BrokerScene, TOPIC } from '../testing/broker-scene';
 import { serveBrokerAdmin } from './broker-admin-service';
 
-/** Calls a broker of a scene over the scene's network. */
+/** Calls a broker over the fixture's network. */
 async function ask<Request, Response>(
   scene: BrokerScene,
   id: number,
@@ -42,7 +42,7 @@ async function ask<Request, Response>(
   return outcome.error.failure?.code ?? outcome.error.message;
 }
 
-/** The service on coordinators of which the spec scripts what it needs. */
+/** Sets up the admin service with stubbed group coordinators. */
 function administered(scripted: Partial<GroupCoordinators>) {
   const handlers = new Map<string, UnaryHandler>();
   const host: ServiceHost = {
@@ -68,10 +68,10 @@ function administered(scripted: Partial<GroupCoordinators>) {
   };
 }
 
-describe('BrokerAdminService, on logs', () => {
+describe('BrokerAdminService: logs and configs', () => {
   const partition = { topic: TOPIC.name, partition: 0 };
 
-  it('tells where the logs of its replicas begin and end, and which of them it leads', async () => {
+  it('reports the start and end offsets of its replicas, and which of them it leads', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -114,7 +114,7 @@ describe('BrokerAdminService, on logs', () => {
     });
   });
 
-  it('finds the first record of a time, or the end, where it leads', async () => {
+  it('finds the first offset at or after a timestamp, or the end offset, on the leader', async () => {
     const scene = new BrokerScene();
     await scene.start(1, 2);
     scene.createTopic([1, 2]);
@@ -127,7 +127,7 @@ describe('BrokerAdminService, on logs', () => {
     expect(await find(2, 0)).toBe('NOT_LEADER_OR_FOLLOWER');
   });
 
-  it('leaves out what is not there, and goes on behind what was named', async () => {
+  it('omits unknown partitions and continues a listing after the given partition', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.createTopic([1]);
@@ -155,7 +155,7 @@ describe('BrokerAdminService, on logs', () => {
     });
   });
 
-  it("tells a topic's configuration as this broker has it", async () => {
+  it('returns the effective configuration of a topic on this broker', async () => {
     const scene = new BrokerScene({ config: { 'log.retention.ms': '5000' } });
     await scene.start(1);
     scene.createTopic([1], {}, { 'segment.bytes': '2000000' });
@@ -170,7 +170,7 @@ describe('BrokerAdminService, on logs', () => {
     expect(await ask(scene, 1, listTopicConfigsRpc, { topic: 'none', ...now })).toBe('UNKNOWN_TOPIC_OR_PARTITION');
   });
 
-  it('waits with that, and not for ever, until it has the metadata that is asked for', async () => {
+  it('waits, with a timeout, for the requested metadata offset before it returns topic configs', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     const { offset: last } = scene.log.image.provenance;
@@ -182,7 +182,7 @@ describe('BrokerAdminService, on logs', () => {
   });
 });
 
-describe('BrokerAdminService, on groups', () => {
+describe('BrokerAdminService: groups', () => {
   const group = (groupId: string): ListedGroup => ({
     groupId,
     protocolType: 'consumer',
@@ -206,7 +206,7 @@ describe('BrokerAdminService, on groups', () => {
       members: [member],
     });
 
-  it('lists page by page in the order of bytes', async () => {
+  it('lists groups page by page in byte order', async () => {
     const all = ['\u{1f600}', 'b', 'a', '\uffff'].map(group);
     const call = administered({ listGroups: () => Promise.resolve({ error: 'NONE', groups: all }) });
     const first = await call(listGroupsRpc, { after: '', limit: 3, states: [] });
@@ -215,7 +215,7 @@ describe('BrokerAdminService, on groups', () => {
     expect(second).toMatchObject({ groups: [{ groupId: '\u{1f600}' }] });
   });
 
-  it('hands on which states are wanted, and that groups are still being read', async () => {
+  it('passes on the state filter and reports that the coordinator is still loading', async () => {
     const call = administered({
       listGroups: ({ states }) =>
         Promise.resolve({ error: 'COORDINATOR_LOAD_IN_PROGRESS', groups: states.map((state) => group(state)) }),
@@ -226,7 +226,7 @@ describe('BrokerAdminService, on groups', () => {
     });
   });
 
-  it('describes a group, and says when nobody knows it', async () => {
+  it('describes a group, and returns an error for an unknown group', async () => {
     const known = administered({ describeGroup: described('Stable') });
     expect(await known(describeGroupRpc, { groupId: 'g' })).toEqual({
       state: 'Stable',
@@ -243,7 +243,7 @@ describe('BrokerAdminService, on groups', () => {
     expect(await unknown(listGroupOffsetsRpc, { groupId: 'g', limit: 5 })).toBe('GROUP_ID_NOT_FOUND');
   });
 
-  it('describes a group of the KIP-848 protocol as it does classic ones', async () => {
+  it('describes a KIP-848 consumer group in the same format as a classic group', async () => {
     const consumer = {
       memberId: 'm',
       clientId: 'c',
@@ -269,7 +269,7 @@ describe('BrokerAdminService, on groups', () => {
     });
   });
 
-  it('describes a group of Kafka Streams by what its members read', async () => {
+  it('describes a streams group by the input partitions of its members', async () => {
     const none = { active: new Map(), standby: new Map(), warmup: new Map() };
     const about = { clientId: 'c', clientHost: '/h', rebalanceTimeoutMs: 9, epoch: 3, processId: 'p', clientTags: [] };
     const tasks = { topologyEpoch: 0, assigned: none, target: none, offsets: new Map(), endOffsets: new Map() };
@@ -289,7 +289,7 @@ describe('BrokerAdminService, on groups', () => {
     });
   });
 
-  it("passes on the coordinator's refusal to delete", async () => {
+  it("passes on the coordinator's error when a group cannot be deleted", async () => {
     const call = administered({
       deleteGroups: ([groupId = '']) =>
         Promise.resolve([{ groupId, error: groupId === 'busy' ? 'NON_EMPTY_GROUP' : 'NONE' }]),
@@ -298,7 +298,7 @@ describe('BrokerAdminService, on groups', () => {
     expect(await call(deleteGroupRpc, { groupId: 'idle' })).toEqual({});
   });
 
-  it('lists committed offsets by topic and partition, without those that are none', async () => {
+  it('lists committed offsets by topic and partition, omitting partitions without an offset', async () => {
     const committed = (partition: number, next: number): FetchedOffset => ({
       partition,
       offset: next,
@@ -331,7 +331,7 @@ describe('BrokerAdminService, on groups', () => {
   });
 });
 
-it('BrokerAdminService says why the offsets of a group with members stay', async () => {
+it('BrokerAdminService reports why the offsets of a non-empty group cannot be changed', async () => {
   const refused = (error: ErrorName) => [{ topic: 't', partitions: [{ partition: 0, error }] }];
   const call = administered({
     commitOffsets: () => Promise.resolve({ topics: refused('UNKNOWN_MEMBER_ID') }),

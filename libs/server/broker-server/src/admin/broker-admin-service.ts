@@ -28,23 +28,26 @@ import {
 import { findOffsets } from './find-offsets';
 import { topicConfigs } from './topic-configs';
 
-/** Items of one answer, whatever was asked for. */
+/** Maximum number of items in one response, whatever limit the request specifies. */
 const LIMIT_MAX = 1_001;
-/** Partitions that one request may name. */
+/** Maximum number of partitions that are looked up for one request. */
 const PARTITIONS_MAX = 10_000;
 
-/** How long an answer may wait for the metadata that it is to be given from. */
+/** Maximum time for which a request waits until the broker has applied the metadata that it requires. */
 const METADATA_TIMEOUT_MS = 2_000;
 
-/** What the service answers from. */
+/** Dependencies of `serveBrokerAdmin`. */
 export interface BrokerAdminOptions {
   readonly broker: Pick<BrokerContext, 'image' | 'config' | 'groups' | 'replicaManager'>;
   readonly replicaLogs: ReplicaLogs;
-  /** Resolves to whether the broker has applied everything before `end` of the metadata log within the time. */
+  /** Waits until the broker has applied the metadata log up to `end` (exclusive). Resolves to false on timeout. */
   readonly waitForMetadataEnd: (end: number, timeoutMs: number) => Promise<boolean>;
 }
 
-/** Serves what only a broker knows: `BrokerAdminService` on the peer listener. Call before the host starts to listen. */
+/**
+ * Registers `BrokerAdminService`, which serves broker-local state on the inter-broker listener. Call it before the host
+ * starts listening.
+ */
 export function serveBrokerAdmin(
   host: ServiceHost,
   { broker, replicaLogs, waitForMetadataEnd }: BrokerAdminOptions,
@@ -69,7 +72,10 @@ export function serveBrokerAdmin(
   serve(host, getReplicationConfigRpc, () => success(replicationConfig(broker.config.server)));
   serve(host, listTopicConfigsRpc, async ({ topic, metadataEnd }) => {
     if (await waitForMetadataEnd(metadataEnd, METADATA_TIMEOUT_MS)) return topicConfigs(broker, topic);
-    return failure('BROKER_NOT_AVAILABLE', `this broker has not applied the metadata up to offset ${metadataEnd}`);
+    return failure(
+      'BROKER_NOT_AVAILABLE',
+      `The broker has not yet applied the metadata log up to offset ${metadataEnd}. Retry later.`,
+    );
   });
 }
 

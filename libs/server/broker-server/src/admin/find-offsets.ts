@@ -3,7 +3,7 @@ import type { BrokerContext } from '@milena/kafka-apis';
 import { errorInfo, failure, NO_EPOCH, offset, success, topicPartitionName, type Result } from '@milena/model';
 import type { OffsetAnswer, OffsetSpec } from '@milena/replica-manager';
 
-/** Where partitions that are led here stood at a time. */
+/** For partitions that this broker leads, returns the first offset at or after a timestamp, or else the end offset. */
 export async function findOffsets(
   replicas: Pick<BrokerContext['replicaManager'], 'listOffsets'>,
   { topic, partitions, timestamp }: FindOffsetsRequest,
@@ -13,7 +13,7 @@ export async function findOffsets(
     const queries = partitions.map((partition) => ({ ...how, topicPartition: { topic, partition } }));
     return new Promise<readonly OffsetAnswer[]>((resolve) => replicas.listOffsets(queries, resolve));
   };
-  // The ends first: what is written in between is then found, or lies behind them.
+  // Get the end offsets first: a record appended between the two lookups is then either found or past that end.
   const [ends, found] = [await ask('latest'), await ask(timestamp)];
   const failed = [...ends, ...found].find(({ error }) => error !== 'NONE');
   if (failed !== undefined && failed.error !== 'NONE')

@@ -4,13 +4,14 @@ import { CONFIG_SOURCES, topicConfigLines } from '@milena/config-schema';
 import type { BrokerContext } from '@milena/kafka-apis';
 import { failure, success, type Result } from '@milena/model';
 
-/** Every key of a topic with the value in force at this broker, by key. */
+/** Returns every config of a topic with its effective value on this broker, sorted by key. */
 export function topicConfigs(
   { image, config }: Pick<BrokerContext, 'image' | 'config'>,
   topic: string,
 ): Result<BrokerListTopicConfigsResponse> {
   const newest = image();
-  if (newest.topicByName(topic) === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', `no topic '${topic}'`);
+  if (newest.topicByName(topic) === undefined)
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `Topic '${topic}' does not exist.`);
   const own = newest.config({ type: 'TOPIC', name: topic });
   const lines = topicConfigLines(own, serverConfigLayers(newest, config));
   const configs = lines.map(({ name, value, source }) => ({ key: name, value, source: CONFIG_SOURCES[source] }));

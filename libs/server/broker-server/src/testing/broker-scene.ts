@@ -27,41 +27,41 @@ import { ScriptedController } from './scripted-controller';
 import { ScriptedMetadataLog } from './scripted-metadata-log';
 
 const CLUSTER_ID = testUuid(9);
-/** The topic of a scene. */
+/** The topic that the fixture creates. */
 export const TOPIC = { name: 'events', id: testUuid(50) };
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
-/** A uuid that ends in `last`. */
+/** Returns a fixed UUID whose last byte is `last`. */
 export function testUuid(last: number): Uuid {
   return uuidFromBytes(Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, last]));
 }
 
-/** How a scene differs from the ordinary. */
+/** Options of `BrokerScene`. */
 export interface SceneOptions {
-  /** Gets the metrics of all brokers. */
+  /** Meter with which all brokers register their metrics. */
   readonly meter?: Meter;
-  /** Kafka keys of all brokers. */
+  /** Kafka configuration of all brokers. */
   readonly config?: Readonly<Record<string, string>>;
   readonly staysWithoutLogs?: boolean;
-  /** Log directories of each broker, on one disk; the first has the coordinators' state. */
+  /** Log directories of each broker, all on one disk. The first one holds the coordinators' state. */
   readonly directories?: readonly string[];
   readonly syncLatencyMs?: { readonly min: number; readonly max: number };
 }
 
-/** What of a broker survives its process. */
+/** The state of a broker that survives a restart. */
 interface SceneDisk {
   readonly disk: MemoryDisk;
   readonly stateStores: MemoryStateStores;
-  /** That of the first log directory; those of the others follow it. */
+  /** Directory id of the first log directory. The other directories' ids are derived from it. */
   readonly directoryId: Uuid;
 }
 
-/** The only log directory, where a scene does not say otherwise. */
+/** The default log directory. */
 const DATA = '/data';
 
-/** Brokers on virtual time, memory disks and a memory network, under a scripted metadata log. */
+/** Test fixture: brokers with virtual time, in-memory disks and network, and a scripted metadata log. */
 export class BrokerScene {
-  /** Of the brokers that are started from now on. */
+  /** Compressor for the brokers that are started from now on. */
   compressor = memoryCompressor;
   readonly time: VirtualTime = createVirtualTime();
   readonly network: MemoryNetwork = createMemoryNetwork(this.time);
@@ -96,12 +96,12 @@ export class BrokerScene {
     return this.#diskOf(id).disk;
   }
 
-  /** State stores of a broker; like its disk they outlive its process. */
+  /** Returns a broker's state stores, which survive a restart like its disk. */
   stateStores(id: number): MemoryStateStores {
     return this.#diskOf(id).stateStores;
   }
 
-  /** Gives a broker an empty disk with a new directory id, and empty state stores unless they were spared. */
+  /** Gives a broker an empty disk with a new directory id, and empty state stores unless `sparesStores` is set. */
   replaceDisk(id: number, { sparesStores = false } = {}): void {
     const { stateStores } = this.#diskOf(id);
     this.#disks.delete(id);
@@ -109,20 +109,20 @@ export class BrokerScene {
     this.#diskOf(id, sparesStores ? stateStores : undefined);
   }
 
-  /** Gives a broker an empty disk under the directory id of its former one, as that of a copied folder has. */
+  /** Gives a broker an empty disk that has the directory id of its previous one, as a copied log directory would. */
   cloneDisk(id: number): void {
     const { directoryId } = this.#diskOf(id);
     const clone = { disk: this.#newDisk(), stateStores: createMemoryStateStores(), directoryId };
     this.#disks.set(id, clone);
   }
 
-  /** Starts a broker, or its next life, and waits until it is ready. */
+  /** Starts or restarts brokers and waits until they are ready. */
   async start(...ids: readonly number[]): Promise<void> {
     for (const id of ids) await this.launch(id);
     for (const id of ids) await this.time.resolve(this.broker(id).started, 60_000);
   }
 
-  /** Starts a broker without waiting for it. */
+  /** Starts a broker without waiting until it is ready. */
   async launch(id: number, hostName = `host${id}`): Promise<SceneBroker> {
     this.#lives += 1;
     const { disk, stateStores, directoryId } = this.#diskOf(id);
@@ -186,13 +186,13 @@ export class BrokerScene {
     return broker;
   }
 
-  /** The directory ids of a broker, in the order of its directories. */
+  /** Returns a broker's directory ids, in the order of its log directories. */
   directoryIds(id: number): readonly Uuid[] {
     const { directoryId } = this.#diskOf(id);
     return this.#directories.map((_path, index) => directoryIdOf(directoryId, index));
   }
 
-  /** What a new partition has noted of where its replicas are: a broker with several directories chooses. */
+  /** Directory assignment of a new partition: unassigned if brokers have several log directories and choose one. */
   partitionDirectories(replicas: readonly number[]): readonly Uuid[] {
     return replicas.map((id) => (this.#directories.length === 1 ? this.#diskOf(id).directoryId : ZERO_UUID));
   }
@@ -214,7 +214,7 @@ export class BrokerScene {
     return { logDirectories, unopenedDirectories };
   }
 
-  /** Kills a broker's process, and with it what its disk had not synced unless only the process dies. */
+  /** Kills a broker's process. Mode `power` also discards the data that was not fsynced. */
   kill(id: number, mode: 'process' | 'power' = 'process'): void {
     const broker = this.broker(id);
     broker.isAlive = false;
@@ -224,7 +224,7 @@ export class BrokerScene {
     for (const part of [disk, stateStores]) part.crash(mode === 'power' ? 'lose-unsynced' : 'keep');
   }
 
-  /** Creates the topic with one partition. */
+  /** Creates `TOPIC` with one partition. */
   createTopic(
     replicas: readonly number[],
     state: Partial<PartitionState> = {},
@@ -257,7 +257,7 @@ export class BrokerScene {
     ]);
   }
 
-  /** The controller changes the partition. */
+  /** Changes the partition's leader or ISR, as the controller would. */
   changePartition(change: { leader?: number; isr?: readonly number[] }): void {
     this.log.append([{ type: 'PartitionChangeRecord', topicId: TOPIC.id, partitionId: 0, ...change }]);
   }
@@ -268,7 +268,7 @@ export class BrokerScene {
     return state;
   }
 
-  /** Produces values to a broker; the outcome may still be open. */
+  /** Produces values to a broker without waiting. `outcome` is undefined until the broker responds. */
   produce(
     id: number,
     values: readonly string[],
@@ -299,15 +299,15 @@ export class BrokerScene {
     return answer;
   }
 
-  /** Produces and waits for the answer. */
+  /** Produces values to a broker and waits for the response. */
   async produced(...args: Parameters<BrokerScene['produce']>): Promise<AppendOutcome> {
     const answer = this.produce(...args);
     await this.time.runUntil(() => answer.outcome !== undefined, 60_000);
-    if (answer.outcome === undefined) throw new Error('produce found no answer');
+    if (answer.outcome === undefined) throw new Error('the produce request got no response');
     return answer.outcome;
   }
 
-  /** Fetches from a broker; the outcome may still be open. */
+  /** Fetches from a broker without waiting. `outcome` is undefined until the broker responds. */
   fetch(id: number, fetchOffset: number, { maxWaitMs = 0, minBytes = 1, currentLeaderEpoch = NO_EPOCH } = {}) {
     const answer: { outcome: FetchOutcome | undefined } = { outcome: undefined };
     const entry = {
@@ -329,7 +329,7 @@ export class BrokerScene {
     return answer;
   }
 
-  /** Values a client can read from the beginning. */
+  /** Returns the values that a consumer reads from offset 0. */
   readable(id: number): readonly string[] {
     return valuesOf(bytesNow(this.fetch(id, 0).outcome?.records ?? Buffer.alloc(0)));
   }
@@ -373,7 +373,7 @@ function directoryIdOf(first: Uuid, index: number): Uuid {
   return uuidFromBytes(bytes);
 }
 
-/** Values of the records in whole batches. */
+/** Returns the record values of complete batches. */
 export function valuesOf(batches: Buffer): readonly string[] {
   return [...batchesOf(batches)].flatMap(({ bytes }) => decodeRecords(bytes).map(({ value }) => String(value)));
 }

@@ -4,15 +4,18 @@ import { OFFSETS_TOPIC, type PartitionChangeRecord } from '@milena/metadata';
 import { NO_NODE, type Int64 } from '@milena/model';
 import { BrokerScene, type SceneOptions } from './broker-scene';
 
-/** An answer that may still be open. */
+/** The result of a promise; `value` is undefined until the promise resolves. */
 export interface Pending<T> {
   value: T | undefined;
 }
 
-/** Folder of a broker's state store. */
+/** Directory of a broker's state store. */
 export const STORE_FOLDER = '/data/.coordinator-state';
 
-/** Brokers of which one coordinates: `__consumer_offsets` has one partition, and the first generation forms at once. */
+/**
+ * Test fixture for the group coordinator: `__consumer_offsets` has one partition, and there is no initial rebalance
+ * delay.
+ */
 export class GroupScene extends BrokerScene {
   constructor({ config = {}, ...options }: SceneOptions = {}) {
     super({
@@ -25,12 +28,12 @@ export class GroupScene extends BrokerScene {
     return this.broker(id).server.context.groups;
   }
 
-  /** The broker that coordinates. */
+  /** Id of the broker that is the group coordinator. */
   get coordinatorId(): number {
     return this.log.image.topicByName(OFFSETS_TOPIC)?.partition(0)?.leader ?? NO_NODE;
   }
 
-  /** Starts brokers and has the first of them look for a coordinator until there is one at work. */
+  /** Starts brokers, looks up the group coordinator through the first one, and waits until it has loaded. */
   async startGroups(...ids: readonly number[]): Promise<void> {
     await this.start(...ids);
     await this.time.resolve(this.groups(ids[0] ?? 1).locate('g'), 60_000);
@@ -43,32 +46,32 @@ export class GroupScene extends BrokerScene {
       if (this.coordinatorId !== NO_NODE && (await this.errorAt(this.coordinatorId)) === 'NONE') return;
       await this.time.advance(10);
     }
-    throw new Error('there is no coordinator at work');
+    throw new Error('no group coordinator has loaded');
   }
 
-  /** Error with which a broker answers who asks it for a group. */
+  /** Returns the error code with which a broker responds to DescribeGroups. */
   async errorAt(id: number): Promise<string> {
     return (await this.time.resolve(this.groups(id).describeGroup('g'))).error;
   }
 
-  /** Moves the coordinator. */
+  /** Changes the `__consumer_offsets` partition, for example to move the coordinator. */
   change(change: Omit<PartitionChangeRecord, 'type' | 'topicId' | 'partitionId'>): void {
     const topic = this.log.image.topicByName(OFFSETS_TOPIC);
     if (topic === undefined) throw new Error('there is no coordinator');
     this.log.append([{ type: 'PartitionChangeRecord', topicId: topic.id, partitionId: 0, ...change }]);
   }
 
-  /** Joins as the only member and has everything assigned to itself; the answer to the join. */
+  /** Joins a group as its only member and completes the sync. Returns the JoinGroup response. */
   async joinAlone(id: number, groupId: string): Promise<JoinGroupResponse> {
     const joined = await this.time.resolve(this.groups(id).joinGroup(joining(groupId)));
     const { memberId, generationId } = joined;
     const assignments = [{ memberId, assignment: Buffer.from('all') }];
     const synced = await this.time.resolve(this.groups(id).syncGroup({ groupId, memberId, generationId, assignments }));
-    if (synced.error !== 'NONE') throw new Error(`sync answered ${synced.error}`);
+    if (synced.error !== 'NONE') throw new Error(`SyncGroup returned ${synced.error}`);
     return joined;
   }
 
-  /** Commits one offset; the error it is answered with. */
+  /** Commits one offset and returns the error code. */
   async commit(
     id: number,
     request: { groupId: string; offset: number } & Partial<CommitOffsetsRequest>,
@@ -77,14 +80,14 @@ export class GroupScene extends BrokerScene {
     return topics[0]?.partitions[0]?.error ?? 'no answer';
   }
 
-  /** The offset that a broker tells for partition 0 of `events`, or its error. */
+  /** Returns the group's committed offset for partition 0 of `events`, or the error code. */
   async committed(id: number, groupId: string): Promise<Int64 | string> {
     const topics = [{ topic: 'events', partitions: [0] }];
     const fetched = await this.time.resolve(this.groups(id).fetchOffsets({ groupId, topics }));
     return fetched.error === 'NONE' ? (fetched.topics[0]?.partitions[0]?.offset ?? -1) : fetched.error;
   }
 
-  /** Everything a coordinator tells of its groups. */
+  /** Returns all groups of a coordinator with their descriptions and committed offsets. */
   async told(id: number): Promise<unknown> {
     const groups = this.groups(id);
     const listed = await this.time.resolve(groups.listGroups({ states: [], types: [] }));
@@ -96,7 +99,7 @@ export class GroupScene extends BrokerScene {
   }
 }
 
-/** A request to join with one protocol. */
+/** Builds a JoinGroup request with one protocol. */
 export function joining(groupId: string, memberId = ''): JoinGroupRequest {
   return {
     groupId,
@@ -112,7 +115,7 @@ export function joining(groupId: string, memberId = ''): JoinGroupRequest {
   };
 }
 
-/** A commit of one offset for partition 0 of `events`. */
+/** Builds an OffsetCommit request for partition 0 of `events`. */
 export function committing({
   groupId,
   offset,
@@ -122,7 +125,7 @@ export function committing({
   return { groupId, generationId: -1, memberId: '', topics: [{ topic: 'events', partitions }], ...rest };
 }
 
-/** Looks at an answer without waiting for it. */
+/** Exposes the result of a promise, so that a spec can check it without awaiting it. */
 export function pending<T>(promise: Promise<T>): Pending<T> {
   const answer: Pending<T> = { value: undefined };
   void promise.then((value) => (answer.value = value));

@@ -1,7 +1,7 @@
 import type { NetworkProcess, ProcessTime, RecordingLogger } from '@milena/platform/testing';
 import type { BrokerServer } from '../broker-server';
 
-/** One broker of a scene, in its present life. */
+/** The current incarnation of one broker in a `BrokerScene`. */
 export interface SceneBroker {
   readonly id: number;
   readonly server: BrokerServer;
@@ -10,7 +10,7 @@ export interface SceneBroker {
   readonly started: Promise<void>;
   readonly logger: RecordingLogger;
   readonly fatal: Error[];
-  /** `max.connections` as the broker told its listeners, one entry for each change of configuration. */
+  /** The `max.connections` values that the broker passed to `onConfigured`, one per configuration change. */
   readonly connectionsMax: number[];
   isAlive: boolean;
 }

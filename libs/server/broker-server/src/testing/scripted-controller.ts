@@ -30,15 +30,15 @@ import type { Timers, UnaryOutcome } from '@milena/platform';
 import type { ActiveControllerChannel } from '@milena/raft-driver';
 import type { ScriptedMetadataLog } from './scripted-metadata-log';
 
-/** A controller that decides as the real one does, on a scripted log, and can be switched off. */
+/** A test controller that runs the real controller's decision logic on a scripted log and can be taken down. */
 export class ScriptedController {
-  /** ISR changes that arrived, as `topicId:partition [isr]`. */
+  /** The ISR changes received, each as `partition [isr]`. */
   readonly isrProposals: string[] = [];
-  /** Brokers whose processes the controller takes for alive when their id is asked for again. */
+  /** Brokers that the controller considers alive when another process registers with their id. */
   readonly alive = new Set<number>();
   heartbeats = 0;
   isDown = false;
-  /** While set, ISR changes find no answer. */
+  /** While true, AlterPartition requests time out. */
   losesIsrChanges = false;
   #topics = 0;
 
@@ -53,13 +53,13 @@ export class ScriptedController {
     this.log.append(records);
   }
 
-  /** Fences a broker as if its session had lapsed. */
+  /** Fences a broker as if its session had expired. */
   fence(brokerId: number): void {
     const broker = this.log.image.broker(brokerId);
     if (broker !== undefined) this.#carryOut(fenceBroker(this.log.image, broker, controllerDefaults(this.server)));
   }
 
-  /** Moves the first partition of a topic to other brokers; undefined cancels that. */
+  /** Reassigns partition 0 of a topic to `target`, or cancels the reassignment if `target` is undefined. */
   reassign(name: string, target: readonly number[] | undefined): void {
     const request = {
       principal: 'User:alice',
@@ -72,7 +72,7 @@ export class ScriptedController {
     this.#carryOut(alterPartitionReassignments(this.log.image, request, { defaults }));
   }
 
-  /** A channel of one broker to this controller. */
+  /** Creates a broker's channel to this controller. */
   channel(): ActiveControllerChannel {
     return {
       unary: (method, request, timeoutMs) =>
@@ -86,7 +86,7 @@ export class ScriptedController {
           }
         }),
       close() {
-        // Nothing is held.
+        // There is nothing to release.
       },
     };
   }
@@ -160,7 +160,7 @@ export class ScriptedController {
   }
 }
 
-/** A registration that one batch has room for, as all are here. */
+/** Converts the decision for a registration that fits in one metadata batch, as all do in specs, to its response. */
 function registered({
   records,
   respond,
@@ -170,7 +170,7 @@ function registered({
     respond: (appended) => {
       const step = respond(appended);
       if (!step.ok) return step;
-      if (step.value.kind !== 'registered') throw new Error('a scene has more partitions than one batch holds');
+      if (step.value.kind !== 'registered') throw new Error('the registration must fit in one metadata batch');
       return success({ brokerEpoch: step.value.brokerEpoch });
     },
   };

@@ -18,7 +18,7 @@ interface Subscriber {
   isHeld: boolean;
 }
 
-/** A metadata log whose records a spec writes: what is appended is committed at once and delivered a moment later. */
+/** A metadata log that a spec writes to. Appended records are committed at once and delivered 1 ms later. */
 export class ScriptedMetadataLog {
   readonly #batches: CommittedBatch[] = [];
   readonly #subscribers = new Map<number, Subscriber>();
@@ -27,7 +27,7 @@ export class ScriptedMetadataLog {
 
   constructor(private readonly timers: Timers) {}
 
-  /** The image with everything that was appended. */
+  /** The metadata image with all appended records applied. */
   get image(): MetadataImage {
     return this.#image;
   }
@@ -45,14 +45,14 @@ export class ScriptedMetadataLog {
     return { baseOffset, lastOffset };
   }
 
-  /** While held, a node learns nothing new. */
+  /** Pauses or resumes the delivery of records to a node. */
   hold(nodeId: number, isHeld: boolean): void {
     const subscriber = this.#subscribers.get(nodeId);
     if (subscriber !== undefined) subscriber.isHeld = isHeld;
     this.#deliverSoon();
   }
 
-  /** The log as one node sees it. `isAlive` ends deliveries when the node is gone. */
+  /** Returns one node's view of the log. Deliveries stop when `isAlive` returns false. */
   view(nodeId: number, isAlive: () => boolean): MetadataLog {
     return {
       nodeId,
@@ -63,7 +63,7 @@ export class ScriptedMetadataLog {
       kraftVersion: () => 1,
       upgradeKraftVersion: () => failure('NOT_CONTROLLER', 'a broker only observes'),
       resign() {
-        // A broker only observes.
+        // A broker is only an observer of the quorum.
       },
       createSnapshot: () => Promise.resolve(failure('OPERATION_NOT_ATTEMPTED', 'the script keeps no snapshots')),
       describe: () => ({

@@ -9,16 +9,16 @@ import { committing, GroupScene } from './group-scene';
 import { TOPIC, valuesOf, type SceneOptions } from './broker-scene';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
-/** The transactional id of a scene. */
+/** The transactional id that the fixture uses. */
 export const ID = 'orders';
 
-/** Brokers with a topic, of which one coordinates transactions. */
+/** Test fixture for transactions: brokers with one topic and a single transaction coordinator. */
 export class TransactionScene extends GroupScene {
   constructor({ config = {}, ...options }: SceneOptions = {}) {
     super({ ...options, config: { 'transaction.state.log.num.partitions': '1', ...config } });
   }
 
-  /** Starts brokers with the topic, led by the first of them, and waits for coordinators. */
+  /** Starts brokers, creates the topic with the first broker as leader, and waits for the coordinators. */
   async startTransactions(...ids: readonly number[]): Promise<void> {
     await this.startGroups(...ids);
     this.createTopic(ids);
@@ -30,12 +30,12 @@ export class TransactionScene extends GroupScene {
     return this.broker(id).server.context.transactions;
   }
 
-  /** The broker that coordinates transactions. */
+  /** Id of the broker that is the transaction coordinator. */
   get transactionCoordinatorId(): number {
     return this.log.image.topicByName(TRANSACTION_TOPIC)?.partition(0)?.leader ?? -1;
   }
 
-  /** Begins as a new producer, as often as it takes. */
+  /** Calls InitProducerId, retrying until it succeeds. */
   async initialize(): Promise<InitProducerResponse> {
     for (let attempt = 0; attempt < 100; attempt += 1) {
       const coordinator = this.transactions(this.transactionCoordinatorId);
@@ -47,7 +47,7 @@ export class TransactionScene extends GroupScene {
     throw new Error('the producer was not initialized');
   }
 
-  /** Writes a value in a transaction, as a producer of today does; the outcome. */
+  /** Produces a value in a transaction, by default with transaction protocol v2 (KIP-890). Returns the outcome. */
   async write(
     id: number,
     value: string,
@@ -75,14 +75,14 @@ export class TransactionScene extends GroupScene {
     return outcome;
   }
 
-  /** Ends the transaction; the producer's next identity. */
+  /** Commits or aborts the transaction. The response has the producer's next id and epoch. */
   end(producer: ProducerIdentity, outcome: 'commit' | 'abort') {
     const { producerId, producerEpoch } = producer;
     const request = { transactionalId: ID, producerId, producerEpoch, outcome, version: 2 };
     return this.time.resolve(this.transactions(this.transactionCoordinatorId).endTransaction(request), 60_000);
   }
 
-  /** Commits an offset for partition 0 in the transaction; the error. */
+  /** Commits an offset for partition 0 within the transaction and returns the error code. */
   async commitInTransaction(at: number, { producerId, producerEpoch }: ProducerIdentity): Promise<string> {
     const transaction = { producerId, producerEpoch };
     const admitted = this.groups(this.coordinatorId).commitTransactionOffsets(
@@ -99,7 +99,7 @@ export class TransactionScene extends GroupScene {
     return topics[0]?.partitions[0]?.error ?? 'no answer';
   }
 
-  /** What a reader of committed transactions gets; it may have to wait. */
+  /** Fetches with `read_committed` without waiting. `outcome` is undefined until the broker responds. */
   readCommitted(id: number, maxWaitMs = 0): { outcome: FetchOutcome | undefined } {
     const answer: { outcome: FetchOutcome | undefined } = { outcome: undefined };
     const entry = {
@@ -116,7 +116,7 @@ export class TransactionScene extends GroupScene {
     return answer;
   }
 
-  /** Values of committed transactions, as a client finds them. */
+  /** Returns the values that a `read_committed` consumer would deliver. */
   committedValues(id: number): readonly string[] {
     const { outcome } = this.readCommitted(id);
     const records = bytesNow(outcome?.records ?? Buffer.alloc(0));

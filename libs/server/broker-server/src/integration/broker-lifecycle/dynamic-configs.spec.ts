@@ -21,8 +21,8 @@ async function broker() {
   return { scene, set, produceLarge };
 }
 
-describe('configuration that changes while a broker runs', () => {
-  it("follows the topic's own key, and goes back when it is removed", async () => {
+describe('dynamic configuration', () => {
+  it('applies a topic override, and reverts when it is deleted', async () => {
     const { set, produceLarge } = await broker();
     await set(OWN, 'max.message.bytes', '1000');
     expect(await produceLarge()).toBe('MESSAGE_TOO_LARGE');
@@ -30,7 +30,7 @@ describe('configuration that changes while a broker runs', () => {
     expect(await produceLarge()).toBe('NONE');
   });
 
-  it("follows a broker key set for all brokers, overruled by the broker's own, overruled by the topic's", async () => {
+  it('gives a topic config precedence over a per-broker config, and that over the cluster-wide default', async () => {
     const { set, produceLarge } = await broker();
     await set(ALL, 'message.max.bytes', '1000');
     expect(await produceLarge()).toBe('MESSAGE_TOO_LARGE');
@@ -40,14 +40,14 @@ describe('configuration that changes while a broker runs', () => {
     expect(await produceLarge()).toBe('MESSAGE_TOO_LARGE');
   });
 
-  it('does not follow what is set for another broker, nor a key that is read at start only', async () => {
+  it('ignores the config of another broker, and read-only keys', async () => {
     const { set, produceLarge } = await broker();
     await set(OTHER, 'message.max.bytes', '1000');
     await set(ALL, 'num.partitions', '1000');
     expect(await produceLarge()).toBe('NONE');
   });
 
-  it('still stands after a restart', async () => {
+  it('survives a restart', async () => {
     const { scene, set, produceLarge } = await broker();
     await set(ALL, 'message.max.bytes', '1000');
     scene.kill(1);
@@ -56,7 +56,7 @@ describe('configuration that changes while a broker runs', () => {
     expect(await produceLarge()).toBe('MESSAGE_TOO_LARGE');
   });
 
-  it('tells the listeners what changed for this broker, and after a restart what still stands', async () => {
+  it("notifies the listeners of this broker's config changes, and of the effective config after a restart", async () => {
     const { scene, set } = await broker();
     await set(OTHER, 'max.connections', '5');
     await set(OWN, 'retention.ms', '5');
@@ -69,7 +69,7 @@ describe('configuration that changes while a broker runs', () => {
     expect(scene.broker(1).connectionsMax).toEqual([7]);
   });
 
-  it('keeps the files of a deleted partition as long as its topic said', async () => {
+  it("retains the files of a deleted partition for the topic's file.delete.delay.ms", async () => {
     const { scene, set } = await broker();
     await set(OWN, 'file.delete.delay.ms', '5000');
     expect((await scene.produced(1, ['a record'])).error).toBe('NONE');

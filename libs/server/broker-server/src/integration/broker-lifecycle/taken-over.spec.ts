@@ -1,8 +1,8 @@
 import { BrokerScene } from '../../testing/broker-scene';
 
 /**
- * Two live brokers 1 with one log directory; the older one was ready when the newer one came. It learns of it from its
- * heartbeats alone: the scripted log goes on with the newer one.
+ * Starts two live brokers with id 1 and the same directory id; the older one is ready before the newer one starts. Only
+ * the newer one receives metadata, so the older one learns of the takeover from heartbeat responses.
  */
 async function twoCopies() {
   const scene = new BrokerScene();
@@ -22,7 +22,7 @@ async function twoCopies() {
 }
 
 describe('a running broker whose id a newer copy took over', () => {
-  it('is told to stop, once, and the newer one goes on', async () => {
+  it('calls onFatal once, while the newer copy keeps running', async () => {
     const { scene, older, newer } = await twoCopies();
     await scene.time.advance(10_000);
     expect(older.fatal).toEqual([]);
@@ -37,7 +37,7 @@ describe('a running broker whose id a newer copy took over', () => {
     expect([older.server.ready, newer.server.ready, newer.fatal]).toEqual([false, true, []]);
   });
 
-  it('says nothing more to the controller, not even when the newer one is gone', async () => {
+  it('sends no more requests to the controller, even after the newer copy is gone', async () => {
     const { scene, older, newer, incarnationId, heartbeatsIn } = await twoCopies();
     await scene.time.runUntil(() => older.fatal.length > 0, 30_000);
     expect(older.fatal).toHaveLength(1);

@@ -4,20 +4,20 @@ import { committing, GroupScene, joining, pending, STORE_FOLDER } from '../../te
 
 const GROUP = { groupId: 'g' };
 
-/** Three brokers with a coordinator. */
+/** Starts three brokers and waits for the group coordinator. */
 async function threeBrokers(options: ConstructorParameters<typeof GroupScene>[0] = {}): Promise<GroupScene> {
   const scene = new GroupScene(options);
   await scene.startGroups(1, 2, 3);
   return scene;
 }
 
-/** A broker that follows the coordinator. */
+/** Returns a broker that is a follower of the coordinator's partition. */
 function other(scene: GroupScene): number {
   return [1, 2, 3].find((id) => id !== scene.coordinatorId) ?? 0;
 }
 
-describe('looking for a coordinator', () => {
-  test('creates the topic on first use, once for all who look, as it is configured', async () => {
+describe('coordinator lookup', () => {
+  test('creates the offsets topic as configured on first use, once for concurrent lookups', async () => {
     const scene = new GroupScene({ config: { 'offsets.topic.num.partitions': '5' } });
     await scene.start(1, 2);
     const looking = [scene.groups(1).locate('g'), scene.groups(1).locate('h'), scene.groups(2).locate('g')] as const;
@@ -32,7 +32,7 @@ describe('looking for a coordinator', () => {
     expect(Object.fromEntries(config)).toMatchObject({ 'cleanup.policy': 'compact', 'segment.bytes': '104857600' });
   });
 
-  test('fails while no controller answers, and all else is told that there is none', async () => {
+  test('fails while no controller responds, and other requests report that there is no coordinator', async () => {
     const scene = new GroupScene();
     await scene.start(1);
     scene.controller.isDown = true;
@@ -41,7 +41,7 @@ describe('looking for a coordinator', () => {
     expect(await scene.commit(1, { ...GROUP, offset: 1 })).toBe('COORDINATOR_NOT_AVAILABLE');
   });
 
-  test('is answered by everybody, but only the leader coordinates', async () => {
+  test('works on every broker, but only the partition leader coordinates', async () => {
     const scene = await threeBrokers();
     const located = await scene.time.resolve(scene.groups(other(scene)).locate('g'));
     expect(located).toEqual({ ok: true, value: { nodeId: scene.coordinatorId } });
@@ -50,7 +50,7 @@ describe('looking for a coordinator', () => {
 });
 
 describe('a coordinator', () => {
-  test('answers a commit when every in-sync replica has it', async () => {
+  test('acknowledges a commit once every in-sync replica has it', async () => {
     const scene = await threeBrokers();
     const id = scene.coordinatorId;
     for (const follower of [1, 2, 3]) if (follower !== id) scene.network.block(`host${follower}`, `host${id}`);
@@ -64,7 +64,7 @@ describe('a coordinator', () => {
     expect(await scene.committed(id, 'g')).toBe(5);
   });
 
-  test('gives up waiting after offsets.commit.timeout.ms, with an error that clients retry', async () => {
+  test('times out after offsets.commit.timeout.ms with a retriable error', async () => {
     const scene = await threeBrokers();
     const id = scene.coordinatorId;
     for (const follower of [1, 2, 3]) if (follower !== id) scene.network.block(`host${follower}`, `host${id}`);
@@ -73,7 +73,7 @@ describe('a coordinator', () => {
     expect(scene.time.nowMs() - startedMs).toBeGreaterThanOrEqual(5000);
   });
 
-  test('alone in its cluster answers at once', async () => {
+  test('responds at once in a single-broker cluster', async () => {
     const scene = new GroupScene();
     await scene.startGroups(1);
     await scene.joinAlone(1, 'g');
@@ -81,7 +81,7 @@ describe('a coordinator', () => {
     expect(await scene.committed(1, 'simple')).toBe(7);
   });
 
-  test('notices a member that says nothing any more', async () => {
+  test('detects a member that stops sending heartbeats', async () => {
     const scene = await threeBrokers();
     const id = scene.coordinatorId;
     await scene.joinAlone(id, 'g');
@@ -94,7 +94,7 @@ describe('a coordinator', () => {
     });
   });
 
-  test('forgets what was committed for a topic that is deleted', async () => {
+  test('deletes the committed offsets of a deleted topic', async () => {
     const scene = await threeBrokers();
     scene.createTopic([1]);
     await scene.time.advance(50);
@@ -107,7 +107,7 @@ describe('a coordinator', () => {
 });
 
 describe('when leadership moves', () => {
-  test('offsets and members go along: nobody rebalances, nothing committed is lost', async () => {
+  test('offsets and members move with it: there is no rebalance and no committed offset is lost', async () => {
     const scene = await threeBrokers();
     const { memberId, generationId } = await scene.joinAlone(scene.coordinatorId, 'g');
     const member = { ...GROUP, memberId, generationId };
@@ -122,7 +122,7 @@ describe('when leadership moves', () => {
     expect(await scene.committed(scene.coordinatorId, 'g')).toBe(6);
   });
 
-  test('the same after the coordinator was killed', async () => {
+  test('offsets and members also survive when the coordinator was killed', async () => {
     const scene = await threeBrokers();
     const killed = scene.coordinatorId;
     await scene.joinAlone(killed, 'g');
@@ -135,7 +135,7 @@ describe('when leadership moves', () => {
     expect(await scene.time.resolve(scene.groups(next).describeGroup('g'))).toMatchObject({ state: 'Stable' });
   });
 
-  test('everybody who waits at the former coordinator is told to look for the next one, at once', async () => {
+  test('requests waiting at the old coordinator get NOT_COORDINATOR at once', async () => {
     const scene = await threeBrokers();
     const id = scene.coordinatorId;
     const { memberId, generationId } = await scene.joinAlone(id, 'g');
@@ -153,7 +153,7 @@ describe('when leadership moves', () => {
     expect(await scene.committed(scene.coordinatorId, 'g')).toBe(-1);
   });
 
-  test('a coordinator elected again goes on: nobody who waits is sent away, nothing is read again', async () => {
+  test('a re-elected coordinator neither fails waiting requests nor reloads its state', async () => {
     const scene = await threeBrokers();
     const id = scene.coordinatorId;
     const { memberId, generationId } = await scene.joinAlone(id, 'g');
@@ -194,7 +194,7 @@ describe('when leadership moves', () => {
     expect(await scene.committed(next, 'g')).toBe(-1);
   });
 
-  test('the next one answers nobody before all it has read is committed', async () => {
+  test('the new coordinator serves no requests until everything that it loaded is committed', async () => {
     const scene = await threeBrokers();
     expect(await scene.commit(scene.coordinatorId, { ...GROUP, offset: 5 })).toBe('NONE');
     const next = other(scene);
@@ -203,7 +203,8 @@ describe('when leadership moves', () => {
     await scene.time.advance(50);
     expect(await scene.committed(next, 'g')).toBe('COORDINATOR_LOAD_IN_PROGRESS');
     expect(await scene.commit(next, { ...GROUP, offset: 6 })).toBe('COORDINATOR_LOAD_IN_PROGRESS');
-    // Clients do not expect to hear of loading from these two: one tells them to go on, the other to join again.
+    // Clients do not expect COORDINATOR_LOAD_IN_PROGRESS from these two APIs: Heartbeat succeeds, and SyncGroup makes
+    // the member rejoin.
     const member = { ...GROUP, memberId: 'm', generationId: 1 };
     expect((await scene.groups(next).heartbeat(member)).error).toBe('NONE');
     expect((await scene.groups(next).syncGroup({ ...member, assignments: [] })).error).toBe('REBALANCE_IN_PROGRESS');
@@ -216,7 +217,7 @@ describe('when leadership moves', () => {
   });
 });
 
-/** A coordinator with some history, all of it applied everywhere. */
+/** Sets up a coordinator with some groups and offsets, applied on every replica. */
 async function withHistory(): Promise<GroupScene> {
   const scene = await threeBrokers();
   const id = scene.coordinatorId;
@@ -227,18 +228,18 @@ async function withHistory(): Promise<GroupScene> {
   return scene;
 }
 
-/** From which offset on the log was read when a broker began to coordinate last. */
+/** Returns the offset from which a broker replayed the log when it last became coordinator. */
 function readFrom(scene: GroupScene, id: number): unknown {
   const lines = scene.broker(id).logger.lines.filter(({ message }) => message === 'groups are coordinated here now');
   return lines.at(-1)?.facts.readFrom;
 }
 
 describe('a follower', () => {
-  test('knows what is committed, and reads only the rest when it leads; so does who led before', async () => {
+  test('keeps up with committed records and replays only the rest when elected, as does a former leader', async () => {
     const scene = await withHistory();
     const first = scene.coordinatorId;
     const before = await scene.told(first);
-    // Nobody can look into a store now.
+    // Make the state stores unusable, so that the state can only come from memory.
     for (const id of [1, 2, 3]) scene.stateStores(id).failWrites();
     for (const leader of [other(scene), first]) {
       scene.change({ leader });
@@ -248,7 +249,7 @@ describe('a follower', () => {
     }
   });
 
-  test('whose log was cut below what it knows forgets that', async () => {
+  test('discards its standby state when its log is truncated below it', async () => {
     const scene = new GroupScene();
     await scene.startGroups(1, 2);
     const [first, second] = scene.coordinatorId === 1 ? [1, 2] : [2, 1];
@@ -256,7 +257,7 @@ describe('a follower', () => {
     scene.network.block(`host${first}`, `host${second}`);
     scene.change({ isr: [first] });
     expect(await scene.commit(first, { ...GROUP, offset: 5 })).toBe('NONE');
-    // An unclean election: what the first one had committed alone is lost.
+    // An unclean election: the offsets that only the first broker had are lost.
     scene.change({ leader: second, isr: [second] });
     await scene.time.advance(5);
     scene.network.healAll();
@@ -270,7 +271,7 @@ describe('a follower', () => {
 });
 
 describe('the state store', () => {
-  /** Kills every broker, does what is to be done meanwhile, and starts them again. */
+  /** Kills all brokers, runs `meanwhile`, and restarts them. */
   async function restartAll(scene: GroupScene, meanwhile = () => {}): Promise<void> {
     for (const id of [1, 2, 3]) scene.kill(id);
     meanwhile();
@@ -278,7 +279,7 @@ describe('the state store', () => {
     await scene.awaitCoordinator();
   }
 
-  test.each(['kept', 'lost'])('that is %s over a restart leaves the same groups', async (what) => {
+  test.each(['kept', 'lost'])('yields the same groups after a restart when it is %s', async (what) => {
     const scene = await withHistory();
     const before = await scene.told(scene.coordinatorId);
     await restartAll(scene, () => {
@@ -290,7 +291,7 @@ describe('the state store', () => {
     else expectation.toBeGreaterThan(20);
   });
 
-  test('that fails costs nothing but time', async () => {
+  test('loses no group state when its writes fail', async () => {
     const scene = await threeBrokers();
     for (const id of [1, 2, 3]) scene.stateStores(id).failWrites();
     expect(await scene.commit(scene.coordinatorId, { ...GROUP, offset: 5 })).toBe('NONE');
@@ -307,13 +308,13 @@ describe('the state store', () => {
     expect(readFrom(scene, scene.coordinatorId)).toBeGreaterThan(1);
   });
 
-  test('that knows more than the log tells nothing of it', async () => {
+  test('is ignored when it is ahead of the log', async () => {
     const scene = new GroupScene();
     await scene.startGroups(1);
     expect(await scene.commit(1, { ...GROUP, offset: 5 })).toBe('NONE');
     await scene.time.advance(1000);
     scene.kill(1);
-    // The log is lost and the store spared: what it knows is not to be had from any log any more.
+    // The log is lost but the store survives, so the store has state that is in no log.
     scene.replaceDisk(1, { sparesStores: true });
     await scene.start(1);
     scene.change({ leader: 1, isr: [1] });
@@ -330,32 +331,35 @@ describe('the state store', () => {
     expect(readFrom(scene, 1)).toBe(1);
   });
 
-  test.each(['at work', 'away'])('holds nothing of a partition that left the broker while it was %s', async (when) => {
-    const scene = await withHistory();
-    const follower = other(scene);
-    const rest = [1, 2, 3].filter((id) => id !== follower);
-    if (when === 'away') scene.kill(follower);
-    scene.change({ replicas: rest, isr: rest });
-    if (when === 'away') await scene.start(follower);
-    await scene.time.advance(1000);
-    await scene.time.resolve(scene.broker(follower).server.stop());
-    const store = await scene.time.resolve(scene.stateStores(follower).open(STORE_FOLDER));
-    const range = { gte: Buffer.alloc(0), lt: Buffer.alloc(8, 0xff) };
-    expect(await scene.time.resolve(store.range(range))).toEqual([]);
-  });
+  test.each(['running', 'down'])(
+    'drops the state of a partition that was reassigned away while the broker was %s',
+    async (when) => {
+      const scene = await withHistory();
+      const follower = other(scene);
+      const rest = [1, 2, 3].filter((id) => id !== follower);
+      if (when === 'down') scene.kill(follower);
+      scene.change({ replicas: rest, isr: rest });
+      if (when === 'down') await scene.start(follower);
+      await scene.time.advance(1000);
+      await scene.time.resolve(scene.broker(follower).server.stop());
+      const store = await scene.time.resolve(scene.stateStores(follower).open(STORE_FOLDER));
+      const range = { gte: Buffer.alloc(0), lt: Buffer.alloc(8, 0xff) };
+      expect(await scene.time.resolve(store.range(range))).toEqual([]);
+    },
+  );
 });
 
 describe('metrics', () => {
   type Gauge = (name: string) => unknown;
 
-  /** A scene whose gauges are read on the broker that starts last. */
+  /** Creates a fixture whose gauges are read from the broker that starts last. */
   function measured(): { scene: GroupScene; gauge: Gauge } {
     const read = new Map<string, () => unknown>();
     const gauge = (name: string, _help: string, value: () => unknown) => void read.set(name, value);
     return { scene: new GroupScene({ meter: { ...noMeter, gauge } }), gauge: (name) => read.get(name)?.() };
   }
 
-  /** Three records in partition 0 of a topic, one of them read by a group. */
+  /** Produces three records to partition 0 of a topic, of which a group has consumed one. */
   async function withLag(scene: GroupScene, replicas: readonly number[]): Promise<void> {
     scene.createTopic(replicas);
     await scene.time.advance(50);
@@ -366,7 +370,7 @@ describe('metrics', () => {
 
   const labels = { consumergroup: 'simple', topic: 'events' };
 
-  test('tell of groups, and how far they are behind', async () => {
+  test('report groups and their lag', async () => {
     const { scene, gauge } = measured();
     await scene.startGroups(1);
     await withLag(scene, [1]);
@@ -378,7 +382,7 @@ describe('metrics', () => {
     expect(gauge('kafka_coordinator_group_groupmetadatamanager_numgroups')).toBe(2);
   });
 
-  test('tell the lag of a partition that another broker leads, when a replica of it is here', async () => {
+  test('report the lag of a partition that this broker only follows', async () => {
     const { scene, gauge } = measured();
     await scene.startGroups(1, 2);
     scene.change({ leader: 2 });
@@ -387,7 +391,7 @@ describe('metrics', () => {
     expect(gauge('kafka_consumergroup_lag')).toEqual([{ labels: { ...labels, partition: '0' }, value: 2 }]);
   });
 
-  test('tell no sum of lags of which one is not known', async () => {
+  test('omit the lag sum when the lag of one partition is unknown', async () => {
     const { scene, gauge } = measured();
     await scene.startGroups(1);
     await withLag(scene, [1]);

@@ -19,7 +19,7 @@ import { ID, TransactionScene } from '../../testing/transaction-scene';
 
 const LONG_MAX = 2n ** 63n - 1n;
 const EXTREMES = [LONG_MAX, -LONG_MAX - 1n, 2n ** 53n + 1n, 2n ** 53n - 1n, -(2n ** 53n), -2n];
-/** Encoded in place of the value under test, whose bytes then replace it: encoders may not accept that value. */
+/** Encoded instead of the value under test, which encoders may reject. The value's bytes then replace it. */
 const PLACEHOLDER = 0x0a_0b0c_0d0e_0f11;
 const FEATURES = ['share.version', 'streams.version'];
 
@@ -29,7 +29,7 @@ const int64Bytes = (value: bigint): Buffer => {
   return bytes;
 };
 
-/** A broker with its real coordinators and one partition. */
+/** Starts a broker with real coordinators and one partition. */
 async function startBroker() {
   const scene = new TransactionScene({ config: { 'share.coordinator.state.topic.num.partitions': '1' } });
   await scene.startTransactions(1);
@@ -57,7 +57,7 @@ async function startBroker() {
   return { scene, send };
 }
 
-/** Paths of the 64-bit fields that a message has in a version. */
+/** Returns the paths of a message's 64-bit fields in the given version. */
 function int64Paths(fields: Fields, version: number): readonly string[] {
   return Object.entries(fields).flatMap(([name, { shape, versions }]) => {
     if (!includesVersion(versions, version)) return [];
@@ -66,7 +66,7 @@ function int64Paths(fields: Fields, version: number): readonly string[] {
   });
 }
 
-/** A message about the topic, with one element in every array and the placeholder at `target`. */
+/** Builds a message for the test topic, with one element in every array and the placeholder at path `target`. */
 function messageOf(fields: Fields, target: string, prefix = ''): Record<string, unknown> {
   const valueOf = (name: string, { shape, defaultValue }: Field): unknown => {
     const path = `${prefix}${name}`;

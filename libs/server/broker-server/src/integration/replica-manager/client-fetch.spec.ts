@@ -1,8 +1,8 @@
 import { bytesNow } from '@milena/bytes';
 import { BrokerScene, valuesOf } from '../../testing/broker-scene';
 
-describe("a client's fetch", () => {
-  test('leaves many records in the log until they are sent', async () => {
+describe('a consumer fetch', () => {
+  test('defers reading a large response from the log until it is sent', async () => {
     const scene = new BrokerScene();
     await scene.start(1);
     scene.createTopic([1]);

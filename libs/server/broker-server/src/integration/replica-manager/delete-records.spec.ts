@@ -15,7 +15,7 @@ async function scene() {
 }
 
 describe('deleting records', () => {
-  it('moves the start of the log at the leader at once, and at followers with their next fetch', async () => {
+  it('advances the log start offset on the leader at once, and on followers with their next fetch', async () => {
     const { brokers, remove } = await scene();
     expect(remove(2)).toMatchObject({ error: 'NONE', lowWatermark: 2 });
     expect(remove(1)).toMatchObject({ error: 'NONE', lowWatermark: 2 });
@@ -26,7 +26,7 @@ describe('deleting records', () => {
     expect(remove('high-watermark', 2)).toMatchObject({ error: 'NONE', lowWatermark: 3 });
   });
 
-  it('is refused above the high watermark, and by who does not lead', async () => {
+  it('is rejected above the high watermark and on a follower', async () => {
     const { brokers, remove } = await scene();
     brokers.network.block('host2', 'host1');
     brokers.produce(1, ['d']);

@@ -12,20 +12,20 @@ async function scene(brokers: readonly number[], topicConfig: Record<string, str
   return made;
 }
 
-/** Leaves so much room on a broker's disk. */
+/** Fills a broker's disk until `freeBytes` remain. */
 function leave(scene: BrokerScene, id: number, freeBytes: number): void {
   const disk = scene.disk(id);
   disk.setCapacity(disk.usedBytes() + freeBytes);
 }
 
 describe('a broker whose disk fills up', () => {
-  it('refuses producers at the reserve, serves readers, and takes records again when there is room', async () => {
+  it('rejects produce requests at the reserve, serves fetches, and accepts records again when space is freed', async () => {
     const full = await scene([1]);
     leave(full, 1, RESERVE - 1);
     await full.time.advance(LOOK_MS);
     expect(await full.produced(1, ['refused'])).toMatchObject({
       error: 'KAFKA_STORAGE_ERROR',
-      message: 'the disk is full',
+      message: 'The disk of the log directory is full.',
     });
     const { server, fatal } = full.broker(1);
     expect([server.ready, server.takesRecords]).toEqual([true, false]);
@@ -37,7 +37,7 @@ describe('a broker whose disk fills up', () => {
     expect([server.takesRecords, fatal]).toEqual([true, []]);
   });
 
-  it('stays, and keeps its logs whole, when a write finds no room at all', async () => {
+  it('keeps running with intact logs when a write fails with ENOSPC', async () => {
     const full = await scene([1]);
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.log', times: 1 });
     expect((await full.produced(1, ['refused'])).error).toBe('KAFKA_STORAGE_ERROR');
@@ -48,7 +48,7 @@ describe('a broker whose disk fills up', () => {
     expect(full.broker(1).fatal).toEqual([]);
   });
 
-  it('ends for what has broken its log, not for want of room, when a write cannot be taken back', async () => {
+  it('stops with the rollback error, not ENOSPC, when a failed write cannot be rolled back', async () => {
     const full = await scene([1], { 'index.interval.bytes': '1' });
     full.disk(1).fail({ operation: 'pwrite', code: 'ENOSPC', pathIncludes: '.index', times: 1 });
     full.disk(1).fail({ operation: 'truncate', code: 'EIO', pathIncludes: '.log', times: 1 });
@@ -56,7 +56,7 @@ describe('a broker whose disk fills up', () => {
     expect(full.broker(1).fatal).toEqual([expect.objectContaining({ code: 'EIO' })]);
   });
 
-  it('acknowledges what must be synced as soon as there is room for all that belongs to it', async () => {
+  it('acknowledges a write that needs an fsync as soon as there is enough free space to complete it', async () => {
     const full = await scene([1], { 'flush.messages': '1' });
     full.changePartition({ leader: 1 });
     await full.time.advance(100);
@@ -70,7 +70,7 @@ describe('a broker whose disk fills up', () => {
     expect(full.broker(1).fatal).toEqual([]);
   });
 
-  it('follows no further, leaves the in-sync set, and comes back with all records', async () => {
+  it('stops replicating, leaves the ISR, and rejoins with all records', async () => {
     const full = await scene([1, 2]);
     leave(full, 2, 100);
     await full.time.advance(LOOK_MS);
@@ -106,7 +106,7 @@ describe('a broker whose disk fills up', () => {
     expect(segments()).toEqual(['00000000000000000001.log']);
   });
 
-  it('takes the first records of a new partition when there is room', async () => {
+  it('accepts the first records of a new partition once space is freed', async () => {
     const full = new BrokerScene();
     await full.start(1);
     full.disk(1).fail({ operation: 'makeFolder', code: 'ENOSPC', pathIncludes: 'events-0' });
@@ -121,7 +121,7 @@ describe('a broker whose disk fills up', () => {
 });
 
 describe('a log directory that fails in a process with other roles', () => {
-  it('goes offline, and others lead what it led', async () => {
+  it('goes offline, and other brokers take over its leaderships', async () => {
     const failing = new BrokerScene({ staysWithoutLogs: true });
     await failing.start(1, 2);
     failing.createTopic([1, 2]);

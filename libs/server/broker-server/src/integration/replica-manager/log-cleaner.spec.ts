@@ -5,14 +5,14 @@ import type { AppendOutcome } from '@milena/replica-manager';
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
-/** Ten fill a segment. */
+/** A value of which ten fill a segment. */
 const FILLING = 'x'.repeat(100_000);
 const BACKOFF_MS = 15_000;
 const MINUTE = 60_000;
 
 type Rows = readonly (readonly [key: string, value: string | null])[];
 
-/** Brokers with a compacted topic on all of them, led by broker 1. */
+/** Starts brokers that all replicate one compacted topic, led by broker 1. */
 async function compactedOn(
   ids: readonly number[],
   topic: Record<string, string> = {},
@@ -42,13 +42,13 @@ async function write(scene: BrokerScene, rows: Rows, id = 1): Promise<void> {
   }
 }
 
-/** Writes new values of some keys, `count` in all. */
+/** Produces `count` records, cycling through `keys`. */
 async function fill(scene: BrokerScene, keys: readonly string[], count: number, id = 1): Promise<void> {
   const rows = Array.from({ length: count }, (_, index) => [keys[index % keys.length]!, FILLING] as const);
   await write(scene, rows, id);
 }
 
-/** What a consumer reads from the beginning: `offset key`, with a minus for a tombstone. */
+/** Consumes from the beginning and returns `offset key` per record, with a minus sign for a tombstone. */
 function read(scene: BrokerScene, id: number): readonly string[] {
   const found: string[] = [];
   for (let from = 0; ;) {
@@ -73,12 +73,12 @@ function lead(scene: BrokerScene, id: number): Promise<void> {
 }
 
 describe('a compacted topic', () => {
-  it('keeps the last value of each key on every replica, and its offsets', async () => {
+  it('retains the latest value of each key at its original offset on every replica', async () => {
     const scene = await compactedOn([1, 2]);
     await fill(scene, ['a', 'b', 'c'], 30);
     expect(read(scene, 1)).toHaveLength(30);
     await scene.time.advance(BACKOFF_MS + 100);
-    // The last segment is still written to.
+    // The active segment is not compacted.
     const expected = [
       '17 c',
       '18 a',
@@ -92,7 +92,7 @@ describe('a compacted topic', () => {
     expect(read(scene, 2)).toEqual([...expected, '30 d']);
   });
 
-  it('is compacted after a restart as if there had been none, and a deleted key stays away', async () => {
+  it('continues compaction after a restart, and a deleted key does not reappear', async () => {
     const scene = await compactedOn([1], { 'delete.retention.ms': String(MINUTE) });
     await write(scene, [['gone', 'value']]);
     await fill(scene, ['a', 'b'], 12);
@@ -110,7 +110,7 @@ describe('a compacted topic', () => {
     expect(read(scene, 1).filter((each) => each.includes('gone'))).toEqual([]);
   });
 
-  it('waits until it is dirty enough, unless a record waited too long', async () => {
+  it('is not compacted below min.cleanable.dirty.ratio until max.compaction.lag.ms has passed', async () => {
     const scene = await compactedOn([1], {
       'min.cleanable.dirty.ratio': '0.9',
       'max.compaction.lag.ms': String(5 * MINUTE),
@@ -157,7 +157,7 @@ describe('a compacted topic', () => {
     expect(read(scene, 1)).toHaveLength(5);
   });
 
-  it('is left alone when the cleaner is off', async () => {
+  it('is not compacted when log.cleaner.enable is false', async () => {
     const scene = await compactedOn([1], {}, { 'log.cleaner.enable': 'false' });
     await fill(scene, ['a'], 25);
     await scene.time.advance(5 * MINUTE);
@@ -167,7 +167,7 @@ describe('a compacted topic', () => {
   it('is compacted no faster than log.cleaner.io.max.bytes.per.second', async () => {
     const scene = await compactedOn([1], {}, { 'log.cleaner.io.max.bytes.per.second': '100000' });
     await fill(scene, ['a'], 25);
-    // Two segments of a MiB are read before the first is replaced.
+    // The cleaner reads two 1 MiB segments before it replaces the first.
     await scene.time.advance(BACKOFF_MS + 20_000);
     expect(read(scene, 1)).toHaveLength(25);
     await scene.time.advance(40_000);
@@ -194,15 +194,15 @@ describe('a compacted topic', () => {
     expect([read(scene, 1).length < 45, scene.broker(1).server.takesRecords]).toEqual([isCompacted, isCompacted]);
   });
 
-  it('goes on being written to when it cannot be compacted, which is said once', async () => {
+  it('stays writable when compaction fails, and the failure is logged once', async () => {
     const scene = await compactedOn([1]);
     await fill(scene, ['a'], 25);
     scene.disk(1).flipBits(`/data/${TOPIC.name}-0/00000000000000000000.log`, 500, 1);
     await scene.time.advance(BACKOFF_MS + 100);
     const { lines } = scene.broker(1).logger;
-    expect(lines.filter(({ message }) => message.startsWith('log cannot be compacted'))).toHaveLength(1);
+    expect(lines.filter(({ message }) => message.startsWith('failed to compact log,'))).toHaveLength(1);
     await scene.time.advance(BACKOFF_MS);
-    expect(lines.filter(({ message }) => message.startsWith('log cannot be compacted'))).toHaveLength(1);
+    expect(lines.filter(({ message }) => message.startsWith('failed to compact log,'))).toHaveLength(1);
     await fill(scene, ['a'], 1);
     expect(
       scene

@@ -2,7 +2,7 @@ import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
 const FOLDER = `/data/${TOPIC.name}-0`;
 
-/** A broker with records, stopped in good order or killed. */
+/** Starts brokers, produces records, and then shuts broker 1 down cleanly or kills it. */
 async function written(replicas: readonly number[], how: 'stopped' | 'killed'): Promise<BrokerScene> {
   const scene = new BrokerScene();
   await scene.start(...replicas);
@@ -15,8 +15,8 @@ async function written(replicas: readonly number[], how: 'stopped' | 'killed'): 
   return scene;
 }
 
-describe('a replica that finds none of the records it had', () => {
-  it('does not lead an empty log, and says which folder to put back', async () => {
+describe('a replica whose records are missing at startup', () => {
+  it('does not lead with an empty log, and logs which partition directory to restore', async () => {
     const scene = await written([1], 'stopped');
     scene.disk(1).removeFolder(FOLDER);
     for (let start = 0; start < 2; start += 1) {
@@ -33,7 +33,7 @@ describe('a replica that finds none of the records it had', () => {
     expect(await scene.produced(1, ['d'])).toMatchObject({ error: 'NONE' });
   });
 
-  it('is filled from the leader, and may lead again', async () => {
+  it('replicates the records from the leader, and may then lead again', async () => {
     const scene = await written([1, 2], 'stopped');
     scene.disk(1).removeFolder(FOLDER);
     scene.changePartition({ leader: 2, isr: [2] });
@@ -58,7 +58,7 @@ it.each(['stopped', 'killed'] as const)(
   },
 );
 
-it('a folder without partition.metadata may be of a former topic: who is not in sync takes the records from the leader', async () => {
+it('a directory without partition.metadata may be from a deleted topic, so an out-of-sync replica refetches its records', async () => {
   const scene = await written([1, 2], 'killed');
   scene.disk(1).removeFile(`${FOLDER}/partition.metadata`);
   scene.changePartition({ leader: 2, isr: [2] });

@@ -15,7 +15,7 @@ import type { AppendOutcome, OffsetAnswer } from '@milena/replica-manager';
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
-/** Long enough for the compressor to answer later. */
+/** A value long enough to be decompressed asynchronously. */
 const LONG = Buffer.alloc(500);
 
 async function sceneWith(config: Readonly<Record<string, string>> = {}, compressor = memoryCompressor) {
@@ -67,7 +67,7 @@ describe('produced records', () => {
     );
   });
 
-  it('tell their request of the time that the compressor took for each, and whether it was wasted', async () => {
+  it('report the compressor time of each batch to their request, and whether the batch was unreadable', async () => {
     const timed: Compressor['timed'] = (onWork) => ({
       ...memoryCompressor,
       decompress: (...call) => (onWork(7), memoryCompressor.decompress(...call)),
@@ -91,7 +91,7 @@ describe('produced records', () => {
     expect(heard).toEqual(['7 spent', '7 spent', '7 wasted', '7 wasted']);
   });
 
-  it('of one request, however many, keep those of the next from the compressor for two batches only', async () => {
+  it("of a large request delay the next request's decompression by at most two batches", async () => {
     const asked: string[] = [];
     const { scene, make, produceAll } = await sceneWith(
       {},
@@ -108,7 +108,7 @@ describe('produced records', () => {
     expect(asked.indexOf('zstd')).toBe(2);
   });
 
-  it('are refused when nobody could read them', async () => {
+  it('are rejected when they cannot be decoded', async () => {
     const { make, produceAll } = await sceneWith();
     const good = make({ records: [{ value: LONG }] });
     const flagged = replaceRecords(good, 'zstd', good.subarray(BATCH_HEADER_BYTES));
@@ -122,7 +122,7 @@ describe('produced records', () => {
     ]);
   });
 
-  it('may not come to more than the topic allows when decompressed', async () => {
+  it("are rejected when they decompress to more than the topic's limit", async () => {
     const { make, produceAll } = await sceneWith({ 'max.decompressed.message.bytes': '600' });
     const [enough, tooMany] = [1, 2].map((count) => make({ records: Array(count).fill({ value: LONG }) }));
     expect(await produceAll(await compressed(tooMany!), await compressed(enough!), tooMany!)).toMatchObject([
@@ -132,7 +132,7 @@ describe('produced records', () => {
     ]);
   });
 
-  it('need a key where the topic is compacted, and are named by their place in the batch', async () => {
+  it('need a key on a compacted topic, and the error gives their index in the batch', async () => {
     const { make, produceAll } = await sceneWith({ 'cleanup.policy': 'compact' });
     const batch = make({
       records: ['a', null, 'b'].map((key) => ({ key: key && Buffer.from(key), value: LONG }) as never),
@@ -146,7 +146,7 @@ describe('produced records', () => {
     ['snappy', 'gzip', 'snappy'],
     ['uncompressed', 'gzip', 'none'],
     ['producer', 'lz4', 'lz4'],
-  ])('are stored as compression.type=%s says when they come with %s', async (type, from, to) => {
+  ])('are stored according to compression.type=%s when produced with %s', async (type, from, to) => {
     const { scene, make, produceAll } = await sceneWith({ 'compression.type': type });
     const plain = make({ records: [{ value: LONG }, { value: null }] });
     const [outcome] = await produceAll(from === 'none' ? plain : await compressed(plain, from));
@@ -159,7 +159,7 @@ describe('produced records', () => {
     expect(findRecord(header, records as Buffer, ({ offset: at }) => at === 1)).toBeDefined();
   });
 
-  it('are found by time inside a compressed batch, whose header is made to tell the truth', async () => {
+  it('are found by timestamp inside a compressed batch, whose max timestamp is corrected', async () => {
     const { scene, now, make, produceAll, offsetAt } = await sceneWith();
     const at = (ms: number) => timestampMs(now + ms);
     const batch = make({ records: [0, 9, 1].map((ms) => ({ value: LONG, timestamp: at(ms) })) });
@@ -173,7 +173,7 @@ describe('produced records', () => {
     expect(await offsetAt(at(5))).toMatchObject({ offset: 3, timestamp: at(5) });
   });
 
-  it('tell of a duplicate when it was first written', async () => {
+  it('return the original append time for a duplicate batch', async () => {
     const { now, make, produceAll } = await sceneWith();
     const twice = () =>
       make({ records: [{ value: LONG }], producerId: producerId(7), producerEpoch: 0, baseSequence: 0 });

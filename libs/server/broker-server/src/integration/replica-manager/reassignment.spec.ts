@@ -1,6 +1,6 @@
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
-/** Four brokers and a topic on the first three, led by broker 1, with some records in it. */
+/** Starts four brokers with a non-empty topic on the first three, led by broker 1. */
 async function scene(): Promise<BrokerScene> {
   const made = new BrokerScene({ config: { 'replica.lag.time.max.ms': '2000' } });
   await made.start(1, 2, 3, 4);
@@ -17,7 +17,7 @@ function hasLog(from: BrokerScene, id: number): boolean {
 }
 
 describe('a reassignment', () => {
-  test('copies the log to the new replica, takes it into the ISR, moves the leader, and only then deletes the old log', async () => {
+  test('copies the log to the new replica, adds it to the ISR, moves the leader, and only then deletes the old log', async () => {
     const brokers = await scene();
     brokers.network.block('host4', 'host1');
     brokers.controller.reassign(TOPIC.name, [4, 2, 3]);
@@ -36,7 +36,7 @@ describe('a reassignment', () => {
     expect(brokers.readable(4)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  test('that is cancelled deletes the copy', async () => {
+  test('deletes the new replica when it is cancelled', async () => {
     const brokers = await scene();
     brokers.network.block('host4', 'host1');
     brokers.controller.reassign(TOPIC.name, [4, 2, 3]);
@@ -49,7 +49,7 @@ describe('a reassignment', () => {
     expect((await brokers.produced(1, ['c'])).error).toBe('NONE');
   });
 
-  test('gives a replica that comes back an empty log: what it had before is gone', async () => {
+  test('gives a re-added replica an empty log', async () => {
     const brokers = await scene();
     brokers.controller.reassign(TOPIC.name, [1, 2]);
     await brokers.time.advance(100);
@@ -65,7 +65,7 @@ describe('a reassignment', () => {
     expect(brokers.readable(3)).toEqual(['a', 'b', 'c', 'd']);
   });
 
-  test('that takes a follower away leaves whoever waits for the leader waiting, although the leader epoch grows', async () => {
+  test('that removes a follower does not fail requests waiting at the leader, despite the leader epoch bump', async () => {
     const brokers = await scene();
     brokers.network.block('host2', 'host1');
     const answer = brokers.produce(1, ['c']);

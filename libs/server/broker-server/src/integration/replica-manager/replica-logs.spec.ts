@@ -1,6 +1,6 @@
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
-it('a replica tells the epoch of its last record, not one that it has only begun', async () => {
+it('a replica reports the epoch of its last record, not a later epoch without records', async () => {
   const scene = new BrokerScene();
   await scene.start(1);
   scene.createTopic([1]);

@@ -4,7 +4,7 @@ import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 
-/** One broker with two log directories, and a topic with records in the first. */
+/** Starts one broker with two log directories and a non-empty topic in the first. */
 async function scene(config: Readonly<Record<string, string>> = {}): Promise<BrokerScene> {
   const made = new BrokerScene({ directories: ['/data', '/b'], config });
   await made.start(1);
@@ -18,7 +18,7 @@ function place(from: BrokerScene, path: string): string {
   return from.broker(1).server.context.logDirectories.place(PARTITION, path);
 }
 
-/** Folders of the partition, without the ids in their names. */
+/** Returns the partition's directories, with the ids removed from their names. */
 function folders(from: BrokerScene): readonly string[] {
   const names = ['/data', '/b'].flatMap((path) =>
     from
@@ -29,8 +29,8 @@ function folders(from: BrokerScene): readonly string[] {
   return names.filter((name) => name.includes(TOPIC.name)).map((name) => name.replace(/\.[0-9a-f]{32}/, ''));
 }
 
-describe('a replica that is to be in another log directory', () => {
-  it('goes there while it is written to, and the controller is told', async () => {
+describe('a replica move between log directories', () => {
+  it('completes while the replica is written to, and is reported to the controller', async () => {
     const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '100' });
     expect(place(broker, '/b')).toBe('NONE');
     const [, target] = broker.broker(1).server.context.logDirectories.describe();
@@ -51,7 +51,7 @@ describe('a replica that is to be in another log directory', () => {
     expect(folders(broker)).toEqual(['/b/events-0']);
   });
 
-  it('stays when it is wanted back before it has arrived', async () => {
+  it('is cancelled when the original directory is requested before it completes', async () => {
     const broker = await scene({ 'replica.alter.log.dirs.io.max.bytes.per.second': '10' });
     place(broker, '/b');
     expect(place(broker, '/data')).toBe('NONE');
@@ -60,7 +60,7 @@ describe('a replica that is to be in another log directory', () => {
     expect(broker.readable(1)).toEqual(['a', 'b']);
   });
 
-  it('leaves a full directory while other replicas wait for free space in it', async () => {
+  it('out of a full directory proceeds while moves into it wait for free space', async () => {
     const broker = await scene();
     const others = [1, 2, 3, 4].map((partition) => ({ topic: TOPIC.name, partition }));
     const state = { ...broker.partition, directories: [broker.directoryIds(1)[1]!] };
@@ -86,7 +86,7 @@ describe('a replica that is to be in another log directory', () => {
     expect(folders(broker)).toEqual(expect.arrayContaining(['/b/events-0', '/data/events-4-future']));
   });
 
-  it('stays when the other directory fails', async () => {
+  it('is aborted when the target directory fails', async () => {
     const broker = await scene();
     broker.disk(1).fail({ operation: 'pwrite', code: 'EIO', pathIncludes: '/b/' });
     place(broker, '/b');
@@ -97,7 +97,7 @@ describe('a replica that is to be in another log directory', () => {
     expect(place(broker, '/b')).toBe('KAFKA_STORAGE_ERROR');
   });
 
-  it.each(['process', 'power'] as const)('arrives whole though the broker loses its %s at any moment', async (mode) => {
+  it.each(['process', 'power'] as const)("loses no records, whenever the broker's %s fails", async (mode) => {
     for (let moment = 0; moment < 40; moment += 1) {
       const broker = await scene({ 'log.flush.interval.messages': '1' });
       place(broker, '/b');
@@ -113,7 +113,7 @@ describe('a replica that is to be in another log directory', () => {
       await broker.time.advance(5_000);
       expect(broker.readable(1)).toEqual(acknowledged);
       const left = folders(broker).filter((name) => !name.endsWith('-delete'));
-      // After a power cut nobody may remember that it was to move.
+      // A power failure may lose the future log, and with it the move.
       expect(left).toEqual([mode === 'process' || left[0] === '/b/events-0' ? '/b/events-0' : '/data/events-0']);
     }
   });

@@ -4,7 +4,7 @@ import { NO_EPOCH, offset } from '@milena/model';
 import type { ReplicaFetchPartition, ReplicaFetchRequest, ReplicaFetchResponse } from '@milena/replication';
 import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
 
-/** Broker 1 leads, and the spec speaks for its follower. */
+/** Starts broker 1 as the leader. The spec acts as its follower. */
 async function followed() {
   const scene = new BrokerScene();
   await scene.start(1, 2);
@@ -34,17 +34,17 @@ function at(fetchOffset: number, currentLeaderEpoch = NO_EPOCH): { partitions: R
   return { partitions: [{ topicId: TOPIC.id, partition: 0, logStartOffset: offset(0), maxBytes: 1000, ...position }] };
 }
 
-/** A fetch that waits for new records, and what happens before the next: time passes, or a record comes. */
+/** A long-polling fetch, and what happens before the next one: time passes or a record is produced. */
 const step = fc.record({
-  /** It is of an epoch to come, which is how its answer is known again. */
+  /** The fetch has a future leader epoch, so that its response can be identified by the error. */
   isRefused: fc.boolean(),
   maxWaitMs: fc.constantFrom(0, 5, 500),
   pauseMs: fc.constantFrom(0, 0, 2, 20),
   produces: fc.boolean(),
 });
 
-describe("a follower's stream", () => {
-  test('answers every fetch once and in order, however many come before an answer', async () => {
+describe("a follower's fetch stream", () => {
+  test('responds to every fetch once and in order, however many are pipelined', async () => {
     const { scene, answers, fetch, produce } = await followed();
     let logEndOffset = 0;
     await fc.assert(
@@ -63,7 +63,7 @@ describe("a follower's stream", () => {
     );
   });
 
-  test('tells of a partition only when there is news', async () => {
+  test('includes a partition in a response only when it has changed', async () => {
     const { fetch, produce, named } = await followed();
     for (const fetchOffset of [0, 0]) await fetch(at(fetchOffset));
     produce();
@@ -72,7 +72,7 @@ describe("a follower's stream", () => {
   });
 });
 
-describe('a position that rests', () => {
+describe('an idle partition in a fetch session', () => {
   async function resting() {
     const follower = await followed();
     for (const fetchOffset of [0, 0]) await follower.fetch(at(fetchOffset));
@@ -80,7 +80,7 @@ describe('a position that rests', () => {
     return follower;
   }
 
-  test('is sent a record at once, and once, though no request names it', async () => {
+  test('gets a new record at once, and only once, although no request lists it', async () => {
     const { scene, fetch, produce, named } = await resting();
     await fetch({ isIncremental: true, maxWaitMs: 500 });
     produce();
@@ -90,7 +90,7 @@ describe('a position that rests', () => {
     expect(named()).toEqual([1, 0]);
   });
 
-  test('is told at once that its leader is none any more', async () => {
+  test('gets an error at once when the broker loses leadership', async () => {
     const { scene, fetch, answers } = await resting();
     await fetch({ isIncremental: true, maxWaitMs: 500 });
     scene.changePartition({ leader: 2 });
@@ -99,9 +99,9 @@ describe('a position that rests', () => {
   });
 
   test.each([
-    ['names all and not it', {}, true],
-    ['is refused', { isIncremental: true, brokerEpoch: offset(0) }, false],
-  ])('is forgotten with a request that %s', async (_name, request, keepsPositions) => {
+    ['is a full fetch without it', {}, true],
+    ['is rejected', { isIncremental: true, brokerEpoch: offset(0) }, false],
+  ])('is removed from the session by a request that %s', async (_name, request, keepsPositions) => {
     const { fetch, produce, answers } = await resting();
     await fetch(request);
     produce();
@@ -119,7 +119,7 @@ describe('a follower with nothing to fetch for a long time', () => {
     return scene;
   }
 
-  test('has not fallen behind by that when a record comes that it is slow to take', async () => {
+  test('is not considered lagging when it is slow to fetch the next record', async () => {
     const scene = await idle();
     scene.network.pause('host2');
     scene.produce(1, ['a'], { acks: 1 });
@@ -127,7 +127,7 @@ describe('a follower with nothing to fetch for a long time', () => {
     expect(scene.partition.isr).toEqual([1, 2]);
   });
 
-  test('comes back into the in-sync set that the controller took it out of', async () => {
+  test('rejoins the ISR after the controller removed it', async () => {
     const scene = await idle();
     scene.changePartition({ isr: [1] });
     await scene.time.advance(2_000);

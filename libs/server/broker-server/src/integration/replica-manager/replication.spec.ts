@@ -1,6 +1,6 @@
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
-/** Three brokers and a topic on all of them, led by broker 1. */
+/** Starts three brokers that all replicate one topic, led by broker 1. */
 async function threeReplicas(
   options: ConstructorParameters<typeof BrokerScene>[0] = {},
   config: Record<string, string> = {},
@@ -13,7 +13,7 @@ async function threeReplicas(
 }
 
 describe('produce with acks=all', () => {
-  test('is answered when every in-sync replica has the records, with their real offset', async () => {
+  test('is acknowledged with the assigned offset once every in-sync replica has the records', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a', 'b']);
     const outcome = await scene.produced(1, ['c']);
@@ -21,7 +21,7 @@ describe('produce with acks=all', () => {
     expect(scene.readable(1)).toEqual(['a', 'b', 'c']);
   });
 
-  test('is answered within a few round trips, not after a fetch wait', async () => {
+  test('is acknowledged within a few round trips, without waiting out a long poll', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     const startedMs = scene.time.nowMs();
@@ -29,7 +29,7 @@ describe('produce with acks=all', () => {
     expect(scene.time.nowMs() - startedMs).toBeLessThan(10);
   });
 
-  test('lets the next request of its client begin while only replicas are waited for', async () => {
+  test("lets the client's next request start while it waits for replication", async () => {
     const scene = await threeReplicas();
     const told: string[] = [];
     const first = scene.produce(1, ['a'], { onWaiting: () => told.push('first') });
@@ -44,7 +44,7 @@ describe('produce with acks=all', () => {
     expect([first.outcome?.baseOffset, second.outcome?.baseOffset]).toEqual([0, 1]);
   });
 
-  test('waits while one in-sync follower is cut off, and times out', async () => {
+  test('waits while one in-sync follower is unreachable, and times out', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     scene.network.block('host3', 'host1');
@@ -56,7 +56,7 @@ describe('produce with acks=all', () => {
     expect(answer.outcome?.error).toBe('REQUEST_TIMED_OUT');
   });
 
-  test('acks=1 is answered at once, but readers wait for the followers', async () => {
+  test('acks=1 is acknowledged at once, but consumers see the records only after replication', async () => {
     const scene = await threeReplicas();
     scene.network.block('host3', 'host1');
     const answer = scene.produce(1, ['a'], { acks: 1 });
@@ -64,7 +64,7 @@ describe('produce with acks=all', () => {
     expect(scene.readable(1)).toEqual([]);
   });
 
-  test('a broker that does not lead says who does', async () => {
+  test('a follower rejects the request and returns the current leader', async () => {
     const scene = await threeReplicas();
     expect(await scene.produced(2, ['a'])).toMatchObject({
       error: 'NOT_LEADER_OR_FOLLOWER',
@@ -73,7 +73,7 @@ describe('produce with acks=all', () => {
     });
   });
 
-  test('a repeated idempotent batch gets the offset of the first', async () => {
+  test('a duplicate idempotent batch gets the offset of the original', async () => {
     const scene = await threeReplicas();
     const first = await scene.produced(1, ['a', 'b'], { producer: { id: 7, sequence: 0 } });
     await scene.produced(1, ['c'], { producer: { id: 7, sequence: 2 } });
@@ -86,7 +86,7 @@ describe('produce with acks=all', () => {
 });
 
 describe('min.insync.replicas', () => {
-  test('refuses before the append when too few are in sync', async () => {
+  test('rejects before the append when the ISR is too small', async () => {
     const scene = await threeReplicas({}, { 'min.insync.replicas': '2' });
     scene.changePartition({ isr: [1] });
     await scene.time.advance(10);
@@ -94,7 +94,7 @@ describe('min.insync.replicas', () => {
     expect((await scene.produced(1, ['b'], { acks: 1 })).baseOffset).toBe(0);
   });
 
-  test('says so after the append when the in-sync set becomes too small meanwhile', async () => {
+  test('fails after the append when the ISR shrinks below the minimum while it waits', async () => {
     const scene = await threeReplicas({}, { 'min.insync.replicas': '2' });
     scene.network.block('host2', 'host1');
     scene.network.block('host3', 'host1');
@@ -107,7 +107,7 @@ describe('min.insync.replicas', () => {
   });
 });
 
-describe('in-sync set', () => {
+describe('ISR', () => {
   const config = { 'replica.lag.time.max.ms': '2000' };
 
   test('drops a follower that fell behind, and then commits without it', async () => {
@@ -121,7 +121,7 @@ describe('in-sync set', () => {
     expect(answer.outcome?.error).toBe('NONE');
   });
 
-  test('takes a follower back once it has caught up', async () => {
+  test('adds a follower back once it has caught up', async () => {
     const scene = await threeReplicas({ config });
     scene.network.block('host3', 'host1');
     scene.produce(1, ['a']);
@@ -132,7 +132,7 @@ describe('in-sync set', () => {
     expect([...scene.partition.isr].sort()).toEqual([1, 2, 3]);
   });
 
-  test('keeps counting a follower whose removal finds no answer', async () => {
+  test('still waits for a follower while the request to remove it gets no response', async () => {
     const scene = await threeReplicas({ config });
     scene.controller.losesIsrChanges = true;
     scene.network.block('host3', 'host1');
@@ -153,7 +153,7 @@ describe('in-sync set', () => {
 });
 
 describe('leader change', () => {
-  test('the new leader has everything acknowledged, the old one drops what was not', async () => {
+  test('the new leader has all acknowledged records, and the old one truncates the others', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     for (const follower of ['host2', 'host3']) scene.network.block('host1', follower);
@@ -170,7 +170,7 @@ describe('leader change', () => {
     expect(scene.epochEnd(1, 0)).toMatchObject({ leaderEpoch: 0, endOffset: 1 });
   });
 
-  test('what waits at the old leader is told to go elsewhere, at once', async () => {
+  test('requests waiting at the old leader fail at once', async () => {
     const scene = await threeReplicas();
     scene.network.block('host3', 'host1');
     const produce = scene.produce(1, ['a']);
@@ -184,7 +184,7 @@ describe('leader change', () => {
     });
   });
 
-  test('an old leader that has not heard of it commits nothing', async () => {
+  test('an old leader that is unaware of the change commits nothing', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     scene.log.hold(1, true);
@@ -200,7 +200,7 @@ describe('leader change', () => {
     expect(scene.readable(2)).toEqual(['a', 'b']);
   });
 
-  test('a new leader gives no end offset before it knows what was committed', async () => {
+  test('a new leader returns no latest offset until its high watermark has caught up', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     scene.network.block('host3', 'host2');
@@ -212,7 +212,7 @@ describe('leader change', () => {
     expect(scene.latest(2)).toMatchObject({ error: 'NONE', offset: 1 });
   });
 
-  test('epochs of clients are checked', async () => {
+  test('the leader epoch in client requests is validated', async () => {
     const scene = await threeReplicas();
     scene.changePartition({ leader: 2 });
     await scene.time.advance(50);
@@ -222,8 +222,8 @@ describe('leader change', () => {
   });
 });
 
-describe('long polls of clients', () => {
-  test('are answered when enough bytes are committed', async () => {
+describe('long-polling consumer fetches', () => {
+  test('complete when enough bytes are committed', async () => {
     const scene = await threeReplicas();
     const one = scene.fetch(1, 0, { maxWaitMs: 10_000 });
     const many = scene.fetch(1, 0, { maxWaitMs: 10_000, minBytes: 150 });
@@ -235,7 +235,7 @@ describe('long polls of clients', () => {
     expect(many.outcome?.records.length).toBeGreaterThanOrEqual(150);
   });
 
-  test('are answered when a new leader commits what an older one appended', async () => {
+  test('complete when a new leader commits records that a previous leader appended', async () => {
     const scene = await threeReplicas();
     await scene.produced(1, ['a']);
     scene.network.block('host3', 'host2');
@@ -248,7 +248,7 @@ describe('long polls of clients', () => {
     expect(fetch.outcome?.highWatermark).toBe(1);
   });
 
-  test('end with what there is when their time is over', async () => {
+  test('return the available data when their wait time expires', async () => {
     const scene = await threeReplicas();
     const fetch = scene.fetch(1, 0, { maxWaitMs: 300 });
     await scene.time.advance(290);
@@ -257,7 +257,7 @@ describe('long polls of clients', () => {
     expect(fetch.outcome).toMatchObject({ error: 'NONE', highWatermark: 0 });
   });
 
-  test('are not parked when an offset is out of range', async () => {
+  test('are not delayed when an offset is out of range', async () => {
     const scene = await threeReplicas();
     expect(scene.fetch(1, 5, { maxWaitMs: 1000 }).outcome?.error).toBe('OFFSET_OUT_OF_RANGE');
   });
@@ -271,7 +271,7 @@ describe('flush.messages=1', () => {
     expect(scene.time.nowMs() - startedMs).toBeGreaterThanOrEqual(50);
   });
 
-  test('acknowledged records survive a power cut of all brokers', async () => {
+  test('acknowledged records survive a power failure of all brokers', async () => {
     const scene = await threeReplicas({ syncLatencyMs: { min: 1, max: 5 } }, { 'flush.messages': '1' });
     for (const value of ['a', 'b', 'c']) expect((await scene.produced(1, [value])).error).toBe('NONE');
     for (const id of [1, 2, 3]) scene.kill(id, 'power');
@@ -282,7 +282,7 @@ describe('flush.messages=1', () => {
   });
 });
 
-test('a deleted topic is gone at once, and one made anew under its name is another', async () => {
+test('a deleted topic is removed at once, and a re-created topic with its name is a different topic', async () => {
   const scene = await threeReplicas();
   await scene.produced(1, ['old']);
   const waiting = scene.fetch(1, 1, { maxWaitMs: 10_000 });

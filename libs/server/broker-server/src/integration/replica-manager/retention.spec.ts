@@ -2,14 +2,14 @@ import { NO_EPOCH } from '@milena/model';
 import { BrokerScene, TOPIC } from '../../testing/broker-scene';
 
 const SEGMENT_BYTES = 1 << 20;
-/** Ten fill a segment. */
+/** A value of which ten fill a segment. */
 const VALUE = 'x'.repeat(100_000);
 const RETAINED = String(2.5 * SEGMENT_BYTES);
 const CHECK_MS = 5_000;
 const PARTITION = { topic: TOPIC.name, partition: 0 };
 const RETENTION_MS = 40_000;
 
-/** Two brokers, a topic on both led by broker 1, and segments that take a few records each. */
+/** Starts two brokers that replicate one topic with small segments, led by broker 1. */
 async function twoReplicas(config: Record<string, string>): Promise<BrokerScene> {
   const scene = new BrokerScene({ config: { 'log.retention.check.interval.ms': String(CHECK_MS) } });
   await scene.start(1, 2);
@@ -36,7 +36,7 @@ function earliest(scene: BrokerScene, id: number): number | undefined {
 }
 
 describe('retention', () => {
-  test('by size deletes the oldest segments at the next check; clients see the new start', async () => {
+  test('by size deletes the oldest segments at the next check, and clients see the new log start offset', async () => {
     const scene = await twoReplicas({ 'retention.bytes': RETAINED });
     await produce(scene, 40);
     expect(earliest(scene, 1)).toBe(0);
@@ -49,7 +49,7 @@ describe('retention', () => {
     expect(at.outcome?.records.length).toBeGreaterThan(0);
   });
 
-  test('by time deletes what is older, and all of an idle topic in the end, without giving an offset twice', async () => {
+  test('by time deletes expired segments, eventually all of an idle topic, without reusing an offset', async () => {
     const scene = await twoReplicas({ 'retention.ms': String(RETENTION_MS) });
     await produce(scene, 20);
     await scene.time.advance(RETENTION_MS / 2);
@@ -61,7 +61,7 @@ describe('retention', () => {
     expect(await scene.produced(1, ['next'])).toMatchObject({ error: 'NONE', baseOffset: 40, logStartOffset: 40 });
   });
 
-  test('obeys a changed topic configuration at the next check', async () => {
+  test('applies a changed topic configuration at the next check', async () => {
     const scene = await twoReplicas({});
     await produce(scene, 40);
     await scene.time.advance(2 * CHECK_MS);
@@ -76,14 +76,14 @@ describe('retention', () => {
     expect(earliest(scene, 1)).toBe(start);
   });
 
-  test('leaves a compacted topic alone', async () => {
+  test('does not apply to a compacted topic', async () => {
     const scene = await twoReplicas({ 'retention.ms': '1', 'retention.bytes': '0', 'cleanup.policy': 'compact' });
     await produce(scene, 20);
     await scene.time.advance(RETENTION_MS);
     expect(earliest(scene, 1)).toBe(0);
   });
 
-  test('never deletes what is not committed', async () => {
+  test('never deletes uncommitted records', async () => {
     const scene = await twoReplicas({ 'retention.bytes': '0', 'min.insync.replicas': '2' });
     await produce(scene, 5);
     scene.network.block('host2', 'host1');
@@ -93,11 +93,11 @@ describe('retention', () => {
   });
 });
 
-describe('a follower and the log start of its leader', () => {
-  test('follows it while it keeps up', async () => {
+describe("a follower's log start offset", () => {
+  test("tracks the leader's while the follower keeps up", async () => {
     const scene = await twoReplicas({});
     await produce(scene, 40);
-    // The follower does not learn of the retention, so that it deletes nothing by itself.
+    // Hide the retention config from the follower, so that it deletes nothing on its own.
     scene.log.hold(2, true);
     setRetentionBytes(scene, RETAINED);
     await scene.time.advance(CHECK_MS + 1000);
@@ -109,7 +109,7 @@ describe('a follower and the log start of its leader', () => {
     expect(earliest(scene, 2)).toBe(start);
   });
 
-  test('begins anew there when it comes back too late', async () => {
+  test("is reset to the leader's when the follower returns after the records that it needs were deleted", async () => {
     const scene = await twoReplicas({ 'retention.bytes': RETAINED });
     await produce(scene, 5);
     scene.kill(2);

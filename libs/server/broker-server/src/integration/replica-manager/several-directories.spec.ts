@@ -3,7 +3,7 @@ import { BrokerScene, testUuid, TOPIC } from '../../testing/broker-scene';
 
 const DIRECTORIES = ['/data', '/b', '/c'];
 
-/** Brokers with three log directories, of which the first has a topic of its own, so that others come into the second. */
+/** Starts brokers with three log directories. The first already holds a topic, so the next one goes to the second. */
 async function scene(brokers: readonly number[]): Promise<BrokerScene> {
   const made = new BrokerScene({ directories: DIRECTORIES });
   await made.start(...brokers);
@@ -25,7 +25,7 @@ function createTopic(into: BrokerScene, name: string, topicId: Uuid, replicas: r
   ]);
 }
 
-/** Paths of the log directories with the topics in them; a directory that failed has none. */
+/** Returns the path and the topics of each log directory. A failed directory has no topics. */
 function described(from: BrokerScene, id: number) {
   const states = from.broker(id).server.context.logDirectories.describe();
   return states.map(({ path, space, replicas }) =>
@@ -36,7 +36,7 @@ function described(from: BrokerScene, id: number) {
 }
 
 describe('a broker with several log directories', () => {
-  it('puts each replica where the fewest are, and tells the controller', async () => {
+  it('places each replica in the directory with the fewest partitions, and notifies the controller', async () => {
     const brokers = await scene([1]);
     createTopic(brokers, 'third', testUuid(61), [1]);
     createTopic(brokers, 'fourth', testUuid(62), [1]);
@@ -45,7 +45,7 @@ describe('a broker with several log directories', () => {
     expect(brokers.partition.directories).toEqual([brokers.directoryIds(1)[1]]);
   });
 
-  it('finds them again, and registers with all its directories', async () => {
+  it('finds its replicas after a restart, and registers all its directories', async () => {
     const brokers = await scene([1]);
     await brokers.produced(1, ['a']);
     await brokers.time.resolve(brokers.broker(1).server.stop(), 60_000);
@@ -57,7 +57,7 @@ describe('a broker with several log directories', () => {
     expect(brokers.log.image.broker(1)?.directoryIds).toEqual(brokers.directoryIds(1));
   });
 
-  it('puts a replica that is to come where an administrator wants it', async () => {
+  it('creates a new replica in the directory that an administrator requested in advance', async () => {
     const brokers = await scene([1, 2]);
     createTopic(brokers, 'moving', testUuid(61), [1]);
     await brokers.time.advance(100);
@@ -70,7 +70,7 @@ describe('a broker with several log directories', () => {
   });
 });
 
-describe('a log directory that fails beside others', () => {
+describe('a failed log directory on a broker with several', () => {
   async function failing(): Promise<BrokerScene> {
     const brokers = await scene([1, 2]);
     expect((await brokers.produced(1, ['before'])).error).toBe('NONE');
@@ -81,7 +81,7 @@ describe('a log directory that fails beside others', () => {
     return brokers;
   }
 
-  it('takes only its own partitions offline, and others lead them', async () => {
+  it('takes only its own partitions offline, and other brokers lead them', async () => {
     const brokers = await failing();
     expect((await brokers.produced(2, ['after'])).error).toBe('NONE');
     expect(brokers.readable(2)).toEqual(['before', 'after']);
@@ -91,7 +91,7 @@ describe('a log directory that fails beside others', () => {
     expect(brokers.log.image.partition(testUuid(60), 0)).toMatchObject({ leader: 1, isr: [1, 2] });
   });
 
-  it('stays offline while it cannot be opened, and is taken in when it can', async () => {
+  it('stays offline while it cannot be opened, and is used again once it can', async () => {
     const brokers = await failing();
     await brokers.produced(2, ['after']);
     brokers.kill(1);
@@ -110,7 +110,7 @@ describe('a log directory that fails beside others', () => {
     expect(brokers.readable(1)).toEqual(['before', 'after']);
   });
 
-  it('does not take the place of another with a former topic of the same name', async () => {
+  it('does not replace a re-created topic with its log of the deleted topic when it returns', async () => {
     const brokers = await failing();
     brokers.log.append([{ type: 'RemoveTopicRecord', topicId: TOPIC.id }]);
     createTopic(brokers, TOPIC.name, testUuid(61), [1]);
@@ -126,7 +126,7 @@ describe('a log directory that fails beside others', () => {
     expect(brokers.readable(1)).toEqual(['new']);
   });
 
-  it('ends the broker when it is the one with the state of coordinators', async () => {
+  it("stops the broker if it holds the coordinators' state", async () => {
     const brokers = new BrokerScene({ directories: DIRECTORIES });
     await brokers.start(1);
     brokers.createTopic([1]);

@@ -45,7 +45,7 @@ class ShareScene extends GroupScene {
     return this.time.resolve(this.shares(this.coordinatorId).groups.heartbeat(request), 60_000);
   }
 
-  /** Offsets a member is given, each with how often it was given to somebody; or the error. */
+  /** Fetches as a member. Returns the acquired offset ranges with their delivery counts, or the error. */
   async take(id: number, memberId: string, epoch: number, more: Partial<SharerFetch> = {}) {
     const request = {
       ...WANTED,
@@ -75,7 +75,7 @@ class ShareScene extends GroupScene {
 
 const DLQ = { name: 'dlq.g', id: testUuid(60) };
 
-/** Its topic for dead letters has two partitions, led by the second and the third broker. */
+/** Adds a dead-letter topic with two partitions, led by brokers 2 and 3. */
 class LetterScene extends ShareScene {
   async startLetters(config: Record<string, string> = {}): Promise<void> {
     await this.startShares();
@@ -117,12 +117,12 @@ class LetterScene extends ShareScene {
 const accept = (firstOffset: number, lastOffset: number) => ({ firstOffset, lastOffset, acknowledgeTypes: [1] });
 
 describe('a share group', () => {
-  test('goes on with another leader from what was accepted, and gives nobody a record twice', async () => {
+  test('resumes from the accepted records after a leader change, and never gives a record to two members at once', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     expect(await brokers.join('m')).toMatchObject({ error: 'NONE', assigned: new Map([[TOPIC.id, new Set([0])]]) });
     await brokers.join('n');
-    // Reading what is kept takes a moment: the first fetch waits for it.
+    // Loading the persisted state takes a moment, and the first fetch waits for it.
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
     expect(await brokers.take(1, 'n', 0)).toEqual([[2, 3, 1]]);
     expect(await brokers.say(1, 'm', 1, accept(0, 1))).toBe('NONE');
@@ -131,7 +131,7 @@ describe('a share group', () => {
     brokers.changePartition({ leader: 2 });
     await brokers.time.advance(1_000);
     expect(await brokers.take(1, 'm', 3)).toBe('NOT_LEADER_OR_FOLLOWER');
-    // What the former leader had given out is given again, and counted.
+    // Records acquired from the previous leader are redelivered with a higher delivery count.
     expect(await brokers.take(2, 'm', 0, { recordsMax: 10 })).toEqual([
       [2, 3, 2],
       [4, 4, 1],
@@ -144,7 +144,7 @@ describe('a share group', () => {
     await brokers.startShares();
     await brokers.join('m');
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
-    // The write of the leader of epoch 1, at which all but the last record were accepted.
+    // The state written by the leader of epoch 1, which had all but the last record accepted.
     const progress = { startOffset: 4, deliveryCompleteCount: 0, batches: [] };
     const write = { key: { groupId: 'g', ...PLACE }, stateEpoch: 100, leaderEpoch: 1, ...progress };
     expect(await brokers.time.resolve(brokers.shares(2).states.anywhere.write(write), 60_000)).toBe('NONE');
@@ -185,7 +185,7 @@ describe('a share group', () => {
     expect(reads).toBe(5);
   });
 
-  test('acquires nothing for a member that may no longer read what is in its session', async () => {
+  test('acquires no records for a member that is no longer authorized to read a partition in its session', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     await brokers.join('m');
@@ -194,7 +194,7 @@ describe('a share group', () => {
     expect(await brokers.take(1, 'n', 0)).toEqual([[2, 3, 1]]);
   });
 
-  test('gives records to the next one when a member ends its session, and when its locks end', async () => {
+  test('redelivers records to another member when a session is closed or the acquisition locks expire', async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     await brokers.join('m');
@@ -237,7 +237,7 @@ describe('a share group', () => {
     expect(await brokers.take(1, 'm', 2, { maxBytes: 1 })).toEqual([[2, 2, 1]]);
   });
 
-  test('gives records to the next one at once when the connection of a member is closed', async () => {
+  test("redelivers records to another member at once when a member's connection closes", async () => {
     const brokers = new ShareScene();
     await brokers.startShares();
     await brokers.join('m');
@@ -252,14 +252,14 @@ describe('a share group', () => {
   });
 });
 
-describe('records that a share group gives up', () => {
+describe('records that a share group cannot deliver', () => {
   const reject = (firstOffset: number, lastOffset: number) => ({ firstOffset, lastOffset, acknowledgeTypes: [3] });
   const headers = (at: number) => [
     ...['topic=events', 'partition=0', `offset=${at}`, 'group=g', 'delivery.count=1'],
     'message=Offset rejected by client.',
   ];
 
-  test('are told of in the topic for dead letters, with their contents where that is wanted', async () => {
+  test('are written to the dead-letter topic with their contents if copying is enabled', async () => {
     const brokers = new LetterScene();
     await brokers.startLetters({ 'errors.deadletterqueue.copy.record.enable': 'true' });
     expect(await brokers.take(1, 'm', 0)).toEqual([[0, 1, 1]]);
@@ -267,7 +267,7 @@ describe('records that a share group gives up', () => {
     expect(brokers.letters()).toEqual([{ key: null, value: 'b', headers: headers(1) }]);
   });
 
-  test('are told of by where they are alone, unless more is wanted', async () => {
+  test('are written to the dead-letter topic with only their position by default', async () => {
     const brokers = new LetterScene();
     await brokers.startLetters();
     await brokers.take(1, 'm', 0);
@@ -275,7 +275,7 @@ describe('records that a share group gives up', () => {
     expect(brokers.letters()).toEqual([0, 1].map((at) => ({ key: null, value: undefined, headers: headers(at) })));
   });
 
-  test('are given up without a letter when the topic does not take any', async () => {
+  test('are archived without a dead-letter record if the topic does not accept dead letters', async () => {
     const brokers = new LetterScene();
     await brokers.startLetters({ 'errors.deadletterqueue.topic.name': TOPIC.name });
     await brokers.take(1, 'm', 0);

@@ -6,7 +6,7 @@ async function scene(...ids: readonly number[]): Promise<TransactionScene> {
   return made;
 }
 
-/** Three brokers and a producer; the partition's leader is not the coordinator. */
+/** Starts three brokers and a producer. The partition leader is not the transaction coordinator. */
 async function ledElsewhere() {
   const brokers = await scene(1, 2, 3);
   const coordinator = brokers.transactionCoordinatorId;
@@ -18,7 +18,7 @@ async function ledElsewhere() {
 }
 
 describe('a transaction', () => {
-  test('is read whole once it is committed, and never when it is aborted', async () => {
+  test('is read completely once it is committed, and never when it is aborted', async () => {
     const brokers = await scene(1);
     const first = await brokers.initialize();
     expect(await brokers.write(1, 'a', first)).toMatchObject({ error: 'NONE', baseOffset: 0 });
@@ -38,7 +38,7 @@ describe('a transaction', () => {
     expect(brokers.committedValues(1)).toEqual(['a', 'b', 'd']);
   });
 
-  test('moves the offsets of a group with it', async () => {
+  test('commits the offsets of a group atomically', async () => {
     const brokers = await scene(1, 2, 3);
     await brokers.commit(brokers.coordinatorId, { groupId: 'g', offset: 1 });
     const producer = await brokers.initialize();
@@ -51,14 +51,14 @@ describe('a transaction', () => {
     await brokers.end(next, 'abort');
     await brokers.time.advance(1_000);
     expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(5);
-    // Whoever coordinates next has read the same, from its store or the log.
+    // The next coordinator loads the same offsets, from its state store or the log.
     const other = [1, 2, 3].find((id) => id !== brokers.coordinatorId);
     brokers.change({ leader: other ?? 0 });
     await brokers.awaitCoordinator();
     expect(await brokers.committed(brokers.coordinatorId, 'g')).toBe(5);
   });
 
-  test('may begin while the markers of the one before are on their way', async () => {
+  test('may begin while the markers of the previous one are in flight', async () => {
     const brokers = await scene(1, 2, 3);
     const [leader = 0] = [1, 2, 3].filter((id) => id !== brokers.transactionCoordinatorId);
     brokers.changePartition({ leader });
@@ -73,7 +73,7 @@ describe('a transaction', () => {
     expect(brokers.committedValues(leader)).toEqual(values);
   });
 
-  test('gets one marker, however often its completion cannot be written', async () => {
+  test('gets only one marker, however often the write of its completed state fails', async () => {
     const { brokers, coordinator, leader, producer } = await ledElsewhere();
     await brokers.write(leader, 'a', producer);
     const next = await brokers.end(producer, 'commit');
@@ -84,10 +84,10 @@ describe('a transaction', () => {
     expect(await brokers.write(leader, 'b', next)).toMatchObject({ error: 'NONE', baseOffset: 2 });
   });
 
-  test('that was decided is carried out by the next coordinator', async () => {
+  test('that is prepared is completed by the next coordinator', async () => {
     const { brokers, coordinator, leader, producer } = await ledElsewhere();
     expect((await brokers.write(leader, 'a', producer)).error).toBe('NONE');
-    // The decision is committed by the third broker; its markers reach nobody.
+    // The prepare record is committed through the third broker, but the markers are not delivered.
     for (const [from, to] of [
       [coordinator, leader],
       [leader, coordinator],
@@ -105,7 +105,7 @@ describe('a transaction', () => {
     expect(brokers.committedValues(leader)).toEqual(['a']);
   });
 
-  test('that is open when another producer takes over is aborted, and the former one can write nothing', async () => {
+  test('is aborted when another producer takes over, and the previous producer is fenced', async () => {
     const brokers = await scene(1);
     const former = await brokers.initialize();
     await brokers.write(1, 'a', former);
@@ -117,7 +117,7 @@ describe('a transaction', () => {
     expect(brokers.readCommitted(1).outcome?.lastStableOffset).toBe(2);
   });
 
-  test('does not hang: records that come late open none, and one that lasts too long is aborted', async () => {
+  test('does not hang: late records do not open one, and one that times out is aborted', async () => {
     const brokers = await scene(1);
     const old = await brokers.initialize();
     const add = { transactionalId: ID, partitions: [{ topic: 'events', partitions: [0] }], verifyOnly: false };
@@ -139,7 +139,7 @@ describe('a transaction', () => {
     expect((await brokers.end(producer, 'commit')).error).toBe('PRODUCER_FENCED');
   });
 
-  test('gets no partition that its coordinator has not heard of: no marker would ever end it there', async () => {
+  test('cannot write to a partition that was not added to it, where no marker would ever end it', async () => {
     const brokers = await scene(1);
     const producer = await brokers.initialize();
     const partitions = [{ topic: 'events', partitions: [0, 99] }];
