@@ -8,7 +8,7 @@ function setUp() {
 }
 
 describe('deadlines', () => {
-  it('are due in order of time, never early', () => {
+  it('fire in time order, never early', () => {
     const { deadlines, due, named } = setUp();
     deadlines.set(named('later'), 2000);
     deadlines.set(named('sooner'), 1000);
@@ -31,14 +31,14 @@ describe('deadlines', () => {
     expect(due).toEqual(['moved']);
   });
 
-  it('that are set while others run are due in the same run when their time has come', () => {
+  it('set by a callback fire in the same run if they are due', () => {
     const { deadlines, due, named } = setUp();
     deadlines.set(new Deadline(() => deadlines.set(named('second'), 200)), 100);
     deadlines.run(200);
     expect(due).toEqual(['second']);
   });
 
-  it('that set themselves anew for the present are due in the next run', () => {
+  it('that reschedule themselves for the current time fire in the next run', () => {
     const deadlines = new Deadlines();
     let runs = 0;
     const restless = new Deadline(() => {

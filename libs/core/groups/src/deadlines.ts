@@ -1,9 +1,9 @@
-/** Width of a slot: how late a deadline may be noticed. */
+/** Timer resolution: a deadline may fire this much late. */
 const SLOT_MS = 10;
 const NOT_SET = -1;
 const NOT_RUNNING = -1;
 
-/** Something that is due at a time, or not at all. Only Deadlines writes `slot`. */
+/** A timer that can be scheduled with `Deadlines`. Only `Deadlines` writes `slot`. */
 export class Deadline {
   slot = NOT_SET;
 
@@ -15,21 +15,21 @@ export class Deadline {
 }
 
 /**
- * Deadlines of many members. Setting and clearing cost the same however many there are; a deadline is noticed up to one
- * slot late, never early. Due ones run in order of time, those of one slot in the order in which they were set. What is set
- * for the present while it runs is due in the next slot, so that every run ends.
+ * A bucketed timer queue with constant-time set and clear. A deadline fires up to one slot late, never early. Deadlines
+ * fire in time order, and within a slot in the order they were set. One that a callback sets for the current time goes
+ * into the next slot, so that `run` always terminates.
  */
 export class Deadlines {
   readonly #slots = new Map<number, Set<Deadline>>();
   #nextSlot = Infinity;
   #runningSlot = NOT_RUNNING;
 
-  /** When to call `run` again, milliseconds; nothing is due before. Undefined when nothing is set. */
+  /** The time in ms at which to call `run` next; undefined if no deadline is set. */
   get nextMs(): number | undefined {
     return this.#slots.size === 0 ? undefined : this.#nextSlot * SLOT_MS;
   }
 
-  /** Sets a deadline, or moves it. */
+  /** Schedules or reschedules a deadline. */
   set(deadline: Deadline, atMs: number): void {
     this.clear(deadline);
     const slot = Math.max(Math.ceil(atMs / SLOT_MS), this.#runningSlot + 1);
@@ -40,7 +40,7 @@ export class Deadlines {
     this.#nextSlot = Math.min(this.#nextSlot, slot);
   }
 
-  /** Clears a deadline that may be set. */
+  /** Cancels a deadline if it is set. */
   clear(deadline: Deadline): void {
     const deadlines = this.#slots.get(deadline.slot);
     deadlines?.delete(deadline);
@@ -48,7 +48,7 @@ export class Deadlines {
     deadline.slot = NOT_SET;
   }
 
-  /** Runs what is due. */
+  /** Fires all deadlines that are due. */
   run(nowMs: number): void {
     if (this.#nextSlot * SLOT_MS > nowMs) return;
     for (let due = this.#earliest(); due * SLOT_MS <= nowMs; due = this.#earliest()) {

@@ -6,23 +6,23 @@ import type { Moment } from './moment';
 import type { Outbox } from './outbox';
 import type { TopicsView } from './topics-view';
 
-/** What the steps of a coordinator work with. */
+/** The settings, state and outputs that the group coordinator's request handlers use. */
 export interface GroupContext {
   readonly settings: GroupSettings;
-  /** Times of a group of the KIP-848 protocol, as they are configured now. */
+  /** Returns the current timing configuration of a consumer group (KIP-848). */
   consumerTimes(groupId: string): ConsumerGroupTimes;
-  /** The same of a share group. */
+  /** Returns the current configuration of a share group. */
   shareSettings(groupId: string): ShareGroupSettings;
-  /** The same of a group of Kafka Streams. */
+  /** Returns the current configuration of a streams group. */
   streamsTimes(groupId: string): StreamsGroupTimes;
   topics(): TopicsView;
   readonly deadlines: Deadlines;
   readonly outbox: Outbox;
   readonly logger: Logger;
-  /** Time of the input at work. */
+  /** Returns the time of the event being processed. */
   now(): Moment;
-  /** What is kept, uncommitted records included. */
+  /** Returns the latest group state, including uncommitted records. */
   image(): GroupsImage;
-  /** A member id nobody has, that begins with what is given. */
+  /** Generates a unique member id with the given prefix. */
   newMemberId(prefix: string): string;
 }

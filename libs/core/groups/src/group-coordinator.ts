@@ -50,34 +50,36 @@ import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './stream
 import type { TopicsView } from './topics-view';
 import { Outbox, type CoordinatorOutputs, type Respond } from './outbox';
 
-/** Between two passes of a cleanup that did not fit into one. */
+/** Delay between passes of a cleanup that does not fit into one pass. */
 const NEXT_PASS_MS = 1_000;
-/** Groups of deleted topics remembered for the next pass. */
+/** Maximum number of deleted topics remembered for the next cleanup pass. */
 const DELETED_TOPICS_MAX = 10_000;
 
-/** What a coordinator is made from. */
+/** The dependencies of a `GroupCoordinator`. */
 export interface GroupCoordinatorOptions {
   readonly settings: GroupSettings;
-  /** Times of a group of the KIP-848 protocol, as they are configured now. */
+  /** Returns the current timing configuration of a consumer group (KIP-848). */
   readonly consumerTimes: (groupId: string) => ConsumerGroupTimes;
   readonly shareSettings: (groupId: string) => ShareGroupSettings;
-  /** The same of a group of Kafka Streams. */
+  /** Returns the current configuration of a streams group. */
   readonly streamsTimes: (groupId: string) => StreamsGroupTimes;
-  /** The cluster's topics as this broker knows them now. */
+  /** Returns this broker's current view of the cluster's topics. */
   readonly topics: () => TopicsView;
   readonly logger: Logger;
   readonly outputs: CoordinatorOutputs;
-  /** What is kept, with everything that was written and not refused. Asked anew for every decision. */
+  /** Returns the latest group state, including all writes that have not failed. Called again for every decision. */
   readonly image: () => GroupsImage;
-  /** A member id nobody has, that begins with what is given. */
+  /** Generates a unique member id with the given prefix. */
   readonly newMemberId: (prefix: string) => string;
 }
 
 /**
- * The coordinator of the groups of one partition, while its broker leads it. Synchronous: every input brings the time, may
- * answer earlier requests beside its own, asks for writes, and moves the time of the next deadline, at which `advance` must
- * be called. Answers that tell of a change wait for its write. Members, waits and deadlines exist here only; what is kept is
- * enough for the next coordinator to go on, with members that merely send their next request elsewhere.
+ * The group coordinator for one `__consumer_offsets` partition, active while this broker leads it.
+ *
+ * It is a synchronous state machine. Each input carries the time, and may complete earlier requests, issue writes and
+ * move the next deadline, at which `advance` must be called. A response that reflects a change waits for its write.
+ * Pending requests and timeouts are transient; the persisted state is enough for the next coordinator to continue
+ * without a rebalance.
  */
 export class GroupCoordinator {
   readonly #context: GroupContext;
@@ -104,17 +106,17 @@ export class GroupCoordinator {
     this.#streamsGroups = new StreamsGroups(this.#context, this.#groups);
   }
 
-  /** When `advance` has to be called, on the monotonic clock; undefined for never. Calling it earlier does nothing. */
+  /** The monotonic time at which `advance` must be called; undefined if never. Calling it earlier does nothing. */
   get nextDeadlineMs(): number | undefined {
     return this.#deadlines.nextMs;
   }
 
-  /** Classic groups with members, or that had some. */
+  /** The classic groups that have or had members. */
   get groups(): Iterable<ClassicGroup> {
     return this.#groups.known();
   }
 
-  /** Begins: takes over the groups that are kept. */
+  /** Starts the coordinator: loads the persisted groups and schedules offset expiration. */
   load(now: Moment): void {
     this.#step(now, () => {
       this.#groups.load();
@@ -125,12 +127,12 @@ export class GroupCoordinator {
     });
   }
 
-  /** Does what is due. */
+  /** Fires the deadlines that are due. */
   advance(now: Moment): void {
     this.#step(now, () => this.#deadlines.run(now.monotonicMs));
   }
 
-  /** Ends: everybody who waits is told to look for the next coordinator. */
+  /** Stops the coordinator: fails pending JoinGroup and SyncGroup requests with NOT_COORDINATOR. */
   close(now: Moment): void {
     this.#step(now, () => {
       for (const group of this.#groups.known()) {
@@ -142,27 +144,27 @@ export class GroupCoordinator {
     });
   }
 
-  /** A member of the KIP-848 protocol joins, is alive or leaves. */
+  /** Handles ConsumerGroupHeartbeat (KIP-848). */
   consumerHeartbeat(request: ConsumerHeartbeatRequest, now: Moment, respond: Respond<ConsumerHeartbeatResponse>): void {
     this.#step(now, () => this.#consumerGroups.heartbeat(request, respond));
   }
 
-  /** A member of a share group joins, is alive or leaves. */
+  /** Handles ShareGroupHeartbeat (KIP-932). */
   shareHeartbeat(request: ShareHeartbeatRequest, now: Moment, respond: Respond<ConsumerHeartbeatResponse>): void {
     this.#step(now, () => this.#shareGroups.heartbeat(request, respond));
   }
 
-  /** The share coordinator keeps what becomes of the records of these partitions in a group. */
+  /** Records that the share coordinator has initialized the group's share state for these partitions. */
   shareStatesKept(groupId: string, partitions: Partitions, now: Moment, respond: Respond<ErrorName>): void {
     this.#step(now, () => this.#shareGroups.hasStates(groupId, partitions, respond));
   }
 
-  /** The share coordinator has forgotten what it kept of these topics for a group. */
+  /** Records that the share coordinator has deleted the group's share state for these topics. */
   shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<string>, now: Moment, respond: Respond<ErrorName>): void {
     this.#step(now, () => this.#shareGroups.forgetTopics(groupId, topicIds, respond));
   }
 
-  /** A member of a Kafka Streams application joins, is alive or leaves. */
+  /** Handles StreamsGroupHeartbeat (KIP-1071). */
   streamsHeartbeat(request: StreamsHeartbeatRequest, now: Moment, respond: Respond<StreamsHeartbeatResponse>): void {
     this.#step(now, () => this.#streamsGroups.heartbeat(request, respond));
   }
@@ -280,12 +282,12 @@ export class GroupCoordinator {
     return describeGroup(group);
   }
 
-  /** A group of Kafka Streams as what is committed has it. */
+  /** Describes a streams group from the committed image. */
   describeStreamsGroup(groupId: string, committed: GroupsImage): StreamsGroupDescription {
     return this.#streamsGroups.describe(groupId, committed);
   }
 
-  /** Topics are gone: so is what was committed for them. */
+  /** Deletes the committed offsets of deleted topics. */
   topicsDeleted(topics: Iterable<string>, now: Moment): void {
     this.#step(now, () => {
       for (const topic of topics) if (this.#deletedTopics.size < DELETED_TOPICS_MAX) this.#deletedTopics.add(topic);
@@ -293,7 +295,9 @@ export class GroupCoordinator {
     });
   }
 
-  /** The group of the KIP-848 protocol that a classic member joins; one without members becomes a classic group instead. */
+  /**
+   * Returns the consumer group that a classic member joins. An empty one is deleted, to be replaced by a classic group.
+   */
   #consumersToJoin({ groupId }: JoinGroupRequest): GroupEdit | undefined {
     const edit = this.#consumerGroups.edit(groupId);
     if (edit?.group.members.isEmpty() !== true) return edit;

@@ -1,4 +1,4 @@
-/** What Kafka's keys say about groups. */
+/** The broker configuration of the group coordinator. */
 export interface GroupSettings {
   /** `group.initial.rebalance.delay.ms` */
   readonly initialRebalanceDelayMs: number;
@@ -18,34 +18,36 @@ export interface GroupSettings {
   readonly streamsGroups: StreamsGroupSettings;
 }
 
-/** How partitions are shared by the coordinator. */
+/** The name of a server-side assignor. */
 export type AssignorName = 'uniform' | 'range';
 
-/** What Kafka's keys say about groups of the KIP-848 protocol. */
+/** The broker configuration for consumer groups (KIP-848). */
 export interface ConsumerGroupSettings {
   /** `group.consumer.max.size` */
   readonly membersMax: number;
-  /** `group.consumer.assignors`; not empty, the first one is for groups whose members name none. */
+  /** `group.consumer.assignors`. Never empty; the first is the default for groups whose members request none. */
   readonly assignors: readonly AssignorName[];
-  /** `group.consumer.migration.policy`: whether a member of the new protocol turns a classic group into one of it. */
+  /** From `group.consumer.migration.policy`: whether a joining KIP-848 member upgrades a classic group. */
   readonly canUpgrade: boolean;
-  /** The same: whether a group becomes a classic one when its last member of the new protocol goes. */
+  /** From `group.consumer.migration.policy`: whether a group is downgraded when its last KIP-848 member leaves. */
   readonly canDowngrade: boolean;
-  /** `group.consumer.regex.refresh.interval.ms`: what a pattern means is looked up again after this time, whatever happened. */
+  /**
+   * `group.consumer.regex.refresh.interval.ms`: patterns are resolved again after this time even if nothing changed.
+   */
   readonly patternRefreshMs: number;
 }
 
-/** Times of one group of the KIP-848 protocol: its own configuration, or the brokers' `group.` keys. */
+/** The timing configuration of one consumer group: its group config, falling back to the broker's `group.*` keys. */
 export interface ConsumerGroupTimes {
   /** `consumer.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
   /** `consumer.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
-  /** `consumer.assignment.interval.ms`: partitions are shared no more often. */
+  /** `consumer.assignment.interval.ms`: minimum interval between target assignments. */
   readonly assignmentIntervalMs: number;
 }
 
-/** What is configured for one share group: its own keys, or the brokers' `group.` keys. */
+/** The configuration of one share group: its group config, falling back to the broker's `group.*` keys. */
 export interface ShareGroupSettings {
   /** `group.share.max.size` */
   readonly membersMax: number;
@@ -53,28 +55,28 @@ export interface ShareGroupSettings {
   readonly sessionTimeoutMs: number;
   /** `share.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
-  /** `share.assignment.interval.ms`: partitions are given out no more often. */
+  /** `share.assignment.interval.ms`: minimum interval between target assignments. */
   readonly assignmentIntervalMs: number;
 }
 
-/** What Kafka's keys say about groups of Kafka Streams. */
+/** The broker configuration for streams groups (KIP-1071). */
 export interface StreamsGroupSettings {
   /** `group.streams.max.size` */
   readonly membersMax: number;
 }
 
-/** One group of Kafka Streams: its own configuration, or the brokers' `group.` keys. */
+/** The configuration of one streams group: its group config, falling back to the broker's `group.*` keys. */
 export interface StreamsGroupTimes {
   /** `streams.session.timeout.ms` */
   readonly sessionTimeoutMs: number;
   /** `streams.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number;
-  /** `streams.assignment.interval.ms`: tasks are shared no more often. */
+  /** `streams.assignment.interval.ms`: minimum interval between target assignments. */
   readonly assignmentIntervalMs: number;
-  /** `streams.initial.rebalance.delay.ms`: how long the first member waits for others before tasks are shared. */
+  /** `streams.initial.rebalance.delay.ms`: how long a new group waits for more members before the first assignment. */
   readonly initialRebalanceDelayMs: number;
-  /** `streams.num.standby.replicas`: copies of each store beside the one in use. */
+  /** `streams.num.standby.replicas`: number of standby replicas of each stateful task. */
   readonly standbyReplicas: number;
-  /** `streams.rack.aware.assignment.tags`: tags that members have to have. */
+  /** `streams.rack.aware.assignment.tags`: client tags that every member must have. */
   readonly requiredTags: readonly string[];
 }

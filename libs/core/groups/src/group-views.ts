@@ -2,45 +2,47 @@ import type { StreamsGroupState } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 
 /**
- * State of a group, spelt as Kafka's answers spell it. A group that nobody knows is Dead.
- *
- * Empty: no members, offsets only. PreparingRebalance: waits for members to join. CompletingRebalance: waits for the
- * leader's assignment. Stable: every member has its assignment or can ask for it.
+ * State of a classic group, spelled as in Kafka's responses.
+ * - Empty: no members, only offsets.
+ * - PreparingRebalance: waiting for members to join.
+ * - CompletingRebalance: waiting for the leader's assignment.
+ * - Stable: every member has its assignment or can fetch it.
+ * - Dead: the group does not exist or is being deleted.
  */
 export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead';
 
-/** A member as administrators see it. */
+/** A classic group member as DescribeGroups reports it. */
 export interface DescribedMember {
   readonly memberId: string;
   readonly groupInstanceId?: string;
   readonly clientId: string;
   readonly clientHost: string;
-  /** For the protocol chosen; empty while none is. */
+  /** The member's metadata for the selected protocol; empty if none is selected. */
   readonly metadata: Buffer;
   readonly assignment: Buffer;
 }
 
-/** A group as administrators see it (DescribeGroups). */
+/** A classic group as DescribeGroups reports it. */
 export interface GroupDescription {
   readonly error: ErrorName;
   readonly groupId: string;
-  /** Dead with error NONE for a group that nobody knows. */
+  /** Dead, with error NONE, for a group that does not exist. */
   readonly state: GroupState;
   /** `consumer` for consumers; empty for a group that only has offsets. */
   readonly protocolType: string;
-  /** The protocol chosen; empty unless the group is Stable. */
+  /** The selected protocol; empty unless the group is Stable. */
   readonly protocol: string;
   readonly members: readonly DescribedMember[];
 }
 
-/** Which groups to list; an empty list lets all through. Names are matched whatever their case. */
+/** The filters of a ListGroups request. An empty list matches everything. Matching is case-insensitive. */
 export interface ListGroupsRequest {
   readonly states: readonly string[];
   /** Group types (KIP-848). */
   readonly types: readonly string[];
 }
 
-/** One line of a list of groups. */
+/** One group in a ListGroups response. */
 export interface ListedGroup {
   readonly groupId: string;
   readonly protocolType: string;
@@ -48,14 +50,14 @@ export interface ListedGroup {
   readonly type: 'classic' | 'consumer' | 'share' | 'streams';
 }
 
-/** Groups coordinated by this broker, in order of their ids. */
+/** The groups that this broker coordinates, sorted by id. */
 export interface ListGroupsResponse {
-  /** COORDINATOR_LOAD_IN_PROGRESS while a partition is being loaded; what is known is listed all the same. */
+  /** COORDINATOR_LOAD_IN_PROGRESS while a partition is loading. The groups of loaded partitions are still listed. */
   readonly error: ErrorName;
   readonly groups: readonly ListedGroup[];
 }
 
-/** What became of a group that was to be deleted. */
+/** The result of deleting one group. */
 export interface DeletedGroup {
   readonly groupId: string;
   readonly error: ErrorName;

@@ -4,7 +4,7 @@ import { CONSUMER_PROTOCOL_TYPE } from './classic-groups/subscribed-topics';
 import type { ListedGroup, ListGroupsRequest } from './group-views';
 import { shareGroupState } from './share-groups/describe-share-group';
 
-/** The groups of a coordinator that pass the filters: those with members, and those of which only offsets are kept. */
+/** Lists a coordinator's groups that match the filters, including groups that only have committed offsets. */
 export function listGroups(
   groups: Iterable<ClassicGroup>,
   image: GroupsImage,
@@ -36,7 +36,7 @@ export function listGroups(
     .sort((left, right) => (left.groupId < right.groupId ? -1 : 1));
 }
 
-/** No names let all through. */
+/** Builds a case-insensitive filter. An empty list matches everything. */
 function filterOf(names: readonly string[]): (name: string) => boolean {
   const wanted = new Set(names.map((name) => name.toLowerCase()));
   return (name) => wanted.size === 0 || wanted.has(name.toLowerCase());

@@ -1,7 +1,7 @@
 import type { GroupProtocol } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 
-/** A client wants to be a member of the group's next generation (JoinGroup). */
+/** A JoinGroup request, with which a client joins the next generation of a classic group. */
 export interface JoinGroupRequest {
   readonly groupId: string;
   /** Empty for a member that has no id yet. */
@@ -9,80 +9,80 @@ export interface JoinGroupRequest {
   /** Set by static members (KIP-345). */
   readonly groupInstanceId?: string;
   readonly clientId: string;
-  /** Address of the client as administrators read it, such as `/10.0.0.7`. */
+  /** The client's address as group descriptions show it, such as `/10.0.0.7`. */
   readonly clientHost: string;
   readonly protocolType: string;
   readonly protocols: readonly GroupProtocol[];
   readonly sessionTimeoutMs: number;
-  /** How long the group waits for this member to join again. Clients without one (version 0) use their session timeout. */
+  /** How long the group waits for this member to rejoin. For JoinGroup v0, the session timeout. */
   readonly rebalanceTimeoutMs: number;
-  /** A dynamic member without an id is given one first and must come again (KIP-394; JoinGroup 4 and later). */
+  /** Whether a dynamic member without an id gets MEMBER_ID_REQUIRED and must rejoin (KIP-394; JoinGroup v4+). */
   readonly requiresKnownMemberId: boolean;
-  /** A returning static leader may be told to keep the assignment (KIP-814; JoinGroup 9 and later). */
+  /** Whether a returning static leader can be instructed to skip the assignment (KIP-814; JoinGroup v9+). */
   readonly supportsSkippingAssignment: boolean;
   /** Why the member joins, for the log (KIP-800). */
   readonly reason?: string;
 }
 
-/** A member as its group's leader sees it. */
+/** A member as listed in the leader's JoinGroup response. */
 export interface JoinedMember {
   readonly memberId: string;
   readonly groupInstanceId?: string;
-  /** The member's metadata for the protocol chosen. */
+  /** The member's metadata for the selected protocol. */
   readonly metadata: Buffer;
 }
 
-/** The generation a member is part of, or why it is not. */
+/** A JoinGroup response: the generation that the member joined, or an error. */
 export interface JoinGroupResponse {
   readonly error: ErrorName;
   /** -1 on error. */
   readonly generationId: number;
   /** Absent on error. */
   readonly protocolType?: string;
-  /** The protocol chosen; absent on error. */
+  /** The selected protocol; absent on error. */
   readonly protocolName?: string;
   /** Member id of the group's leader; empty on error. */
   readonly leader: string;
   readonly skipAssignment: boolean;
-  /** The member's id; with MEMBER_ID_REQUIRED the one to come again with. */
+  /** The member's id. With MEMBER_ID_REQUIRED, the id to rejoin with. */
   readonly memberId: string;
   /** All members, for the leader only; empty for the others. */
   readonly members: readonly JoinedMember[];
 }
 
-/** What the leader gave to one member. */
+/** The leader's assignment for one member. */
 export interface MemberAssignment {
   readonly memberId: string;
-  /** Opaque here, and kept as it is; for consumers a ConsumerProtocolAssignment. */
+  /** Opaque to the coordinator and stored unchanged. For consumers, a ConsumerProtocolAssignment. */
   readonly assignment: Buffer;
 }
 
-/** A member asks for its assignment; the leader brings all of them (SyncGroup). */
+/** A SyncGroup request, with which a member fetches its assignment. The leader's request carries all assignments. */
 export interface SyncGroupRequest {
   readonly groupId: string;
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId?: string;
-  /** When given it must be the group's (KIP-559). */
+  /** If set, must match the group's protocol type (KIP-559). */
   readonly protocolType?: string;
-  /** When given it must be the one chosen (KIP-559). */
+  /** If set, must match the selected protocol (KIP-559). */
   readonly protocolName?: string;
-  /** From the leader only. */
+  /** The assignments of all members; sent by the leader only. */
   readonly assignments: readonly MemberAssignment[];
 }
 
-/** A member's assignment, or why there is none. */
+/** A SyncGroup response: the member's assignment, or an error. */
 export interface SyncGroupResponse {
   readonly error: ErrorName;
   /** Absent on error. */
   readonly protocolType?: string;
   /** Absent on error. */
   readonly protocolName?: string;
-  /** Empty on error, and when the leader gave this member nothing. */
+  /** Empty on error, or if the leader assigned nothing to this member. */
   readonly assignment: Buffer;
 }
 
-/** A member is alive (Heartbeat). */
+/** A Heartbeat request of the classic protocol. */
 export interface HeartbeatRequest {
   readonly groupId: string;
   readonly generationId: number;
@@ -90,7 +90,7 @@ export interface HeartbeatRequest {
   readonly groupInstanceId?: string;
 }
 
-/** REBALANCE_IN_PROGRESS tells the member to join again. */
+/** A Heartbeat response. REBALANCE_IN_PROGRESS means that the member must rejoin. */
 export interface HeartbeatResponse {
   readonly error: ErrorName;
 }
@@ -103,20 +103,20 @@ export interface LeavingMember {
   readonly reason?: string;
 }
 
-/** Members leave; before version 3 of LeaveGroup always one. */
+/** A LeaveGroup request. Before version 3 it always names exactly one member. */
 export interface LeaveGroupRequest {
   readonly groupId: string;
   readonly members: readonly LeavingMember[];
 }
 
-/** What became of one member that left. */
+/** The result for one member of a LeaveGroup request. */
 export interface LeftMember {
   readonly memberId: string;
   readonly groupInstanceId?: string;
   readonly error: ErrorName;
 }
 
-/** What became of the members that leave; `members` is empty when `error` is not NONE. */
+/** A LeaveGroup response. `members` is empty unless `error` is NONE. */
 export interface LeaveGroupResponse {
   readonly error: ErrorName;
   readonly members: readonly LeftMember[];

@@ -1,7 +1,7 @@
-/** The time of an input. */
+/** The time of an event, on both clocks. */
 export interface Moment {
-  /** For deadlines. */
+  /** Monotonic time, for deadlines. */
   readonly monotonicMs: number;
-  /** For timestamps in records. */
+  /** Wall-clock time, for timestamps in records. */
   readonly wallMs: number;
 }

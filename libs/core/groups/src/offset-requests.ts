@@ -8,7 +8,7 @@ export interface OffsetToCommit {
   readonly offset: Int64;
   /** Leader epoch of the last record read, NO_EPOCH when the client does not know it (KIP-320). */
   readonly leaderEpoch: number;
-  /** Free text of the client; null and empty are the same. */
+  /** Free-form client metadata. Null is treated as empty. */
   readonly metadata: string;
 }
 
@@ -18,50 +18,50 @@ export interface OffsetsToCommit {
   readonly partitions: readonly OffsetToCommit[];
 }
 
-/** A group, or a consumer without membership, commits how far it has read (OffsetCommit). */
+/** An OffsetCommit or TxnOffsetCommit request, from a group member or a standalone consumer. */
 export interface CommitOffsetsRequest {
   readonly groupId: string;
-  /** -1 with an empty member id for a simple consumer or an administrator; refused while the group has members. */
+  /** -1, with an empty member id, for a standalone consumer or admin client; rejected while the group has members. */
   readonly generationId: number;
   readonly memberId: string;
   readonly groupInstanceId?: string;
-  /** How long the offsets are to be kept, from versions 2 to 4 of OffsetCommit; otherwise `offsets.retention.minutes` rules. */
+  /** Retention requested by OffsetCommit v2 to v4. If absent, `offsets.retention.minutes` applies. */
   readonly retentionTimeMs?: number;
-  /** The client knows of member epochs (OffsetCommit 9 and later): members of the KIP-848 protocol have to. */
+  /** Whether the request version supports member epochs (OffsetCommit v9+), which KIP-848 members must use. */
   readonly knowsMemberEpochs?: boolean;
-  /** The producer in whose transaction the offsets are committed (TxnOffsetCommit): they count once that is. */
+  /** The producer of a TxnOffsetCommit. The offsets take effect when its transaction commits. */
   readonly transaction?: ProducerIdentity;
   readonly topics: readonly OffsetsToCommit[];
 }
 
-/** Outcome per partition. */
+/** The error code for one partition. */
 export interface PartitionOutcome {
   readonly partition: number;
   readonly error: ErrorName;
 }
 
-/** Outcomes of one topic. */
+/** The error codes for the partitions of one topic. */
 export interface TopicOutcomes {
   readonly topic: string;
   readonly partitions: readonly PartitionOutcome[];
 }
 
 /**
- * Outcome of a commit: topics and partitions in the order of the request. GROUP_ID_NOT_FOUND when a member of a group that
- * does not exist commits; OffsetCommit before version 9 calls that ILLEGAL_GENERATION.
+ * An OffsetCommit response, with topics and partitions in request order. A member of a nonexistent group gets
+ * GROUP_ID_NOT_FOUND, which versions before 9 report as ILLEGAL_GENERATION.
  */
 export interface CommitOffsetsResponse {
   readonly topics: readonly TopicOutcomes[];
 }
 
-/** Asks how far a group has read (OffsetFetch). */
+/** An OffsetFetch request for one group. */
 export interface FetchOffsetsRequest {
   readonly groupId: string;
-  /** Who asks; absent for an administrator or a client that does not say (before OffsetFetch 9). Checked in groups of the KIP-848 protocol. */
+  /** The requesting member, validated for KIP-848 groups. Absent for admin clients and before OffsetFetch v9. */
   readonly member?: { readonly memberId: string; readonly memberEpoch: number };
-  /** Absent for everything the group has committed. */
+  /** The partitions to fetch; absent to fetch all of the group's offsets. */
   readonly topics?: readonly TopicPartitions[];
-  /** Whether offsets that a transaction may still change are refused: UNSTABLE_OFFSET_COMMIT (KIP-447). */
+  /** Whether a partition with a pending transactional commit returns UNSTABLE_OFFSET_COMMIT (KIP-447). */
   readonly requireStable?: boolean;
 }
 
@@ -70,7 +70,7 @@ export interface FetchedOffset {
   readonly partition: number;
   /** -1 when nothing is committed. */
   readonly offset: Int64;
-  /** NO_EPOCH when the client did not tell it. */
+  /** NO_EPOCH if the commit had no leader epoch. */
   readonly leaderEpoch: number;
   readonly metadata: string;
   readonly error: ErrorName;
@@ -82,23 +82,23 @@ export interface FetchedOffsets {
   readonly partitions: readonly FetchedOffset[];
 }
 
-/** What a group has committed. A group nobody knows has committed nothing, which is no error. */
+/** An OffsetFetch response. An unknown group has no offsets, which is not an error. */
 export interface FetchOffsetsResponse {
   readonly error: ErrorName;
   /** Empty on error. */
   readonly topics: readonly FetchedOffsets[];
 }
 
-/** Forgets committed offsets (OffsetDelete, KIP-496). */
+/** An OffsetDelete request (KIP-496). */
 export interface DeleteOffsetsRequest {
   readonly groupId: string;
   readonly topics: readonly TopicPartitions[];
 }
 
-/** Outcome of OffsetDelete. */
+/** An OffsetDelete response. */
 export interface DeleteOffsetsResponse {
-  /** GROUP_ID_NOT_FOUND, or what makes this broker the wrong one to ask. */
+  /** A group-level error, such as GROUP_ID_NOT_FOUND or NOT_COORDINATOR. */
   readonly error: ErrorName;
-  /** Empty on error; GROUP_SUBSCRIBED_TO_TOPIC for partitions of topics that members read. */
+  /** Empty on error. Partitions of subscribed topics get GROUP_SUBSCRIBED_TO_TOPIC. */
   readonly topics: readonly TopicOutcomes[];
 }

@@ -2,7 +2,7 @@ import type { CoordinatorRecord } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 import type { Moment } from './moment';
 
-/** Takes an answer. */
+/** A callback that receives a response. */
 export type Respond<Response> = (response: Response) => void;
 
 /** Records to append as one atomic batch. */
@@ -10,37 +10,40 @@ export interface GroupWrite {
   /** What is being written, for spans and logs. */
   readonly operation: string;
   readonly records: readonly CoordinatorRecord[];
-  /** Called once, in a later step: undefined when the records are committed, else why that is not known. */
+  /**
+   * Called once, in a later step: with undefined if the records are committed, or with an error if their fate is
+   * unknown.
+   */
   settled(error: ErrorName | undefined): void;
 }
 
-/** A write as the host gets it; it tells the outcome, and when, once. */
+/** A write as the host receives it. The host calls `settled` once, with the outcome and the current time. */
 export interface RequestedWrite {
   readonly operation: string;
   readonly records: readonly CoordinatorRecord[];
   settled(error: ErrorName | undefined, now: Moment): void;
 }
 
-/** Something that happened, for counters. */
+/** A group coordinator event that is counted in metrics. */
 export type GroupEvent = 'completed rebalance' | 'offset commit' | 'offset expiration' | 'offset deletion';
 
-/** What a coordinator asks of its host. */
+/** The effects that a group coordinator needs its host to perform. */
 export interface CoordinatorOutputs {
-  /** Appends records and tells when they are committed; never inside this call. */
+  /** Appends records and reports the outcome later, never synchronously. */
   write(write: RequestedWrite): void;
   count(event: GroupEvent, amount: number): void;
 }
 
 /**
- * What one step brings about, held back until the step is over: whoever is answered or told to write finds the coordinator
- * in a state that is complete.
+ * Buffers the responses, writes and metrics of one step until the step ends, so that callbacks always see the
+ * coordinator in a consistent state.
  */
 export class Outbox {
   #effects: (() => void)[] = [];
 
   constructor(
     private readonly outputs: CoordinatorOutputs,
-    /** Runs what follows from an outcome as a step of its own. */
+    /** Runs a write's completion callback as a step of its own. */
     private readonly inStep: (now: Moment, run: () => void) => void,
   ) {}
 
@@ -58,7 +61,7 @@ export class Outbox {
     this.#effects.push(() => this.outputs.count(event, amount));
   }
 
-  /** Lets out what has gathered, in order. */
+  /** Runs the buffered effects in order. */
   flush(): void {
     const effects = this.#effects;
     this.#effects = [];

@@ -3,18 +3,18 @@ import { ConsumerRun } from './testing/consumer-run';
 import { RandomRun } from './testing/random-run';
 import { StreamsRun } from './testing/streams-run';
 
-/** Seeds of the runs; each is 300 inputs. */
+/** The seeds of the randomized runs. */
 const SEEDS = Array.from({ length: 40 }, (_, seed) => seed);
 
 describe('random runs', () => {
-  it.each(SEEDS)('seed %i keeps what groups promise', (seed) => {
+  it.each(SEEDS)('seed %i upholds the group invariants', (seed) => {
     const run = new RandomRun(createSeededRandom(seed));
     for (let step = 0; step < 300; step += 1) run.step();
     run.finish();
     expect(run.violations).toEqual([]);
   });
 
-  it('reach every state, and failovers in the middle of them', () => {
+  it('reach every group state and fail over in each', () => {
     const seen = new Set<string>();
     for (const seed of SEEDS) {
       const run = new RandomRun(createSeededRandom(seed));
@@ -30,14 +30,14 @@ describe('random runs', () => {
 });
 
 describe('random runs of the KIP-848 protocol', () => {
-  it.each(SEEDS)('seed %i has nobody read what another reads', (seed) => {
+  it.each(SEEDS)('seed %i never assigns a partition to two consumers at once', (seed) => {
     const run = new ConsumerRun(createSeededRandom(seed));
     for (let step = 0; step < 400; step += 1) run.step();
     run.finish();
     expect(run.violations).toEqual([]);
   });
 
-  it('reach every state, and failovers in the middle of them', () => {
+  it('reach every group state and fail over in each', () => {
     const seen = new Set<string>();
     for (const seed of SEEDS) {
       const run = new ConsumerRun(createSeededRandom(seed));
@@ -51,15 +51,15 @@ describe('random runs of the KIP-848 protocol', () => {
   });
 });
 
-describe('random runs of Kafka Streams', () => {
-  it.each(SEEDS)('seed %i has nobody process what another processes', (seed) => {
+describe('random runs of streams groups', () => {
+  it.each(SEEDS)('seed %i never has a task active on two threads at once', (seed) => {
     const run = new StreamsRun(createSeededRandom(seed));
     for (let step = 0; step < 400; step += 1) run.step();
     run.finish();
     expect(run.violations).toEqual([]);
   });
 
-  it('reach every state, and failovers in the middle of them', () => {
+  it('reach every group state and fail over in each', () => {
     const seen = new Set<string>();
     for (const seed of SEEDS) {
       const run = new StreamsRun(createSeededRandom(seed));

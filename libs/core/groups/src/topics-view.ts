@@ -1,15 +1,15 @@
 import type { Uuid } from '@milena/model';
 
-/** A topic that exists. */
+/** The metadata of an existing topic that the group coordinator needs. */
 export interface KnownTopic {
   readonly id: Uuid;
   readonly name: string;
   readonly partitionCount: number;
 }
 
-/** The cluster's topics as of one moment. Immutable: what is looked up in pieces belongs together. */
+/** An immutable snapshot of the cluster's topics, so that incremental lookups see consistent metadata. */
 export interface TopicsView {
-  /** Grows with the metadata; two views of one version are alike. */
+  /** The metadata version. Views with the same version are equal. */
   readonly version: number;
   /** The last version in which a topic was created or an ACL changed, as far as that is known; never later than `version`. */
   readonly lastChangeVersion: number;

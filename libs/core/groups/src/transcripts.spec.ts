@@ -4,7 +4,7 @@ import { playTranscript } from './testing/transcript';
 
 const folder = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1 npm test -- libs/core/groups/` writes what the coordinator does now; read the difference before you keep it. */
+/** `REWRITE=1 npm test -- libs/core/groups/` regenerates the expected outputs. Review the diff before committing. */
 const rewrite = process.env.REWRITE === '1';
 
 describe('transcripts', () => {

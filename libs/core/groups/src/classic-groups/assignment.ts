@@ -7,7 +7,7 @@ import { answerSync, failedSync } from './membership';
 
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
-/** The answer to a member of a stable group. */
+/** Builds the SyncGroup response for a member of a stable group. */
 export function assignmentOf({ protocolType, protocolName }: ClassicGroup, member: GroupMember): SyncGroupResponse {
   return {
     error: 'NONE',
@@ -17,7 +17,7 @@ export function assignmentOf({ protocolType, protocolName }: ClassicGroup, membe
   };
 }
 
-/** Hands out the assignments the leader made, to those who wait for them. */
+/** Stores the leader's assignments and completes the pending SyncGroup requests. */
 export function giveAssignments(
   context: GroupContext,
   group: ClassicGroup,
@@ -29,7 +29,7 @@ export function giveAssignments(
   }
 }
 
-/** There will be no assignment for this generation. */
+/** Clears the assignments of this generation and fails the pending SyncGroup requests. */
 export function withholdAssignments(context: GroupContext, group: ClassicGroup, error: ErrorName): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT;

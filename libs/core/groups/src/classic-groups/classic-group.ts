@@ -4,56 +4,54 @@ import type { GroupState } from '../group-views';
 import type { GroupMember } from './group-member';
 import { subscribedTopics } from './subscribed-topics';
 
-/** The two times a group waits for its members. */
+/** The join and sync timeouts of a classic group's rebalance. */
 export interface GroupDeadlines {
-  /** The generation is formed without those who have not joined by then. */
+  /** When it expires, the next generation is formed without the members that have not rejoined. */
   readonly join: Deadline;
-  /** Who has not asked for its assignment by then is given up. */
+  /** When it expires, members that have not sent SyncGroup are removed. */
   readonly sync: Deadline;
 }
 
-/** How an empty group waits for more members after the first one. */
+/** State of the initial rebalance delay, during which a previously empty group waits for more members. */
 export interface Gathering {
-  /** The wait at present. */
+  /** The current delay. */
   readonly delayMs: number;
-  /** How much longer it may be prolonged. */
+  /** How much longer the delay may be extended. */
   readonly remainingMs: number;
-  /** Whether somebody joined since the wait was last prolonged. */
+  /** Whether a member joined since the delay was last extended. */
   readonly hasGrown: boolean;
 }
 
 /**
- * A classic group as its coordinator holds it: what is kept, and what only the present coordinator knows. Legal changes of
- * state:
+ * The coordinator's in-memory state of a classic group, both persisted and transient. Legal transitions:
+ * - Empty -> PreparingRebalance -> CompletingRebalance -> Stable -> PreparingRebalance
+ * - CompletingRebalance -> PreparingRebalance, PreparingRebalance -> Empty
+ * - Empty -> Dead -> Empty (a failed deletion)
  *
- *   Empty -> PreparingRebalance -> CompletingRebalance -> Stable -> PreparingRebalance
- *   CompletingRebalance -> PreparingRebalance, PreparingRebalance -> Empty, Empty -> Dead -> Empty (a deletion that failed)
- *
- * It keeps no rules about who may do what; those are in one file per request.
+ * Request validation and handling are not here, but in one file per request.
  */
 export class ClassicGroup {
   state: GroupState = 'Empty';
-  /** The state before the present one. */
   previousState: GroupState = 'Empty';
   generationId = 0;
-  /** Undefined until the first member joined: a group of offsets only. */
+  /** Undefined until the first member joins, that is, for a group that only has committed offsets. */
   protocolType: string | undefined;
-  /** The protocol of the present generation. */
+  /** The protocol selected for the current generation. */
   protocolName: string | undefined;
   leaderId: string | undefined;
-  /** Wall clock of the last change of state, milliseconds; -1 unknown. */
+  /** Wall-clock time of the last state change, in ms; -1 if unknown. */
   stateTimestamp = -1;
-  /** Set while an empty group gathers its first members (`group.initial.rebalance.delay.ms`). */
+  /** Set during the initial rebalance delay (`group.initial.rebalance.delay.ms`). */
   gathering: Gathering | undefined;
-  /** The generation whose assignment is on its way into the log. */
+  /** The generation whose assignment is being written to the log. */
   assigningGeneration: number | undefined;
-  /** In the order in which they joined. */
+  /** Members by id, in join order. */
   readonly members = new Map<string, GroupMember>();
-  /** Ids given out to clients that have not come back with them yet (KIP-394), with the time until which they may. */
+  /** Member ids issued with MEMBER_ID_REQUIRED whose clients have not rejoined yet (KIP-394), with their timeouts. */
   readonly pendingMembers = new Map<string, Deadline>();
   /** Member ids by instance id (KIP-345). */
   readonly staticMembers = new Map<string, string>();
-  /** Members of the present generation that have not asked for their assignment. */
+  /** Members of the current generation that have not sent SyncGroup. */
   readonly pendingSync = new Set<string>();
   readonly #supporters = new Map<string, number>();
   #subscribedTopics: ReadonlySet<string> | undefined;
@@ -63,7 +61,7 @@ export class ClassicGroup {
     readonly deadlines: GroupDeadlines,
   ) {}
 
-  /** Nothing would be lost by forgetting this group: what is kept tells as much. */
+  /** Whether the group has no state beyond its committed offsets, and so can be evicted from memory. */
   get isVacant(): boolean {
     return (
       this.state === 'Empty' &&
@@ -74,7 +72,7 @@ export class ClassicGroup {
     );
   }
 
-  /** Whether everybody who could be part of the next generation waits for it. */
+  /** Whether all members have rejoined and no pending member is outstanding. */
   get hasAllMembersJoined(): boolean {
     if (this.pendingMembers.size > 0) return false;
     for (const member of this.members.values()) if (member.awaitingJoin === undefined) return false;
@@ -87,19 +85,19 @@ export class ClassicGroup {
     return count;
   }
 
-  /** The group waits as long as its slowest member asks for. */
+  /** The largest rebalance timeout of any member. */
   get rebalanceTimeoutMs(): number {
     let longest = 0;
     for (const { traits } of this.members.values()) longest = Math.max(longest, traits.rebalanceTimeoutMs);
     return longest;
   }
 
-  /** Topics the members of the present generation read; undefined when that cannot be known. */
+  /** Topics that the current generation subscribes to; undefined if the member metadata cannot be parsed. */
   get subscribedTopics(): ReadonlySet<string> | undefined {
     return this.#subscribedTopics;
   }
 
-  /** Whether a member of the present generation reads a topic, as far as that can be known. */
+  /** Whether a member of the current generation is known to subscribe to the topic. */
   isRead(topic: string): boolean {
     return this.members.size > 0 && this.#subscribedTopics?.has(topic) === true;
   }
@@ -130,7 +128,7 @@ export class ClassicGroup {
     this.#countProtocols(member, -1);
   }
 
-  /** Puts a static member's next life in the place of its former one; order and leadership stay. */
+  /** Replaces a static member with its new incarnation, preserving join order and group leadership. */
   replace(former: GroupMember, member: GroupMember): void {
     const others = [...this.members.values()];
     this.members.clear();
@@ -151,14 +149,14 @@ export class ClassicGroup {
     this.#countProtocols(member, 1);
   }
 
-  /** Whether a member with these protocols can be part of the group: there is one that all members would have in common. */
+  /** Whether a member with these protocols may join: at least one protocol must be supported by all members. */
   supports(protocolType: string, protocols: readonly GroupProtocol[]): boolean {
     if (protocolType === '' || protocols.length === 0) return false;
     if (this.members.size === 0) return true;
     return protocolType === this.protocolType && protocols.some(({ name }) => this.#isCommon(name));
   }
 
-  /** The protocol most members prefer among those all of them offer; the earliest voters' where votes are equal. */
+  /** Selects, among the protocols that all members support, the one most prefer. Ties go to the earliest voter. */
   selectProtocol(): string | undefined {
     const votes = new Map<string, number>();
     for (const { traits } of this.members.values()) {
@@ -170,7 +168,7 @@ export class ClassicGroup {
     return chosen;
   }
 
-  /** Takes a note of what the members of the present generation read. */
+  /** Recomputes the subscribed topics from the members of the current generation. */
   noteSubscriptions(): void {
     this.#subscribedTopics = subscribedTopics(this);
   }

@@ -3,7 +3,9 @@ import type { ClassicGroup } from './classic-group';
 
 const NOTHING = Buffer.alloc(0);
 
-/** A group as administrators see it. What members tell and are given is known only while the group is stable. */
+/**
+ * Describes a classic group for DescribeGroups. Member metadata and assignments are included only in the Stable state.
+ */
 export function describeGroup(group: ClassicGroup): GroupDescription {
   const { groupId, state, protocolType = '', protocolName = '' } = group;
   const isStable = state === 'Stable';
@@ -27,7 +29,7 @@ export function describeGroup(group: ClassicGroup): GroupDescription {
   };
 }
 
-/** What is told of a group that nobody knows. */
+/** The DescribeGroups result for a group that does not exist: state Dead, no error. */
 export function unknownGroup(groupId: string): GroupDescription {
   return { error: 'NONE', groupId, state: 'Dead', protocolType: '', protocol: '', members: [] };
 }

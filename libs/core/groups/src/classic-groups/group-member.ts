@@ -5,13 +5,13 @@ import type { Respond } from '../outbox';
 
 const NOTHING = Buffer.alloc(0);
 
-/** What a member says of itself when it joins. */
+/** The attributes that a member sends in JoinGroup. */
 export interface MemberTraits {
   readonly clientId: string;
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
-  /** In order of preference; not empty. */
+  /** Supported protocols in order of preference; never empty. */
   readonly protocols: readonly GroupProtocol[];
 }
 
@@ -19,29 +19,29 @@ export interface MemberTraits {
 export class GroupMember {
   traits: MemberTraits;
   assignment: Buffer = NOTHING;
-  /** Set while a JoinGroup waits for the next generation. */
+  /** Set while the member's JoinGroup request waits for the next generation. */
   awaitingJoin: Respond<JoinGroupResponse> | undefined;
-  /** Set while a SyncGroup waits for the assignment. */
+  /** Set while the member's SyncGroup request waits for the assignment. */
   awaitingSync: Respond<SyncGroupResponse> | undefined;
-  /** Has never been part of a generation: its client does not know its id yet, and cannot say that it lives. */
+  /** True until the member's first generation. Until then its client has no JoinGroup response and cannot heartbeat. */
   isNew = false;
 
   constructor(
     readonly memberId: string,
     readonly groupInstanceId: string | undefined,
     traits: MemberTraits,
-    /** When the member is given up. */
+    /** The session timeout. The member is removed when it expires. */
     readonly session: Deadline,
   ) {
     this.traits = traits;
   }
 
-  /** What the member tells with a protocol; empty when it does not offer it. */
+  /** Returns the member's metadata for a protocol; empty if it does not support the protocol. */
   metadataFor(protocol: string | undefined): Buffer {
     return this.traits.protocols.find(({ name }) => name === protocol)?.metadata ?? NOTHING;
   }
 
-  /** Whether the member offers exactly these protocols, with the same metadata. */
+  /** Whether the member supports exactly these protocols, with the same metadata. */
   offers(protocols: readonly GroupProtocol[]): boolean {
     const own = this.traits.protocols;
     return (

@@ -3,10 +3,10 @@ import type { ClassicGroup } from './classic-group';
 import { removeMember, removePendingMember } from './membership';
 import { loadedGroup, newGroup } from './new-group';
 
-/** Groups that one coordinator holds in memory at a time; a client that would make one more is refused. */
+/** Maximum number of groups that one coordinator holds in memory. Requests that would create more are rejected. */
 export const GROUPS_MAX = 100_000;
 
-/** Groups with members, or with something else that only their coordinator knows. */
+/** The classic groups in a coordinator's memory: those with members or other state that is not persisted. */
 export class Groups {
   readonly #known = new Map<string, ClassicGroup>();
 
@@ -16,14 +16,14 @@ export class Groups {
     return this.#known.size;
   }
 
-  /** Takes over what a former coordinator kept. */
+  /** Loads the persisted classic groups. */
   load(): void {
     for (const [groupId, { metadata }] of this.context.image().entries()) {
       if (metadata !== undefined) this.#known.set(groupId, loadedGroup(this.context, groupId, metadata));
     }
   }
 
-  /** A classic group that exists, be it only by its offsets. */
+  /** Returns a classic group if it exists, even if it only has committed offsets. */
   find(groupId: string): ClassicGroup | undefined {
     const known = this.#known.get(groupId);
     if (known !== undefined) return known;
@@ -31,25 +31,25 @@ export class Groups {
     const isOther = kept?.consumer !== undefined || kept?.share !== undefined || kept?.streams !== undefined;
     if (kept === undefined || isOther) return undefined;
     if (kept.metadata === undefined) return this.create(groupId);
-    // It was one of the KIP-848 protocol until now.
+    // The group has just been downgraded from the KIP-848 protocol.
     const group = loadedGroup(this.context, groupId, kept.metadata);
     this.#known.set(groupId, group);
     return group;
   }
 
-  /** Makes a group that does not exist. */
+  /** Creates an empty group. The group must not exist yet. */
   create(groupId: string): ClassicGroup {
     const group = newGroup(this.context, groupId);
     this.#known.set(groupId, group);
     return group;
   }
 
-  /** Forgets a group of which nothing is to be known but what is kept. */
+  /** Evicts a group from memory if it has no state beyond its committed offsets. */
   releaseIfVacant(group: ClassicGroup): void {
     if (group.isVacant) this.#known.delete(group.groupId);
   }
 
-  /** Forgets the groups that became vacant while nobody asked for them, and empty ones of which nothing could be kept. */
+  /** Evicts groups that became vacant between requests, and empty groups that have no persisted state. */
   releaseAbandoned(): void {
     for (const group of this.#known.values()) {
       const isEmpty = group.state === 'Empty' && group.pendingMembers.size === 0;
@@ -58,12 +58,12 @@ export class Groups {
     }
   }
 
-  /** Forgets a group that was deleted. */
+  /** Removes a deleted group from memory. */
   drop(group: ClassicGroup): void {
     this.#known.delete(group.groupId);
   }
 
-  /** Forgets a group that goes on by the KIP-848 protocol; whoever waits joins again. */
+  /** Removes a group that was upgraded to the KIP-848 protocol. Pending requests get REBALANCE_IN_PROGRESS. */
   dissolve(group: ClassicGroup): void {
     for (const member of [...group.members.values()])
       removeMember(this.context, group, member, 'REBALANCE_IN_PROGRESS');
@@ -73,7 +73,7 @@ export class Groups {
     this.#known.delete(group.groupId);
   }
 
-  /** All groups that are known without looking at what is kept. */
+  /** All classic groups in memory. Groups that exist only in the image are not included. */
   known(): Iterable<ClassicGroup> {
     return this.#known.values();
   }

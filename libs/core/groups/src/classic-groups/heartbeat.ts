@@ -5,7 +5,7 @@ import type { ClassicGroup } from './classic-group';
 import { memberError } from './member-checks';
 import { keepAlive } from './membership';
 
-/** Takes note that a member lives; tells it when it has to join again. */
+/** Handles Heartbeat: resets the member's session timeout, and returns REBALANCE_IN_PROGRESS if it must rejoin. */
 export function heartbeat(context: GroupContext, group: ClassicGroup, request: HeartbeatRequest): ErrorName {
   if (group.state === 'Dead') return 'COORDINATOR_NOT_AVAILABLE';
   const error = memberError(group, request);

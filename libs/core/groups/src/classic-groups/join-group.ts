@@ -12,12 +12,14 @@ import { joinedResponse, rebalance } from './rebalance';
 import { replaceStaticMember } from './replace-static-member';
 import { membersGone, pendingMemberEnded } from './session-expiry';
 
-/** A new member is given up when the group has not formed after this time: its client does not know its id. */
+/** A new member is removed if the join phase takes longer than this. It cannot heartbeat until it has joined. */
 const NEW_MEMBER_WAIT_MS = 5 * 60_000;
-/** Ids given out in one group to clients that have not come back with them. */
+/** Maximum number of pending members (KIP-394) per group. */
 const PENDING_MEMBERS_MAX = 10_000;
 
-/** Makes a client a member of the group's next generation, or tells a member of the present one how things stand. */
+/**
+ * Handles JoinGroup: adds the client to the next generation, or returns the current generation to an unchanged member.
+ */
 export function joinGroup(
   context: GroupContext,
   group: ClassicGroup,
@@ -32,7 +34,7 @@ export function joinGroup(
     const member = group.members.get(request.memberId);
     if (member !== undefined) {
       removeMember(context, group, member);
-      membersGone(context, group, 'the group is larger than group.max.size');
+      membersGone(context, group, 'group exceeds group.max.size');
     }
     return refuse('GROUP_MAX_SIZE_REACHED', '');
   }
@@ -55,7 +57,7 @@ function hasRoom({ settings }: GroupContext, group: ClassicGroup, memberId: stri
     case 'Dead':
       return true;
     case 'PreparingRebalance':
-      // Whoever waits counts, not the members: a group that is too large loses the last ones that join again.
+      // Count the members awaiting a join, not all members, so that an oversized group drops the last ones to rejoin.
       return group.members.get(memberId)?.awaitingJoin !== undefined || group.awaitingJoinCount < membersMax;
     default:
       return group.members.has(memberId) || group.members.size < membersMax;
@@ -101,10 +103,10 @@ function addMember(
   if (group.gathering !== undefined) group.gathering = { ...group.gathering, hasGrown: true };
   group.add(member, request.protocolType);
   keepAlive(context, member, NEW_MEMBER_WAIT_MS);
-  rebalance(context, group, because(`member ${member.memberId} joins`, request));
+  rebalance(context, group, because(`member ${member.memberId} joined`, request));
 }
 
-/** A member that joins again. */
+/** A JoinGroup request from an existing member. */
 interface Rejoin {
   readonly member: GroupMember;
   readonly request: JoinGroupRequest;
@@ -114,10 +116,10 @@ interface Rejoin {
 function rejoin(context: GroupContext, group: ClassicGroup, { member, request, respond }: Rejoin): void {
   const rejoins = (what: string): void => {
     group.changeTraits(member, traitsOf(request));
-    // A client that asks again has given up its former request; that one is not left without an answer.
+    // A client that sends another JoinGroup has abandoned its previous one, which still needs a response.
     answerJoin(context, member, failedJoin(member.memberId, 'REBALANCE_IN_PROGRESS'));
     member.awaitingJoin = respond;
-    rebalance(context, group, because(`${what} ${member.memberId} joins again`, request));
+    rebalance(context, group, because(`${what} ${member.memberId} rejoined`, request));
   };
   const isLeader = group.leaderId === member.memberId;
   const isUnchanged = member.offers(request.protocols);
@@ -125,13 +127,13 @@ function rejoin(context: GroupContext, group: ClassicGroup, { member, request, r
     case 'PreparingRebalance':
       return rejoins('member');
     case 'CompletingRebalance':
-      // It may have missed the answer; but with other metadata the generation is not what it wants.
-      if (!isUnchanged) return rejoins('changed member');
+      // The member may have missed the response. If its metadata changed, however, it needs a new generation.
+      if (!isUnchanged) return rejoins('updated member');
       return context.outbox.answer(respond, joinedResponse(group, member));
     case 'Stable':
-      // A leader joins again when it wants partitions shared anew, for reasons only it knows.
+      // A leader rejoins to trigger a new assignment, for reasons that the coordinator cannot see.
       if (isLeader) return rejoins('leader');
-      if (!isUnchanged) return rejoins('changed member');
+      if (!isUnchanged) return rejoins('updated member');
       return context.outbox.answer(respond, joinedResponse(group, member));
     default:
       return context.outbox.answer(respond, failedJoin(member.memberId, 'UNKNOWN_MEMBER_ID'));

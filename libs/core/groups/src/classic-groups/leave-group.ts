@@ -7,7 +7,7 @@ import { removeMember, removePendingMember } from './membership';
 import { completeJoinIfAllJoined } from './rebalance';
 import { membersGone } from './session-expiry';
 
-/** Takes members out of the group at their own or an administrator's wish; the others rebalance once for all of them. */
+/** Handles LeaveGroup from a member or an admin client. Triggers one rebalance for all removed members. */
 export function leaveGroup(
   context: GroupContext,
   group: ClassicGroup,
@@ -18,15 +18,18 @@ export function leaveGroup(
   const left = members.map((leaving) => leftMember(leaving, leave(context, group, leaving)));
   if (group.members.size < sizeBefore) {
     const reasons = [...new Set(members.map(({ reason = '' }) => reason))].filter((reason) => reason !== '');
-    membersGone(context, group, ['members leave', ...reasons].join(': '));
+    membersGone(context, group, ['members left', ...reasons].join(': '));
   } else {
-    // Only a client that never came back with its id may have gone: nobody need join again, but it may have been waited for.
+    // At most pending members left. No rebalance is needed, but the join phase may have been waiting for them.
     completeJoinIfAllJoined(context, group);
   }
   return { error: 'NONE', members: left };
 }
 
-/** Answer where there is no such group: nobody is a member of it. Any other error is one of the whole request. */
+/**
+ * Builds the LeaveGroup response for a missing group. UNKNOWN_MEMBER_ID is reported per member, any other error for the
+ * entire request.
+ */
 export function leaveMissingGroup({ members }: LeaveGroupRequest, error: ErrorName): LeaveGroupResponse {
   if (error !== 'UNKNOWN_MEMBER_ID') return { error, members: [] };
   return { error: 'NONE', members: members.map((leaving) => leftMember(leaving, error)) };

@@ -1,13 +1,16 @@
 import type { ErrorName } from '@milena/model';
 import type { ClassicGroup } from './classic-group';
 
-/** What a request says about who sent it. */
+/** The member identity that a request carries. */
 export interface MemberClaim {
   readonly memberId: string;
   readonly groupInstanceId?: string;
 }
 
-/** Why somebody is no member of the group: a static member has been replaced (FENCED_INSTANCE_ID), or nobody knows it. */
+/**
+ * Validates a member's identity. Returns FENCED_INSTANCE_ID for a replaced static member, UNKNOWN_MEMBER_ID for an
+ * unknown one, and undefined for a valid one.
+ */
 export function memberError(group: ClassicGroup, { memberId, groupInstanceId }: MemberClaim): ErrorName | undefined {
   if (groupInstanceId !== undefined) {
     const current = group.staticMembers.get(groupInstanceId);

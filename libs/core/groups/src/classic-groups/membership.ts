@@ -6,17 +6,17 @@ import type { GroupMember } from './group-member';
 
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
-/** An answer to JoinGroup that makes nobody a member. */
+/** Builds a JoinGroup error response. */
 export function failedJoin(memberId: string, error: ErrorName): JoinGroupResponse {
   return { error, generationId: -1, leader: '', skipAssignment: false, memberId, members: [] };
 }
 
-/** An answer to SyncGroup without an assignment. */
+/** Builds a SyncGroup error response. */
 export function failedSync(error: ErrorName): SyncGroupResponse {
   return { error, assignment: NO_ASSIGNMENT };
 }
 
-/** The member is alive: its session begins anew. */
+/** Resets the member's session timeout. */
 export function keepAlive(
   context: GroupContext,
   member: GroupMember,
@@ -25,7 +25,7 @@ export function keepAlive(
   context.deadlines.set(member.session, context.now().monotonicMs + timeoutMs);
 }
 
-/** Answers the JoinGroup of a member, if one waits. */
+/** Completes the member's pending JoinGroup request, if any. */
 export function answerJoin(context: GroupContext, member: GroupMember, response: JoinGroupResponse): void {
   const respond = member.awaitingJoin;
   if (respond === undefined) return;
@@ -33,7 +33,7 @@ export function answerJoin(context: GroupContext, member: GroupMember, response:
   context.outbox.answer(respond, response);
 }
 
-/** Answers the SyncGroup of a member, if one waits; from now on the member has to show that it lives. */
+/** Completes the member's pending SyncGroup request, if any, and restarts its session timeout. */
 export function answerSync(context: GroupContext, member: GroupMember, response: SyncGroupResponse): void {
   const respond = member.awaitingSync;
   if (respond === undefined) return;
@@ -42,7 +42,7 @@ export function answerSync(context: GroupContext, member: GroupMember, response:
   keepAlive(context, member);
 }
 
-/** Takes a member out of the group and answers what it waits for. What follows for the group is the caller's to decide. */
+/** Removes a member and fails its pending requests. The caller decides whether the group rebalances. */
 export function removeMember(
   context: GroupContext,
   group: ClassicGroup,
@@ -55,7 +55,7 @@ export function removeMember(
   group.remove(member);
 }
 
-/** Gives the id of a client that has not come back with it to nobody. */
+/** Removes a pending member (KIP-394). Returns whether it existed. */
 export function removePendingMember(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   const deadline = group.pendingMembers.get(memberId);
   if (deadline === undefined) return false;

@@ -6,7 +6,7 @@ import { keepAlive } from './membership';
 import { newMember } from './new-member';
 import { joinTimeIsOver, prepareRebalance, syncTimeIsOver } from './rebalance';
 
-/** An empty group. */
+/** Creates an empty classic group. */
 export function newGroup(context: GroupContext, groupId: string): ClassicGroup {
   const group: ClassicGroup = new ClassicGroup(groupId, {
     join: new Deadline(() => joinTimeIsOver(context, group)),
@@ -16,8 +16,8 @@ export function newGroup(context: GroupContext, groupId: string): ClassicGroup {
 }
 
 /**
- * A group as its former coordinator kept it. Its members go on as if nothing had happened, with a whole session timeout to
- * find their new coordinator; only a group that is larger than allowed now has to rebalance.
+ * Restores a classic group from its persisted state. Members get a full session timeout to find the new coordinator.
+ * The group rebalances only if it now exceeds `group.max.size`.
  */
 export function loadedGroup(context: GroupContext, groupId: string, persisted: PersistedGroup): ClassicGroup {
   const group = newGroup(context, groupId);
@@ -40,7 +40,7 @@ export function loadedGroup(context: GroupContext, groupId: string, persisted: P
   group.leaderId = leader;
   group.noteSubscriptions();
   if (group.members.size > context.settings.membersMax) {
-    prepareRebalance(context, group, 'the group is larger than group.max.size');
+    prepareRebalance(context, group, 'group exceeds group.max.size');
   }
   return group;
 }

@@ -5,7 +5,7 @@ import { GroupMember, type MemberTraits } from './group-member';
 import type { MemberClaim } from './member-checks';
 import { sessionEnded } from './session-expiry';
 
-/** Makes a member whose end of session the group will notice. It is not in the group yet. */
+/** Creates a member with its session expiry handler. The caller adds it to the group. */
 export function newMember(
   context: GroupContext,
   group: ClassicGroup,

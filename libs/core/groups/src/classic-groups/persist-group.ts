@@ -4,15 +4,15 @@ import type { GroupContext } from '../group-context';
 import type { ClassicGroup } from './classic-group';
 import type { GroupMember } from './group-member';
 
-/** What to write, and whom to tell. */
+/** Options of `persistGroup`: the operation name, assignment overrides and the completion callback. */
 export interface GroupPersistence {
   readonly operation: string;
-  /** Assignments that are not the members' own yet. */
+  /** Supplies assignments that are not yet stored on the members. */
   assignmentOf?(member: GroupMember): Buffer;
   settled(error: ErrorName | undefined): void;
 }
 
-/** Writes the group as it is. */
+/** Writes the group's current state as a GroupMetadata record. */
 export function persistGroup(context: GroupContext, group: ClassicGroup, persistence: GroupPersistence): void {
   const { operation, assignmentOf = ({ assignment }) => assignment } = persistence;
   const record = { type: 'GroupMetadata', groupId: group.groupId, value: persisted(group, assignmentOf) } as const;

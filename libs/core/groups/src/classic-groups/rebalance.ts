@@ -6,18 +6,18 @@ import type { GroupMember } from './group-member';
 import { answerJoin, keepAlive, removeMember } from './membership';
 import { persistGroup } from './persist-group';
 
-/** The membership changed: begins a rebalance, or ends the one under way when nobody is missing any more. */
+/** Handles a membership change: starts a rebalance, or completes the current join phase if all members have joined. */
 export function rebalance(context: GroupContext, group: ClassicGroup, reason: string): void {
   if (group.state === 'PreparingRebalance') completeJoinIfAllJoined(context, group);
   else prepareRebalance(context, group, reason);
 }
 
-/** Has all members join again. An empty group gives the first ones some time to become more. */
+/** Starts a rebalance, in which all members must rejoin. An empty group first waits out the initial rebalance delay. */
 export function prepareRebalance(context: GroupContext, group: ClassicGroup, reason: string): void {
   const { deadlines, settings, logger } = context;
   const { monotonicMs, wallMs } = context.now();
   const { groupId, generationId, members } = group;
-  logger.info('group rebalances', { groupId, generationId, members: members.size, reason });
+  logger.info('preparing to rebalance group', { groupId, generationId, members: members.size, reason });
   if (group.state === 'CompletingRebalance') withholdAssignments(context, group, 'REBALANCE_IN_PROGRESS');
   deadlines.clear(group.deadlines.sync);
   const isFirst = group.state === 'Empty';
@@ -34,13 +34,13 @@ export function prepareRebalance(context: GroupContext, group: ClassicGroup, rea
   }
 }
 
-/** Forms the next generation if everybody has joined. The first members of a group wait for their time to be over. */
+/** Forms the next generation if all members have joined, except during the initial rebalance delay. */
 export function completeJoinIfAllJoined(context: GroupContext, group: ClassicGroup): void {
   if (group.state !== 'PreparingRebalance' || group.gathering !== undefined || !group.hasAllMembersJoined) return;
   completeJoin(context, group);
 }
 
-/** The time to join is over: for a group that still grows there is more, otherwise the generation is formed. */
+/** Handles the join timeout: extends the initial delay if the group is still growing, or else forms the generation. */
 export function joinTimeIsOver(context: GroupContext, group: ClassicGroup): void {
   const { gathering } = group;
   if (gathering === undefined || !gathering.hasGrown || gathering.remainingMs === 0) {
@@ -53,14 +53,17 @@ export function joinTimeIsOver(context: GroupContext, group: ClassicGroup): void
   context.deadlines.set(group.deadlines.join, context.now().monotonicMs + delayMs);
 }
 
-/** Forms the next generation of those who have joined, and of static members, who may be away as long as their session lasts. */
+/**
+ * Forms the next generation from the members that rejoined, plus static members, which stay until their sessions
+ * expire.
+ */
 function completeJoin(context: GroupContext, group: ClassicGroup): void {
   for (const member of [...group.members.values()]) {
     const hasStayedAway = member.awaitingJoin === undefined && member.groupInstanceId === undefined;
     if (hasStayedAway) removeMember(context, group, member);
   }
   if (group.members.size > 0 && !hasLeaderJoined(group)) {
-    // Only static members are left and none has joined: their sessions decide when the group may go on.
+    // Only static members are left and none has rejoined. Wait until one does or their sessions expire.
     context.deadlines.set(group.deadlines.join, context.now().monotonicMs + group.rebalanceTimeoutMs);
     return;
   }
@@ -73,7 +76,7 @@ function completeJoin(context: GroupContext, group: ClassicGroup): void {
   else beginGeneration(context, group);
 }
 
-/** Whether the leader has joined; somebody else who has takes its place otherwise. */
+/** Whether the group has a leader that has rejoined. If the leader has not, elects a member that has. */
 function hasLeaderJoined(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId);
   if (leader?.awaitingJoin !== undefined) return true;
@@ -95,7 +98,7 @@ function becomeEmpty(context: GroupContext, group: ClassicGroup): void {
   persistGroup(context, group, {
     operation: 'empty group',
     settled: (error) => {
-      if (error !== undefined) context.logger.warn('group is empty, which was not kept', { groupId, error });
+      if (error !== undefined) context.logger.warn('failed to persist empty group state', { groupId, error });
     },
   });
 }
@@ -106,7 +109,13 @@ function beginGeneration(context: GroupContext, group: ClassicGroup): void {
   group.transitionTo('CompletingRebalance', wallMs);
   group.noteSubscriptions();
   const { groupId, generationId, protocolName, leaderId, members } = group;
-  context.logger.info('group formed', { groupId, generationId, protocolName, leaderId, members: members.size });
+  context.logger.info('started new group generation', {
+    groupId,
+    generationId,
+    protocolName,
+    leaderId,
+    members: members.size,
+  });
   for (const member of members.values()) {
     answerJoin(context, member, joinedResponse(group, member));
     keepAlive(context, member);
@@ -116,7 +125,7 @@ function beginGeneration(context: GroupContext, group: ClassicGroup): void {
   context.deadlines.set(group.deadlines.sync, monotonicMs + group.rebalanceTimeoutMs);
 }
 
-/** The time to ask for assignments is over: who has not asked is given up. */
+/** Handles the sync timeout: removes the members that have not sent SyncGroup and starts a rebalance. */
 export function syncTimeIsOver(context: GroupContext, group: ClassicGroup): void {
   if (group.pendingSync.size === 0) return;
   for (const memberId of [...group.pendingSync]) {
@@ -124,10 +133,10 @@ export function syncTimeIsOver(context: GroupContext, group: ClassicGroup): void
     if (member !== undefined) removeMember(context, group, member);
   }
   group.pendingSync.clear();
-  prepareRebalance(context, group, 'members did not ask for their assignment');
+  prepareRebalance(context, group, 'members did not send SyncGroup in time');
 }
 
-/** The answer to a member of the present generation. Its leader learns who the others are. */
+/** Builds the JoinGroup response for a member of the current generation. Only the leader gets the member list. */
 export function joinedResponse(group: ClassicGroup, member: GroupMember): JoinGroupResponse {
   const { generationId, protocolType, protocolName, leaderId = '' } = group;
   const isLeader = member.memberId === leaderId;

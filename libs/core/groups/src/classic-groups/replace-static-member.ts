@@ -9,18 +9,18 @@ import { answerJoin, answerSync, failedJoin, failedSync, keepAlive } from './mem
 import { persistGroup } from './persist-group';
 import { completeJoinIfAllJoined, joinedResponse, rebalance } from './rebalance';
 
-/** A static member that came back without its id. */
+/** A static member that rejoins without a member id, typically after a restart. */
 export interface StaticReturn {
   readonly former: GroupMember;
-  /** The member in its new life. */
+  /** The member's new incarnation. */
   readonly member: GroupMember;
   readonly respond: Respond<JoinGroupResponse>;
   readonly supportsSkippingAssignment: boolean;
 }
 
 /**
- * A static member is back, in a new life (KIP-345): it takes the place and the assignment of the former one, whom the next
- * request fences. In a stable group whose protocol stays the same nobody else notices.
+ * Replaces a static member with its new incarnation (KIP-345), which inherits the assignment; the old one is fenced. A
+ * stable group does not rebalance unless its selected protocol changes.
  */
 export function replaceStaticMember(context: GroupContext, group: ClassicGroup, back: StaticReturn): void {
   const { former, member, respond } = back;
@@ -30,11 +30,11 @@ export function replaceStaticMember(context: GroupContext, group: ClassicGroup, 
   switch (group.state) {
     case 'Stable':
       if (group.selectProtocol() === group.protocolName) keepPlace(context, group, { ...back, formerLeader });
-      else rebalance(context, group, `static member ${member.memberId} is back with other protocols`);
+      else rebalance(context, group, `static member ${member.memberId} rejoined with different protocols`);
       return;
     case 'CompletingRebalance':
-      // The leader may have been told the former id already, and would assign nothing to the new one.
-      return rebalance(context, group, `static member ${member.memberId} is back`);
+      // The leader may already have the old member id, and would assign nothing to the new one.
+      return rebalance(context, group, `static member ${member.memberId} rejoined`);
     default:
       return completeJoinIfAllJoined(context, group);
   }
@@ -57,7 +57,7 @@ function keepPlace(
   const answer = (): JoinGroupResponse => {
     const joined = joinedResponse(group, member);
     if (supportsSkippingAssignment) return { ...joined, skipAssignment: group.leaderId === member.memberId };
-    // Told that somebody else leads, a client that cannot skip the assignment does not make one (KIP-345).
+    // Report the old leader id, so that a client without KIP-814 does not compute an assignment (KIP-345).
     return { ...joined, leader: formerLeader, members: [] };
   };
   const settled = (error: ErrorName | undefined): void => {

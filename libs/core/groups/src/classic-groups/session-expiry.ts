@@ -4,22 +4,27 @@ import type { GroupMember } from './group-member';
 import { removeMember, removePendingMember } from './membership';
 import { completeJoinIfAllJoined, rebalance } from './rebalance';
 
-/** Members have gone: what that means for the group. */
+/** Rebalances after members were removed, unless the group is Empty or Dead. */
 export function membersGone(context: GroupContext, group: ClassicGroup, reason: string): void {
   if (group.state === 'Empty' || group.state === 'Dead') return;
   rebalance(context, group, reason);
 }
 
-/** A member has not been heard of for its session timeout. One that waits for an answer of ours cannot show that it lives. */
+/**
+ * Handles a member's session timeout. An established member with a pending JoinGroup or SyncGroup cannot heartbeat, so
+ * it is not removed.
+ */
 export function sessionEnded(context: GroupContext, group: ClassicGroup, member: GroupMember): void {
   const { memberId } = member;
   if (!member.isNew && (member.awaitingJoin !== undefined || member.awaitingSync !== undefined)) return;
-  context.logger.info('session of a group member ended', { groupId: group.groupId, memberId });
+  context.logger.info('removing group member after session timeout', { groupId: group.groupId, memberId });
   removeMember(context, group, member);
-  membersGone(context, group, `session of ${memberId} ended`);
+  membersGone(context, group, `session of member ${memberId} expired`);
 }
 
-/** A client that was given an id has not come back with it. */
+/**
+ * Removes a pending member (KIP-394) that will not join, and completes the join phase if it was the last one missing.
+ */
 export function pendingMemberEnded(context: GroupContext, group: ClassicGroup, memberId: string): void {
   if (removePendingMember(context, group, memberId)) completeJoinIfAllJoined(context, group);
 }

@@ -1,17 +1,20 @@
 import { MalformedInput } from '@milena/bytes';
 import { consumerSubscription } from '@milena/kafka-protocol';
 
-/** Protocol type of consumers: only their metadata can be read here. */
+/** The protocol type of consumers, the only one whose member metadata the coordinator can parse. */
 export const CONSUMER_PROTOCOL_TYPE = 'consumer';
 
-/** What a group tells of its members' subscriptions. */
+/** The parts of a classic group from which its subscriptions are derived. */
 export interface Subscribers {
   readonly protocolType: string | undefined;
   readonly protocolName: string | undefined;
   readonly members: ReadonlyMap<string, { metadataFor(protocolName: string | undefined): Buffer }>;
 }
 
-/** Topics that the members of a group read; undefined when its metadata is not that of consumers. None without members. */
+/**
+ * Returns the topics that a group's members subscribe to (empty without members), or undefined if their metadata is not
+ * valid consumer protocol.
+ */
 export function subscribedTopics(group: Subscribers): ReadonlySet<string> | undefined {
   if (group.protocolType !== CONSUMER_PROTOCOL_TYPE) return undefined;
   const topics = new Set<string>();

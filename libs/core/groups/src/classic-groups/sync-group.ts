@@ -13,7 +13,7 @@ import { rebalance } from './rebalance';
 
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
-/** Gives a member its assignment, as soon as the leader has brought it and it is kept. */
+/** Handles SyncGroup: returns the member's assignment once the leader has sent it and it is persisted. */
 export function syncGroup(
   context: GroupContext,
   group: ClassicGroup,
@@ -56,7 +56,7 @@ function noteSync(context: GroupContext, group: ClassicGroup, member: GroupMembe
   if (group.pendingSync.size === 0) context.deadlines.clear(group.deadlines.sync);
 }
 
-/** The leader has shared the partitions: once that is kept, members are told. */
+/** Persists the leader's assignment, then sends it to the members. */
 function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRequest): void {
   const { generationId } = group;
   if (group.assigningGeneration === generationId) return;
@@ -66,7 +66,7 @@ function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRe
     operation: 'assignment',
     assignmentOf: ({ memberId }) => assignments.get(memberId) ?? NO_ASSIGNMENT,
     settled: (error) => {
-      // Somebody may have joined or left meanwhile; then there is another generation on its way.
+      // A member may have joined or left during the write, which starts another rebalance.
       if (group.state !== 'CompletingRebalance' || group.generationId !== generationId) return;
       group.assigningGeneration = undefined;
       if (error === undefined) {
@@ -76,7 +76,7 @@ function assign(context: GroupContext, group: ClassicGroup, request: SyncGroupRe
         context.logger.info('group is stable', { groupId: group.groupId, generationId });
       } else {
         withholdAssignments(context, group, groupWriteError(error));
-        rebalance(context, group, `the assignment was not kept: ${error}`);
+        rebalance(context, group, `failed to persist assignment: ${error}`);
       }
     },
   });

@@ -10,8 +10,9 @@ import { JOINS, STEPS_OUT, type ConsumerHeartbeatRequest } from './consumer-hear
 import type { GroupEdit } from './group-edit';
 
 /**
- * Whether a heartbeat comes from a member, or makes one. A static member that went away gets its place back, also under another id
- * (KIP-345). Failures: UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED.
+ * Validates that a heartbeat comes from a member, or admits a new one. A static member that left temporarily gets its
+ * assignment back, even under a new member id (KIP-345). Errors: UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH,
+ * FENCED_INSTANCE_ID, UNRELEASED_INSTANCE_ID, GROUP_MAX_SIZE_REACHED.
  */
 export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest): Result<void> {
   const { memberId, memberEpoch, instanceId } = request;
@@ -27,7 +28,7 @@ export function admitMember(edit: GroupEdit, request: ConsumerHeartbeatRequest):
   }
   const { membersMax } = edit.around.settings;
   if (members.size < membersMax) return success(undefined);
-  return failure('GROUP_MAX_SIZE_REACHED', `the group has ${membersMax} members, which is the most it may have`);
+  return failure('GROUP_MAX_SIZE_REACHED', `The consumer group has reached its maximum size of ${membersMax} members.`);
 }
 
 function staysMember(edit: GroupEdit, request: ConsumerHeartbeatRequest, holder: string | undefined): Result<void> {
@@ -36,37 +37,45 @@ function staysMember(edit: GroupEdit, request: ConsumerHeartbeatRequest, holder:
     const problem = instanceProblem(instanceId, holder, memberId);
     if (!problem.ok) return problem;
   }
-  if (!edit.group.members.has(memberId)) return failure('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+  if (!edit.group.members.has(memberId))
+    return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
   const position = edit.group.positions.get(memberId) ?? NEW_POSITION;
   if (memberEpoch === position.epoch) return success(undefined);
-  // The answer that told of the new epoch may have been lost: the member has nothing then that is not its own.
+  // The response with the new epoch may have been lost. That is safe if the member owns only partitions assigned to it.
   const missedAnswer =
     memberEpoch === position.previousEpoch && owned !== undefined && isWithin(owned, position.assigned);
   if (memberEpoch < position.epoch && missedAnswer) return success(undefined);
   return failure(
     'FENCED_MEMBER_EPOCH',
-    `${memberId} is in epoch ${position.epoch}, not ${memberEpoch}: it has to join again`,
+    `Member ${memberId} has epoch ${position.epoch}, not ${memberEpoch}. It must abandon its partitions and rejoin.`,
   );
 }
 
-/** Whether a static member is who it says: UNKNOWN_MEMBER_ID when nobody has the instance id, FENCED_INSTANCE_ID when another one has. */
+/**
+ * Validates a static member's identity: UNKNOWN_MEMBER_ID if no member has the instance id, FENCED_INSTANCE_ID if
+ * another member has it.
+ */
 export function instanceProblem(instanceId: string, holder: string | undefined, memberId: string): Result<void> {
-  if (holder === undefined) return failure('UNKNOWN_MEMBER_ID', `no member has the instance id ${instanceId}`);
+  if (holder === undefined) return failure('UNKNOWN_MEMBER_ID', `Instance id ${instanceId} is unknown.`);
   return holder === memberId
     ? success(undefined)
-    : failure('FENCED_INSTANCE_ID', `${holder} has taken over the instance id ${instanceId}`);
+    : failure('FENCED_INSTANCE_ID', `Static member with instance id ${instanceId} was fenced by member ${holder}.`);
 }
 
 function takesPlace(edit: GroupEdit, holder: string, memberId: string): Result<void> {
   const isAway = edit.group.positions.get(holder)?.epoch === STEPS_OUT;
   const speaksClassic = edit.group.members.get(holder)?.classic !== undefined;
-  // A client of the classic protocol does not say that it goes away for a while.
-  if (!isAway && !speaksClassic) return failure('UNRELEASED_INSTANCE_ID', `${holder} still has the instance id`);
+  // A classic client does not announce that it leaves temporarily.
+  if (!isAway && !speaksClassic)
+    return failure(
+      'UNRELEASED_INSTANCE_ID',
+      `The instance id is still in use by member ${holder}, which must leave first.`,
+    );
   replaceMember(edit, holder, memberId);
   return success(undefined);
 }
 
-/** Puts a member in the place of another: it has to let go and gets what that one had to and was to get. */
+/** Replaces a member with another, which inherits its current and target assignments. */
 export function replaceMember(edit: GroupEdit, formerId: string, memberId: string): void {
   const { members, positions, targets } = edit.group;
   const member = members.get(formerId);
@@ -78,14 +87,17 @@ export function replaceMember(edit: GroupEdit, formerId: string, memberId: strin
   edit.writePosition(memberId, { ...position, epoch: JOINS, previousEpoch: JOINS });
 }
 
-/** Writes that a member is gone. What follows for the group is the caller's to decide. */
+/** Writes the tombstones of a member. The caller decides whether to bump the group epoch. */
 export function forgetMember(edit: GroupEdit, memberId: string): void {
   edit.writePosition(memberId, undefined);
   edit.write({ type: 'ConsumerGroupTargetMember', memberId, value: undefined });
   edit.writeMember(memberId, undefined);
 }
 
-/** A static member that went away for a while: it keeps its partitions, and has let go of what it had to. */
+/**
+ * Returns the assignment of a static member that left temporarily: it keeps its partitions, and pending revocations
+ * count as done.
+ */
 export function awayPosition(position: MemberPosition): MemberPosition {
   const assigned: HeldPartitions = new Map(
     [...position.assigned].map(([topicId, partitions]) => [

@@ -2,7 +2,10 @@ import type { ConsumerMember } from '@milena/group-metadata';
 import type { GroupEdit } from './group-edit';
 import { assignorOf } from './share-partitions';
 
-/** Takes in what a member says of itself, and begins a new epoch when the group reads something else or shares otherwise because of it. */
+/**
+ * Updates a member's metadata. Bumps the group epoch if the subscription, the assignor or the subscribed topics'
+ * metadata changed.
+ */
 export function changeMember(edit: GroupEdit, memberId: string, member: ConsumerMember): void {
   const { group, around } = edit;
   const before = group.members.get(memberId);
@@ -10,7 +13,7 @@ export function changeMember(edit: GroupEdit, memberId: string, member: Consumer
   const formerPattern = before?.topicPattern ?? '';
   if (formerPattern !== member.topicPattern) forgetUnusedPatterns(edit);
   const { assignors } = around.settings;
-  // A pattern that has yet to be looked up means nothing so far: the epoch begins when it does.
+  // An unresolved pattern matches nothing yet. The epoch is bumped when it is resolved.
   const knowsPattern = member.topicPattern === '' || edit.group.patterns.has(member.topicPattern);
   const readsOthers =
     !haveSame(before?.topicNames ?? [], member.topicNames) ||
@@ -20,7 +23,7 @@ export function changeMember(edit: GroupEdit, memberId: string, member: Consumer
   if (readsOthers || sharesOtherwise || edit.topicsHash() !== group.topicsHash) edit.bumpEpoch();
 }
 
-/** Patterns that no member has any more are forgotten. */
+/** Writes tombstones for resolved patterns that no member subscribes to any more. */
 export function forgetUnusedPatterns(edit: GroupEdit): void {
   const { members, patterns } = edit.group;
   if (patterns.isEmpty()) return;

@@ -23,7 +23,7 @@ import { forgettingOf } from './forget-group';
 import { leavingMember, removeMembers, stepOut } from './remove-members';
 import { TopicsHashes } from './subscriptions';
 
-/** An answer that waits until what it tells of is committed. */
+/** A response that is held until its records are committed, and the error response to use if the write fails. */
 export interface Outcome<Response> {
   readonly operation: string;
   readonly response: Response;
@@ -31,8 +31,9 @@ export interface Outcome<Response> {
 }
 
 /**
- * The groups of the KIP-848 protocol of one coordinator. They are what is kept of them: every request is decided on the latest image, and
- * answered when its records, and all before them, are committed. Only deadlines and lookups of patterns live here.
+ * Manages one coordinator's consumer groups (KIP-848). Their state is the image: each request is decided on the latest
+ * image and gets its response once its records, and all earlier ones, are committed. Only timeouts and pattern lookups
+ * are transient.
  */
 export class ConsumerGroups {
   readonly deadlines: MemberDeadlines;
@@ -47,7 +48,7 @@ export class ConsumerGroups {
     this.#lookups = new PatternLookups(context, (groupId) => this.edit(groupId));
   }
 
-  /** Gives the members that a former coordinator kept a whole session to find this one. */
+  /** Starts the timeouts of the persisted members, giving each a full session timeout to find this coordinator. */
   load(): void {
     for (const [groupId, { consumer }] of this.context.image().entries()) {
       for (const [memberId, { classic, rebalanceTimeoutMs }] of consumer?.members ?? []) {
@@ -64,7 +65,7 @@ export class ConsumerGroups {
     return this.context.image().group(groupId)?.consumer;
   }
 
-  /** A group to change; undefined when there is none of this protocol. */
+  /** Starts a change to a consumer group. Returns undefined if there is no such consumer group. */
   edit(groupId: string): GroupEdit | undefined {
     const group = this.find(groupId);
     return group === undefined ? undefined : new GroupEdit(groupId, group, this.#around(groupId));
@@ -95,22 +96,24 @@ export class ConsumerGroups {
     });
   }
 
-  /** Takes members out. A group in which nobody speaks the new protocol any more becomes a classic one. */
+  /** Removes members. Downgrades the group if only classic members remain. */
   remove(edit: GroupEdit, memberIds: readonly string[]): void {
     const { consumerGroups, membersMax } = this.context.settings;
     removeMembers(edit, memberIds, { canDowngrade: consumerGroups.canDowngrade, membersMax });
   }
 
-  /** Forgets a group without members that becomes another one; its offsets stay. */
+  /** Deletes an empty consumer group so that a classic group can take its id. The committed offsets remain. */
   forgetEmpty(edit: GroupEdit): void {
     for (const change of forgettingOf(edit.group)) edit.write(change);
     this.#hashes.forget(edit.groupId);
     this.write(edit, 'consumer group becomes a classic one', () => undefined);
-    // What follows in this step has to find it gone.
+    // The rest of this step must see the group as deleted.
     this.context.outbox.flush();
   }
 
-  /** Answers once everything up to here is committed; a step without records may tell of what others wrote. */
+  /**
+   * Responds once all records so far are committed. Even a response without records may reveal other requests' writes.
+   */
   answerWhenKept<Response>(edit: GroupEdit, respond: Respond<Response>, outcome: Outcome<Response>): void {
     const { operation, response, refuse } = outcome;
     this.write(edit, operation, (error) =>
@@ -143,25 +146,25 @@ export class ConsumerGroups {
   #existing(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
     const edit = this.edit(groupId);
     return edit === undefined
-      ? failure('GROUP_ID_NOT_FOUND', `there is no consumer group ${groupId}`)
+      ? failure('GROUP_ID_NOT_FOUND', `Consumer group ${groupId} not found.`)
       : success({ edit });
   }
 
-  /** The group that somebody joins: one of this protocol, a new one, or a classic one with its members. */
+  /** Returns the group for a joining member: an existing consumer group, a new one, or an upgraded classic group. */
   #findOrMake(groupId: string): Result<{ readonly edit: GroupEdit; readonly classic?: ClassicGroup }> {
     const existing = this.edit(groupId);
     if (existing !== undefined) return success({ edit: existing });
     if (this.classicGroups.size + this.deadlines.groupCount >= GROUPS_MAX)
-      return failure('COORDINATOR_NOT_AVAILABLE', 'there are too many groups');
+      return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     const kept = this.context.image().group(groupId);
     const isOther = kept?.share !== undefined || kept?.streams !== undefined;
-    if (isOther) return failure('GROUP_ID_NOT_FOUND', `${groupId} is no consumer group`);
+    if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a consumer group.`);
     const isKept = kept?.metadata !== undefined;
     const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
     const edit = new GroupEdit(groupId, NEW_GROUP, this.#around(groupId), gone);
     const classic = this.classicGroups.find(groupId);
     if (classic === undefined) return success({ edit });
-    if (classic.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'the group is being deleted');
+    if (classic.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
     if (classic.members.size === 0) return success({ edit, classic });
     const upgraded = upgradeGroup(edit, classic);
     if (!upgraded.ok) return upgraded;
@@ -178,7 +181,7 @@ export class ConsumerGroups {
     const memberId = leaving.value;
     if (memberEpoch === STEPS_OUT) stepOut(edit, memberId);
     else this.remove(edit, [memberId]);
-    this.context.logger.info('member leaves its group', { groupId, memberId, memberEpoch });
+    this.context.logger.info('member left group', { groupId, memberId, memberEpoch });
     this.deadlines.hasMoved(groupId, memberId);
     this.answerWhenKept(edit, respond, {
       operation: 'consumer leaves',
@@ -187,7 +190,7 @@ export class ConsumerGroups {
     });
   }
 
-  /** Sets until when the member has to be heard of, and to have let go of what it was told to. */
+  /** Resets the member's session timeout, and starts or cancels its rebalance timeout for pending revocations. */
   #expect({ groupId, group, around, records }: GroupEdit, memberId: string): void {
     this.deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
     if (group.positions.get(memberId)?.state !== 'unrevoked') return this.deadlines.hasMoved(groupId, memberId);
@@ -197,12 +200,12 @@ export class ConsumerGroups {
   }
 
   #giveUp(groupId: string, memberId: string, why: string): void {
-    // Other members may have been given up in this very step: what that wrote has to be part of the image.
+    // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const edit = this.edit(groupId);
     const member = edit?.group.members.get(memberId);
     if (edit === undefined || member === undefined) return this.deadlines.forget(groupId, memberId);
-    this.context.logger.info('member is given up', { groupId, memberId, why });
+    this.context.logger.info('fencing group member', { groupId, memberId, why });
     this.remove(edit, [memberId]);
     this.write(edit, 'consumer given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
@@ -213,7 +216,7 @@ export class ConsumerGroups {
   #rebalanceClassic(groupId: string): void {
     const classic = this.find(groupId) === undefined ? this.classicGroups.find(groupId) : undefined;
     if (classic === undefined || classic.members.size === 0) return;
-    rebalance(this.context, classic, 'the last member of the new protocol has gone');
+    rebalance(this.context, classic, 'group was downgraded to the classic protocol');
   }
 
   #refuse({ error }: Extract<Result<unknown>, { ok: false }>, respond: Respond<ConsumerHeartbeatResponse>): void {

@@ -12,18 +12,18 @@ import type { ErrorName } from '@milena/model';
 import type { AssignorName } from '../group-settings';
 import { assignorOf } from './share-partitions';
 
-/** A member of a group of the KIP-848 protocol as administrators see it. */
+/** A consumer group member as ConsumerGroupDescribe reports it. */
 export interface DescribedConsumer extends ConsumerMember {
   readonly memberId: string;
   readonly epoch: number;
-  /** What it has, and what it still has to let go. */
+  /** The current assignment, including partitions pending revocation. */
   readonly assigned: Partitions;
   readonly target: Partitions;
 }
 
-/** A group of the KIP-848 protocol as administrators see it (ConsumerGroupDescribe). */
+/** A consumer group (KIP-848) as ConsumerGroupDescribe reports it. */
 export interface ConsumerGroupDescription {
-  /** GROUP_ID_NOT_FOUND for a classic group too; nothing else is to be relied upon then. */
+  /** GROUP_ID_NOT_FOUND for a classic group too. On error, the other fields are placeholders. */
   readonly error: ErrorName;
   readonly groupId: string;
   readonly state: ConsumerGroupState;
@@ -33,12 +33,12 @@ export interface ConsumerGroupDescription {
   readonly members: readonly DescribedConsumer[];
 }
 
-/** What is told of a group that is not there, or cannot be looked at. */
+/** Builds the ConsumerGroupDescribe result for a group that is missing or unavailable. */
 export function missingConsumerGroup(groupId: string, error: ErrorName): ConsumerGroupDescription {
   return { error, groupId, state: 'Empty', epoch: 0, assignmentEpoch: 0, assignor: '', members: [] };
 }
 
-/** A group as an image has it. */
+/** Describes a consumer group from the given image. */
 export function describeConsumerGroup(
   image: GroupsImage,
   groupId: string,

@@ -15,7 +15,10 @@ import type { MemberDeadlines } from './member-deadlines';
 import { reconcile } from './reconcile';
 import { sharePartitionsIfDue } from './share-partitions';
 
-/** A consumer joins or is alive: the group takes in what it says, and it gets the next step towards what it is to have. */
+/**
+ * Handles the heartbeat of a joining or existing consumer: updates its metadata and reconciles it one step towards its
+ * target assignment.
+ */
 export function followGroup(
   edit: GroupEdit,
   request: ConsumerHeartbeatRequest,
@@ -43,7 +46,7 @@ export function followGroup(
   });
 }
 
-/** Brings a member one step nearer to its target; its position afterwards. */
+/** Reconciles a member one step towards its target assignment and returns its new current assignment. */
 export function advance(edit: GroupEdit, memberId: string, owned: Partitions | undefined): MemberPosition {
   const before = edit.group.positions.get(memberId);
   const position = reconcile(edit.group, { memberId, topicIds: edit.topicIdsOf(memberId), owned });

@@ -1,6 +1,9 @@
 import type { ConsumerGroup, ConsumerGroupChange } from '@milena/group-metadata';
 
-/** What forgets a whole group; its epoch comes last, so that a deletion cut short can be made again. */
+/**
+ * Returns the tombstones that delete a consumer group. The epoch comes last, so that an interrupted deletion can be
+ * retried.
+ */
 export function forgettingOf({ members, positions, targets, patterns }: ConsumerGroup): readonly ConsumerGroupChange[] {
   const value = undefined;
   return [

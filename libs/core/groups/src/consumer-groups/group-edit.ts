@@ -11,17 +11,17 @@ import type { ConsumerGroupTimes, ConsumerGroupSettings } from '../group-setting
 import type { TopicsView } from '../topics-view';
 import { topicIdsOf, type TopicsHashes } from './subscriptions';
 
-/** What decisions about a group look at besides the group. */
+/** The configuration, topic metadata and time that consumer group decisions depend on. */
 export interface GroupSurroundings {
   readonly settings: ConsumerGroupSettings;
   readonly times: ConsumerGroupTimes;
   readonly topics: TopicsView;
   readonly hashes: TopicsHashes;
-  /** Wall clock, milliseconds. */
+  /** Wall-clock time in ms. */
   readonly nowMs: number;
 }
 
-/** A decision in the making: the records it writes, and the group with all of them. */
+/** A pending change to a consumer group: the records to write, and the group with those records applied. */
 export class GroupEdit {
   readonly records: CoordinatorRecord[];
 
@@ -29,7 +29,7 @@ export class GroupEdit {
     readonly groupId: string,
     public group: ConsumerGroup,
     readonly around: GroupSurroundings,
-    /** Records that come first. */
+    /** Records to write ahead of the change. */
     before: readonly CoordinatorRecord[] = [],
   ) {
     this.records = [...before];
@@ -48,13 +48,13 @@ export class GroupEdit {
     this.write({ type: 'ConsumerGroupCurrentMember', memberId, value });
   }
 
-  /** Topics that a member reads now. */
+  /** Returns the ids of the existing topics that a member subscribes to. */
   topicIdsOf(memberId: string): ReadonlySet<Uuid> {
     const member = this.group.members.get(memberId);
     return member === undefined ? new Set() : topicIdsOf(this.group, member, this.around.topics);
   }
 
-  /** Begins the group's next epoch, in which partitions are shared anew. */
+  /** Bumps the group epoch, which calls for a new target assignment. */
   bumpEpoch(): void {
     const value = { epoch: this.group.epoch + 1, topicsHash: this.topicsHash() };
     this.write({ type: 'ConsumerGroupMetadata', value });

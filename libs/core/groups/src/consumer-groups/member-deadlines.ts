@@ -1,20 +1,20 @@
 import { Deadline } from '../deadlines';
 import type { GroupContext } from '../group-context';
 
-/** Until a member that could not be taken out is given up again. */
+/** Delay before retrying the removal of a member after the write failed. */
 const RETRY_MS = 500;
 
-/** The two times within which a member has to be heard of. */
+/** The session and rebalance timeouts of one member. */
 interface Deadlines {
-  /** Its session ends. */
+  /** The session timeout. */
   readonly session: Deadline;
-  /** It has not let go of partitions, joined again or asked for its assignment. */
+  /** The rebalance timeout, within which the member must revoke partitions, rejoin or send SyncGroup. */
   readonly step: Deadline;
-  /** When it was last told an assignment of which it has not said yet that it has it; monotonic. */
+  /** Monotonic time at which the member was last sent an assignment that it has not acknowledged. */
   toldAtMs?: number;
 }
 
-/** Until when members of groups of the KIP-848 protocol may be silent. Known to the present coordinator only. */
+/** The session and rebalance timeouts of heartbeat-based groups (KIP-848 and its relatives). Not persisted. */
 export class MemberDeadlines {
   readonly #groups = new Map<string, Map<string, Deadlines>>();
 
@@ -23,17 +23,17 @@ export class MemberDeadlines {
     private readonly onEnd: (groupId: string, memberId: string, why: string) => void,
   ) {}
 
-  /** Groups with members. */
+  /** The number of groups that have members. */
   get groupCount(): number {
     return this.#groups.size;
   }
 
-  /** The member is alive: its session begins anew. */
+  /** Resets the member's session timeout. */
   isAlive(groupId: string, memberId: string, timeoutMs: number): void {
     this.#set(this.#of(groupId, memberId).session, timeoutMs);
   }
 
-  /** The member has to take its next step. One that was told so before has no more time, unless it is another step. */
+  /** Starts the member's rebalance timeout. A running timeout is restarted only if `isNewStep` is set. */
   hasToMove(
     groupId: string,
     memberId: string,
@@ -43,13 +43,16 @@ export class MemberDeadlines {
     if (isNewStep || !step.isSet) this.#set(step, timeoutMs);
   }
 
-  /** The member has taken its step. */
+  /** Cancels the member's rebalance timeout. */
   hasMoved(groupId: string, memberId: string): void {
     const step = this.#groups.get(groupId)?.get(memberId)?.step;
     if (step !== undefined) this.context.deadlines.clear(step);
   }
 
-  /** A member was answered: it was told its assignment, it has said that it has it, or neither. */
+  /**
+   * Records whether a heartbeat response carried the assignment (`isTold`) and whether the member has acknowledged it
+   * (`hasIt`).
+   */
   wasAnswered(groupId: string, memberId: string, { isTold, hasIt }: { isTold: boolean; hasIt: boolean }): void {
     const member = this.#of(groupId, memberId);
     if (hasIt) delete member.toldAtMs;
@@ -57,29 +60,31 @@ export class MemberDeadlines {
   }
 
   /**
-   * Whether the member has not confirmed its assignment for a whole session. KIP-848 tells it once, and that answer may have gone to
-   * a request which the member had given up: nobody would read those partitions.
+   * Whether an assignment has gone unacknowledged for a full session timeout. KIP-848 sends it only once; if the member
+   * had abandoned that request, its partitions would never be consumed.
    */
   needsReminder(groupId: string, memberId: string, sessionTimeoutMs: number): boolean {
     const toldAtMs = this.#groups.get(groupId)?.get(memberId)?.toldAtMs;
     return toldAtMs !== undefined && this.context.now().monotonicMs - toldAtMs >= sessionTimeoutMs;
   }
 
-  /** The end of `member` was written, or could not be; `present` is who has its id now. */
+  /**
+   * Called when the write that removes `member` has completed or failed. `present` is the member that now has its id.
+   */
   wasGivenUp(
     groupId: string,
     memberId: string,
     { member, present }: { member: object; present: object | undefined },
   ): void {
     if (present === undefined) this.forget(groupId, memberId);
-    // Another one with its id may have joined meanwhile, and is nobody to be given up.
+    // Another member may have joined with the same id in the meantime, and must not be fenced.
     if (present !== member) return;
-    // No member is left without an end of its session: nothing but a sign of life puts that off, while a step may be taken.
+    // Every member needs a running session timeout: only a heartbeat postpones it, while the other can be cancelled.
     const { session, step } = this.#of(groupId, memberId);
     this.#set(session.isSet ? step : session, RETRY_MS);
   }
 
-  /** The member is gone. */
+  /** Cancels the timeouts of a removed member. */
   forget(groupId: string, memberId: string): void {
     const members = this.#groups.get(groupId);
     const known = members?.get(memberId);
@@ -98,8 +103,8 @@ export class MemberDeadlines {
     const members = this.#groups.get(groupId) ?? new Map<string, Deadlines>();
     this.#groups.set(groupId, members);
     const known = members.get(memberId) ?? {
-      session: new Deadline(() => this.onEnd(groupId, memberId, 'its session ended')),
-      step: new Deadline(() => this.onEnd(groupId, memberId, 'it did not follow the group in time')),
+      session: new Deadline(() => this.onEnd(groupId, memberId, 'session timeout expired')),
+      step: new Deadline(() => this.onEnd(groupId, memberId, 'rebalance timeout expired')),
     };
     members.set(memberId, known);
     return known;

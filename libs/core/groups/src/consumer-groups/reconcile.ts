@@ -12,19 +12,21 @@ import {
 } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
 
-/** Who is to be brought nearer to its target. */
+/** The member to reconcile, with its subscription and owned partitions. */
 export interface Reconciliation {
   readonly memberId: string;
-  /** Topics it reads now: it keeps and gets no others, whatever the target says. */
+  /** The topics it now subscribes to. It keeps and receives no others, regardless of the target assignment. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** What it says it has; undefined when it does not say, and then still has everything. */
+  /**
+   * The partitions it reports as owned. Undefined if not reported, in which case it is assumed to have revoked none.
+   */
   readonly owned: Partitions | undefined;
 }
 
 /**
- * The next step of a member towards its target assignment (KIP-848). First it lets go, in its old epoch; only when it says that
- * it has, it goes on to the epoch of the assignment and gets what nobody else has any more. Returns its present position when
- * there is nothing to do.
+ * Computes a member's next step towards its target assignment (KIP-848). The member first revokes partitions in its old
+ * epoch. Once it confirms that, it moves to the assignment epoch and receives the partitions that no other member owns.
+ * Returns the current assignment unchanged if there is nothing to do.
  */
 export function reconcile(group: ConsumerGroup, reconciliation: Reconciliation): MemberPosition {
   const { memberId, topicIds, owned } = reconciliation;
@@ -52,7 +54,7 @@ function nextPosition(
       (isWanted(topicId, partition) ? kept : revoking).set(topicId, partition, since);
     }
   }
-  // What it was told to let go before, and has not yet.
+  // Carry over earlier revocations that the member has not completed.
   for (const [topicId, ofTopic] of position.revoking) {
     for (const [partition, since] of ofTopic) {
       const isHeld = owned === undefined || includesPartition(owned, topicId, partition);
@@ -83,7 +85,7 @@ function nextPosition(
   };
 }
 
-/** Whether a member has any of these partitions; one that does not say has all of them. */
+/** Whether a member still owns any of the partitions. True if it did not report what it owns. */
 function stillHas(owned: Partitions | undefined, partitions: HeldPartitions): boolean {
   if (owned === undefined) return true;
   for (const [topicId, partition] of eachPartition(partitions)) {
@@ -92,10 +94,13 @@ function stillHas(owned: Partitions | undefined, partitions: HeldPartitions): bo
   return false;
 }
 
-/** The epoch a member is in, and the one before. */
+/** A member's current and previous epochs. */
 type Epochs = Pick<MemberPosition, 'epoch' | 'previousEpoch'>;
 
-/** A member that did not hear of its epoch comes with the one before; that is forgotten only when there is a newer one. */
+/**
+ * Moves a member to `epoch`. The previous epoch, which a member sends after a lost response, changes only if the epoch
+ * does.
+ */
 export function inEpoch(position: Epochs, epoch: number): Epochs {
   return { epoch, previousEpoch: epoch === position.epoch ? position.previousEpoch : position.epoch };
 }

@@ -6,14 +6,14 @@ import { forgetUnusedPatterns } from './change-member';
 import { STEPS_OUT, type ConsumerHeartbeatRequest } from './consumer-heartbeat';
 import type { GroupEdit } from './group-edit';
 
-/** What members may become when some of them have gone. */
+/** The settings that decide whether a consumer group is downgraded after members leave. */
 export interface Downgrade {
   readonly canDowngrade: boolean;
-  /** Most members a classic group may have. */
+  /** Maximum size of a classic group. */
   readonly membersMax: number;
 }
 
-/** Takes members out; the others share what they had. When none of them speaks the new protocol they go on as a classic group. */
+/** Removes members and bumps the group epoch, or downgrades the group if only classic members remain. */
 export function removeMembers(edit: GroupEdit, memberIds: Iterable<string>, downgrade: Downgrade): void {
   for (const memberId of memberIds) forgetMember(edit, memberId);
   forgetUnusedPatterns(edit);
@@ -21,12 +21,12 @@ export function removeMembers(edit: GroupEdit, memberIds: Iterable<string>, down
   edit.bumpEpoch();
   if (!edit.group.members.isEmpty()) return;
   edit.around.hashes.forget(edit.groupId);
-  // Nothing to share, and whoever comes next need not wait for the next time.
+  // The group is empty: there is nothing to assign, and the next member need not wait for the assignment interval.
   const value = { assignmentEpoch: edit.group.epoch, assignedAtMs: 0 };
   edit.write({ type: 'ConsumerGroupTargetMetadata', value });
 }
 
-/** The member that says that it leaves: UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID when it is none. */
+/** Validates the member that a leave heartbeat names. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
 export function leavingMember(
   { members, staticMembers }: ConsumerGroup,
   request: ConsumerHeartbeatRequest,
@@ -38,10 +38,10 @@ export function leavingMember(
   }
   return members.has(memberId)
     ? success(memberId)
-    : failure('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+    : failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
 }
 
-/** A static member goes away for a while: nobody else gets its partitions until its session ends. */
+/** Marks a static member as temporarily gone. Its partitions are not reassigned until its session expires. */
 export function stepOut(edit: GroupEdit, memberId: string): void {
   const position = edit.group.positions.get(memberId) ?? NEW_POSITION;
   if (position.epoch !== STEPS_OUT) edit.writePosition(memberId, awayPosition(position));

@@ -10,7 +10,7 @@ const ASSIGNORS: Readonly<Record<AssignorName, (input: AssignorInput) => Assignm
   range: rangeAssignment,
 };
 
-/** The assignor that most members ask for; without any wish the brokers' first. */
+/** Returns the assignor that most members request, or the first configured one if none does. */
 export function assignorOf(
   { members }: Pick<ConsumerGroup, 'members'>,
   assignors: readonly AssignorName[],
@@ -24,11 +24,11 @@ export function assignorOf(
   return assignors.find((name) => most > 0 && votes.get(name) === most) ?? first;
 }
 
-/** Shares the partitions for the group's epoch if that has not been done, and the last time is long enough ago (KIP-1263). */
+/** Computes the target assignment if it is behind the group epoch and the assignment interval has passed (KIP-1263). */
 export function sharePartitionsIfDue(edit: GroupEdit): void {
   const { epoch, assignmentEpoch, assignedAtMs } = edit.group;
   const { nowMs, times } = edit.around;
-  // A clock that was set back must not keep a group waiting.
+  // Use the absolute difference, so that a clock set backwards does not stall the group.
   const hasRested = assignedAtMs === 0 || Math.abs(nowMs - assignedAtMs) >= times.assignmentIntervalMs;
   if (epoch > assignmentEpoch && hasRested) sharePartitions(edit);
 }

@@ -2,7 +2,9 @@ import type { ConsumerGroup, ConsumerMember } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
 import type { KnownTopic, TopicsView } from '../topics-view';
 
-/** Names of topics that a member reads, whether they exist or not. A pattern that has not been looked up means none yet. */
+/**
+ * Iterates over the topic names that a member subscribes to, existing or not. An unresolved pattern contributes none.
+ */
 export function* topicNamesOf(
   { patterns }: Pick<ConsumerGroup, 'patterns'>,
   { topicNames, topicPattern }: ConsumerMember,
@@ -11,7 +13,7 @@ export function* topicNamesOf(
   if (topicPattern !== '') yield* patterns.get(topicPattern)?.topics ?? [];
 }
 
-/** Ids of the topics that a member reads and that exist. */
+/** Returns the ids of the existing topics that a member subscribes to. */
 export function topicIdsOf(
   group: Pick<ConsumerGroup, 'patterns'>,
   member: ConsumerMember,
@@ -25,14 +27,14 @@ export function topicIdsOf(
   return ids;
 }
 
-/** Names of topics that any member reads. */
+/** Returns the topic names that any member subscribes to. */
 export function subscribedNames(group: Pick<ConsumerGroup, 'members' | 'patterns'>): ReadonlySet<string> {
   const names = new Set<string>();
   for (const member of group.members.values()) for (const name of topicNamesOf(group, member)) names.add(name);
   return names;
 }
 
-/** What a hash was made of. */
+/** A cached hash and the inputs it was computed from. */
 interface Hashed {
   readonly members: ConsumerGroup['members'];
   readonly patterns: ConsumerGroup['patterns'];
@@ -40,11 +42,14 @@ interface Hashed {
   readonly hash: number;
 }
 
-/** Tells groups whose topics changed: a hash over those that members read, made anew only when something changed at all. */
+/**
+ * Caches a hash of each group's subscribed topics, to detect metadata changes. Recomputes it only when an input
+ * changed.
+ */
 export class TopicsHashes {
   readonly #known = new Map<string, Hashed>();
 
-  /** Of the topics that members read: which exist, and with how many partitions. 0 for none. */
+  /** Returns the hash of the ids and partition counts of the group's subscribed topics; 0 if none exists. */
   hash(groupId: string, { members, patterns }: ConsumerGroup, topics: TopicsView): number {
     const known = this.#known.get(groupId);
     const { version } = topics;
@@ -60,7 +65,10 @@ export class TopicsHashes {
   }
 }
 
-/** Tells topics with their numbers of partitions from others; 0 for none. 53 bits: two rounds of FNV-1a that begin and multiply differently. */
+/**
+ * Hashes topic ids and partition counts to 53 bits; 0 for no topics. Two FNV-1a passes with different seeds and
+ * multipliers.
+ */
 export function hashOfTopics(topics: readonly KnownTopic[]): number {
   if (topics.length === 0) return 0;
   let [low, high] = [0x811c9dc5, 0x9e3779b9];

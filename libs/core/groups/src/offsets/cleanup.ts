@@ -8,11 +8,11 @@ import { deleteGroup, deleteKeptGroup } from './delete-group';
 import { offsetTombstone, offsetTombstones } from './delete-offsets';
 import { isConsumerOffsetExpired, isOffsetExpired } from './offset-expiry';
 
-/** Records one pass may write, so that requests get their turn; the rest is done by the next pass. */
+/** Maximum records per cleanup pass, so that requests are served in between. The next pass does the rest. */
 const PASS_RECORDS_MAX = 5_000;
 const BATCH_RECORDS_MAX = 1_000;
 
-/** Forgets offsets whose retention is over, and groups without members of which nothing is left. True when more remains. */
+/** Deletes expired offsets, and empty groups that have no offsets left. Returns true if another pass is needed. */
 export function expireOffsets(context: GroupContext, groups: Groups): boolean {
   const { wallMs } = context.now();
   const retention = { wallMs, retentionMs: context.settings.offsetsRetentionMs };
@@ -43,7 +43,10 @@ export function expireOffsets(context: GroupContext, groups: Groups): boolean {
   return false;
 }
 
-/** The same for one group of the KIP-848 protocol or of Kafka Streams; returns how many records that takes. */
+/**
+ * Deletes the expired offsets of one consumer or streams group, and the group if it is unused. Returns the record count
+ * to charge to the pass.
+ */
 function expireConsumerOffsets(context: GroupContext, groupId: string, kept: GroupImage): number {
   const { consumer, streams } = kept;
   const retention = { wallMs: context.now().wallMs, retentionMs: context.settings.offsetsRetentionMs };
@@ -59,7 +62,7 @@ function expireConsumerOffsets(context: GroupContext, groupId: string, kept: Gro
     return expired.length;
   }
   deleteKeptGroup(context, groupId, kept, (error) => {
-    if (error !== 'NONE') context.logger.warn('expired group was not deleted', { groupId, error });
+    if (error !== 'NONE') context.logger.warn('failed to delete expired group', { groupId, error });
   });
   return expired.length + 1;
 }
@@ -101,13 +104,13 @@ function forgetGroup(context: GroupContext, groups: Groups, group: ClassicGroup)
   const { groupId } = group;
   deleteGroup(context, group, (error) => {
     if (error === 'NONE') groups.drop(group);
-    else context.logger.warn('expired group was not deleted', { groupId, error });
+    else context.logger.warn('failed to delete expired group', { groupId, error });
   });
 }
 
 function writeTombstones(context: GroupContext, operation: string, records: readonly CoordinatorRecord[]): void {
   const settled = (error: string | undefined): void => {
-    if (error !== undefined) context.logger.warn('offsets were not forgotten', { operation, error });
+    if (error !== undefined) context.logger.warn('failed to write offset tombstones', { operation, error });
   };
   for (let from = 0; from < records.length; from += BATCH_RECORDS_MAX) {
     context.outbox.write({ operation, records: records.slice(from, from + BATCH_RECORDS_MAX), settled });

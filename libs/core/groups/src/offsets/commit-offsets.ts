@@ -9,7 +9,7 @@ import type { CommitOffsetsRequest, CommitOffsetsResponse, OffsetToCommit } from
 import type { Respond } from '../outbox';
 import { skipsMemberValidation, type CommitPartitionValidator } from './validate-offset-commit';
 
-/** The same outcome for all partitions of a commit. */
+/** Builds an OffsetCommit response with the same error code for all partitions. */
 export function committed(request: CommitOffsetsRequest, error: ErrorName): CommitOffsetsResponse {
   return {
     topics: request.topics.map(({ topic, partitions }) => ({
@@ -19,7 +19,7 @@ export function committed(request: CommitOffsetsRequest, error: ErrorName): Comm
   };
 }
 
-/** Keeps how far a group has read; answers once that is committed. */
+/** Handles OffsetCommit and TxnOffsetCommit for a classic group. Responds once the records are committed. */
 export function commitOffsets(
   context: GroupContext,
   group: ClassicGroup,
@@ -33,7 +33,7 @@ export function commitOffsets(
   return keepOffsets(context, request, respond, () => undefined);
 }
 
-/** Keeps the offsets that nothing speaks against; answers once that is committed. */
+/** Writes the offsets that pass validation, and responds once the records are committed. */
 export function keepOffsets(
   context: GroupContext,
   request: CommitOffsetsRequest,

@@ -7,17 +7,17 @@ import { forgettingOf } from '../consumer-groups/forget-group';
 import { forgettingStreams } from '../streams-groups/leave-streams-group';
 import { offsetTombstones } from './delete-offsets';
 
-/** Records of one batch, so that none grows beyond what a broker takes. */
+/** Maximum records per batch, to stay below the broker's batch size limit. */
 const BATCH_RECORDS_MAX = 1_000;
 
-/** Forgets a group without members, offsets and all. `done` runs once, when that is committed or has failed. */
+/** Deletes an empty classic group and its offsets. Calls `done` once, when the write has committed or failed. */
 export function deleteGroup(context: GroupContext, group: ClassicGroup, done: (error: ErrorName) => void): void {
   if (group.state === 'Dead') return done('GROUP_ID_NOT_FOUND');
   if (group.state !== 'Empty') return done('NON_EMPTY_GROUP');
   const { groupId } = group;
   const records = groupTombstones(groupId, context.image().group(groupId));
   if (records.length === 0) return done('NONE');
-  // While the records are on their way nobody may join or commit: what came after them would survive.
+  // Block joins and commits while the tombstones are in flight: records written after them would survive.
   group.transitionTo('Dead', context.now().wallMs);
   return writeAll(context, records, (error) => {
     if (error !== 'NONE') group.transitionTo('Empty', context.now().wallMs);
@@ -25,7 +25,7 @@ export function deleteGroup(context: GroupContext, group: ClassicGroup, done: (e
   });
 }
 
-/** Forgets a group that is all in what is kept of it, offsets included, if it has no members. */
+/** Deletes a consumer, share or streams group and its offsets. Fails with NON_EMPTY_GROUP if it has members. */
 export function deleteKeptGroup(
   context: GroupContext,
   groupId: string,
@@ -58,7 +58,10 @@ function writeAll(
   }
 }
 
-/** Records that forget a group; the group itself comes last, so that a deletion cut short can be made again. */
+/**
+ * Returns the tombstones that delete a group. The group's own come last, so that an interrupted deletion can be
+ * retried.
+ */
 function groupTombstones(groupId: string, kept: GroupImage | undefined): CoordinatorRecord[] {
   const records = kept === undefined ? [] : offsetTombstones(groupId, kept, () => true);
   if (kept?.metadata !== undefined) records.push({ type: 'GroupMetadata', groupId, value: undefined });

@@ -7,7 +7,7 @@ import type { GroupContext } from '../group-context';
 import type { DeleteOffsetsRequest, DeleteOffsetsResponse } from '../offset-requests';
 import type { Respond } from '../outbox';
 
-/** The record that forgets an offset. */
+/** Builds the tombstone of a committed offset. */
 export function offsetTombstone(groupId: string, topic: string, partition: number): CoordinatorRecord {
   return { type: 'OffsetCommit', groupId, topic, partition, value: undefined };
 }
@@ -34,7 +34,10 @@ export function offsetTombstones(
   );
 }
 
-/** Forgets committed offsets of topics that no member reads (KIP-496); answers once that is committed. */
+/**
+ * Handles OffsetDelete (KIP-496): deletes offsets of topics that no member subscribes to. Responds once that is
+ * committed.
+ */
 export function deleteOffsets(
   context: GroupContext,
   isRead: (topic: string) => boolean,
@@ -78,10 +81,10 @@ function isKept(image: GroupsImage, place: { groupId: string; topic: string; par
   return image.offset(groupId, topic, partition) !== undefined || image.isPending(groupId, topic, partition);
 }
 
-/** Why offsets of a classic group cannot be forgotten at all. */
+/** Returns the group-level error that rejects OffsetDelete for a classic group, if any. */
 export function deletionError(group: ClassicGroup): ErrorName | undefined {
   if (group.state === 'Dead') return 'GROUP_ID_NOT_FOUND';
-  // Only the metadata of consumers tells which topics the members read.
+  // Subscriptions are known only for groups that use the consumer protocol type.
   const isUnreadable = group.members.size > 0 && group.protocolType !== CONSUMER_PROTOCOL_TYPE;
   return isUnreadable ? 'NON_EMPTY_GROUP' : undefined;
 }

@@ -4,7 +4,9 @@ import { NO_EPOCH, type ErrorName } from '@milena/model';
 import type { FetchedOffset, FetchOffsetsRequest, FetchOffsetsResponse } from '../offset-requests';
 import { groupMembership } from './group-membership';
 
-/** How far a group has read. The image must hold committed records only: what is told here may not be taken back. */
+/**
+ * Handles OffsetFetch. The image must contain only committed records, so that a returned offset is never rolled back.
+ */
 export function fetchOffsets(image: GroupsImage, request: FetchOffsetsRequest): FetchOffsetsResponse {
   const { groupId, requireStable = false } = request;
   const group = image.group(groupId);

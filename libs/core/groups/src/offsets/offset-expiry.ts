@@ -2,17 +2,19 @@ import type { CommittedOffset } from '@milena/group-metadata';
 import type { ClassicGroup } from '../classic-groups/classic-group';
 import { CONSUMER_PROTOCOL_TYPE } from '../classic-groups/subscribed-topics';
 
-/** How long offsets are kept, and what time it is. */
+/** The offset retention period and the current wall-clock time. */
 interface Retention {
   readonly wallMs: number;
   readonly retentionMs: number;
 }
 
 /**
- * Whether a committed offset may be forgotten (KIP-186, KIP-211): a group without members keeps its offsets for the
- * retention time after it became empty, or after a later commit; a stable group keeps those of topics its members read,
- * however old; a group of offsets only keeps each one for the retention time after its commit. While a group rebalances
- * nothing expires.
+ * Whether a classic group's committed offset has expired (KIP-186, KIP-211). The retention period starts:
+ * - for an empty group, when it became empty or at a later commit;
+ * - for a stable group, at the commit, but never for subscribed topics;
+ * - for a group that only has offsets, at the commit.
+ *
+ * Nothing expires during a rebalance.
  */
 export function isOffsetExpired(
   group: ClassicGroup,
@@ -22,7 +24,10 @@ export function isOffsetExpired(
   return isOver(committed, expiryBegins(group, topic, committed), { wallMs, retentionMs });
 }
 
-/** The same for a group of the KIP-848 protocol: offsets of topics that nobody reads are kept for the retention time after their commit. */
+/**
+ * Whether a consumer or streams group's offset has expired: its topic is not subscribed and the retention period has
+ * passed since the commit.
+ */
 export function isConsumerOffsetExpired(
   subscribed: ReadonlySet<string>,
   { topic, committed }: { readonly topic: string; readonly committed: CommittedOffset },

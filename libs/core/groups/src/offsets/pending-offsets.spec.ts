@@ -2,7 +2,7 @@ import { GroupsImage, type CoordinatorRecord } from '@milena/group-metadata';
 import { producerId } from '@milena/model';
 import { fetchOffsets } from './fetch-offsets';
 
-/** A commit of an offset for partition 0, in the transaction of a producer when one is given. */
+/** Builds an offset commit for partition 0, transactional if a producer id is given. */
 function commit(offset: number, id?: number): CoordinatorRecord {
   const value = { offset, leaderEpoch: -1, metadata: '', commitTimestamp: 0 };
   const record = { type: 'OffsetCommit', groupId: 'g', topic: 't', partition: 0, value } as const;
@@ -13,7 +13,7 @@ function end(id: number, outcome: 'commit' | 'abort'): CoordinatorRecord {
   return { type: 'TransactionEnd', producerId: producerId(id), producerEpoch: 0, coordinatorEpoch: 0, outcome };
 }
 
-/** What the group has committed after the records, and whether a careful reader is told. */
+/** Replays the records and returns the committed offset, and the error of an OffsetFetch with `requireStable`. */
 function told(...records: readonly CoordinatorRecord[]): string {
   const image = GroupsImage.empty.replay(records);
   const of = (requireStable: boolean) => {
@@ -24,7 +24,7 @@ function told(...records: readonly CoordinatorRecord[]): string {
 }
 
 describe('offsets committed in a transaction', () => {
-  it('count once the transaction is committed, and never when it is aborted', () => {
+  it('take effect when the transaction commits, and never if it aborts', () => {
     expect(told(commit(1), commit(5, 7))).toBe('1 UNSTABLE_OFFSET_COMMIT');
     expect(told(commit(1), commit(5, 7), end(7, 'commit'))).toBe('5 NONE');
     expect(told(commit(1), commit(5, 7), end(7, 'abort'))).toBe('1 NONE');
@@ -32,14 +32,14 @@ describe('offsets committed in a transaction', () => {
     expect(told(commit(5, 7), commit(6, 7), end(7, 'commit'))).toBe('6 NONE');
   });
 
-  it('replace only what stands before them in the log', () => {
+  it('replace only offsets that precede them in the log', () => {
     expect(told(commit(5, 7), commit(2), end(7, 'commit'))).toBe('2 NONE');
     expect(told(commit(5, 7), commit(6, 8), end(8, 'commit'), end(7, 'commit'))).toBe('6 NONE');
     expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'))).toBe('5 UNSTABLE_OFFSET_COMMIT');
     expect(told(commit(5, 7), commit(6, 8), end(7, 'commit'), end(8, 'abort'))).toBe('5 NONE');
   });
 
-  it('leave nothing behind when they were all there was', () => {
+  it('leave no group behind after an abort if the group had no other state', () => {
     expect(GroupsImage.empty.replay([commit(5, 7), end(7, 'abort')]).size).toBe(0);
   });
 });

@@ -9,37 +9,37 @@ import {
 } from '@milena/group-metadata';
 import type { ErrorName } from '@milena/model';
 
-/** A member of a share group as administrators see it. */
+/** A share group member as ShareGroupDescribe reports it. */
 export interface DescribedSharer extends ShareMember {
   readonly memberId: string;
   readonly epoch: number;
   readonly assigned: Partitions;
 }
 
-/** A share group as administrators see it (ShareGroupDescribe). */
+/** A share group as ShareGroupDescribe reports it. */
 export interface ShareGroupDescription {
-  /** GROUP_ID_NOT_FOUND for groups of other kinds too; nothing else is to be relied upon then. */
+  /** GROUP_ID_NOT_FOUND for other group types too. On error, the other fields are placeholders. */
   readonly error: ErrorName;
   readonly groupId: string;
   readonly state: 'Empty' | 'Stable';
   readonly epoch: number;
   readonly assignmentEpoch: number;
   readonly members: readonly DescribedSharer[];
-  /** Of which partitions the share coordinator keeps what becomes of their records, and is yet to. */
+  /** The partitions whose share state is initialized or initializing. */
   readonly states: StatePartitions;
 }
 
-/** State of a share group: nobody has to wait for others. */
+/** Returns the state of a share group: Empty or Stable, since members never wait for each other. */
 export function shareGroupState({ members }: ShareGroup): ShareGroupDescription['state'] {
   return members.isEmpty() ? 'Empty' : 'Stable';
 }
 
-/** What is told of a group that is not there, or cannot be looked at. */
+/** Builds the ShareGroupDescribe result for a group that is missing or unavailable. */
 export function missingShareGroup(groupId: string, error: ErrorName): ShareGroupDescription {
   return { error, groupId, state: 'Empty', epoch: 0, assignmentEpoch: 0, members: [], states: NO_STATE };
 }
 
-/** A group as an image has it. */
+/** Describes a share group from the given image. */
 export function describeShareGroup(image: GroupsImage, groupId: string): ShareGroupDescription {
   const group = image.group(groupId)?.share;
   if (group === undefined) return missingShareGroup(groupId, 'GROUP_ID_NOT_FOUND');

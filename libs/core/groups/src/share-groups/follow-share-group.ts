@@ -12,8 +12,8 @@ import type { ShareGroupEdit } from './share-group-edit';
 import type { ShareHeartbeatRequest } from './share-heartbeat';
 
 /**
- * A member joins or is alive: the group takes in what it says, and it learns what to read. Nobody has to let go of anything
- * first, because partitions are shared. Failures: UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_MAX_SIZE_REACHED.
+ * Handles the heartbeat of a joining or existing share group member and returns its assignment. There is no revocation
+ * phase, because members can share a partition. Errors: UNKNOWN_MEMBER_ID, FENCED_MEMBER_EPOCH, GROUP_MAX_SIZE_REACHED.
  */
 export function followShareGroup(
   edit: ShareGroupEdit,
@@ -28,7 +28,7 @@ export function followShareGroup(
   const before = edit.group.positions.get(memberId) ?? NEW_SHARE_POSITION;
   const position = positionAfter(edit, memberId, before);
   if (position !== before) edit.write({ kind: 'position', memberId, value: position });
-  // Who is still in the epoch before has not heard the answer that told of this one.
+  // A member that sends its previous epoch has missed the response with the current one.
   const hasMissed = memberEpoch !== before.epoch;
   const isNews =
     memberEpoch === JOINS ||
@@ -50,13 +50,16 @@ function admit({ group, around }: ShareGroupEdit, request: ShareHeartbeatRequest
   const isMember = group.members.has(memberId);
   if (memberEpoch === JOINS) {
     if (isMember || group.members.size < membersMax) return success(undefined);
-    return failure('GROUP_MAX_SIZE_REACHED', `the group has ${membersMax} members, which is the most it may have`);
+    return failure('GROUP_MAX_SIZE_REACHED', `The share group has reached its maximum size of ${membersMax} members.`);
   }
-  if (!isMember) return failure('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+  if (!isMember) return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
   const { epoch, previousEpoch } = group.positions.get(memberId) ?? NEW_SHARE_POSITION;
-  // The answer that told of the new epoch may have been lost.
+  // The response with the new epoch may have been lost.
   if (memberEpoch === epoch || (memberEpoch === previousEpoch && memberEpoch < epoch)) return success(undefined);
-  return failure('FENCED_MEMBER_EPOCH', `${memberId} is in epoch ${epoch}, not ${memberEpoch}: it has to join again`);
+  return failure(
+    'FENCED_MEMBER_EPOCH',
+    `Member ${memberId} has epoch ${epoch}, not ${memberEpoch}. It must rejoin the group.`,
+  );
 }
 
 function takeIn(edit: ShareGroupEdit, request: ShareHeartbeatRequest): void {

@@ -9,11 +9,14 @@ interface Sharer {
   count: number;
 }
 
-/** Gives out the partitions for the group's epoch if that has not been done, and the last time is long enough ago (KIP-1263). */
+/**
+ * Computes a share group's target assignment if it is behind the group epoch and the assignment interval has passed
+ * (KIP-1263).
+ */
 export function giveOutIfDue(edit: ShareGroupEdit): void {
   const { epoch, assignmentEpoch, assignedAtMs } = edit.group;
   const { nowMs, settings } = edit.around;
-  // A clock that was set back must not keep a group waiting.
+  // Use the absolute difference, so that a clock set backwards does not stall the group.
   const hasRested = assignedAtMs === 0 || Math.abs(nowMs - assignedAtMs) >= settings.assignmentIntervalMs;
   if (epoch <= assignmentEpoch || !hasRested) return;
   const assignment = givenOut(edit);
@@ -21,14 +24,14 @@ export function giveOutIfDue(edit: ShareGroupEdit): void {
     const before = edit.group.targets.get(memberId);
     if (before === undefined || !hasSamePartitions(before, value)) edit.write({ kind: 'target', memberId, value });
   }
-  // The first partitions come a moment after the first member: it need not wait for the next time.
+  // Share state is initialized just after the first member joins, so an empty assignment does not start the interval.
   const isEmpty = [...assignment.values()].every((partitions) => partitions.size === 0);
   edit.write({ kind: 'assignment epoch', value: { assignmentEpoch: epoch, assignedAtMs: isEmpty ? 0 : nowMs } });
 }
 
 /**
- * Every partition goes to the member that reads its topic and has the fewest; members left without any share one with the
- * fewest others. Sorted by name, so that most keep what they had.
+ * Assigns each partition to its least loaded subscriber; a member left without one shares the partition with the fewest
+ * members. Members are sorted by id, so that most keep their partitions.
  */
 function givenOut({ group, around }: ShareGroupEdit): ReadonlyMap<string, Partitions> {
   const sharers = [...group.members]

@@ -10,15 +10,15 @@ import { hashOfTopics } from '../consumer-groups/subscriptions';
 import type { ShareGroupSettings } from '../group-settings';
 import type { TopicsView } from '../topics-view';
 
-/** What decisions about a share group look at besides the group. */
+/** The configuration, topic metadata and time that share group decisions depend on. */
 export interface ShareSurroundings {
   readonly settings: ShareGroupSettings;
   readonly topics: TopicsView;
-  /** Wall clock, milliseconds. */
+  /** Wall-clock time in ms. */
   readonly nowMs: number;
 }
 
-/** A decision in the making: the records it writes, and the group with all of them. */
+/** A pending change to a share group: the records to write, and the group with those records applied. */
 export class ShareGroupEdit {
   readonly records: CoordinatorRecord[] = [];
 
@@ -33,7 +33,7 @@ export class ShareGroupEdit {
     this.group = replayShareGroup(this.group, change);
   }
 
-  /** Begins the group's next epoch, in which partitions are given out anew. */
+  /** Bumps the group epoch, which calls for a new target assignment. */
   bumpEpoch(): void {
     this.write({ kind: 'epoch', value: { epoch: this.group.epoch + 1, topicsHash: this.topicsHash() } });
   }
@@ -43,7 +43,7 @@ export class ShareGroupEdit {
     return hashOfTopics(names.flatMap((name) => this.around.topics.byName(name) ?? []));
   }
 
-  /** Partitions that members want to read and of which no state is kept yet are to get one. */
+  /** Marks subscribed partitions that have no share state yet as initializing. */
   wantStates(): void {
     const { initializing, initialized } = this.group.state;
     const wanted = new Map(initializing);
@@ -61,7 +61,7 @@ export class ShareGroupEdit {
     this.write({ kind: 'state', value: { initializing: wanted, initialized: this.#existing(initialized) } });
   }
 
-  /** States are kept of these now: members may read them. */
+  /** Marks the partitions' share state as initialized and bumps the group epoch, so that they can be assigned. */
   hasStates(partitions: Partitions): void {
     const initializing = new Map(this.group.state.initializing);
     const initialized = new Map(this.#existing(this.group.state.initialized));
@@ -82,7 +82,7 @@ export class ShareGroupEdit {
     return new Set([...this.group.members.values()].flatMap(({ topicNames }) => topicNames));
   }
 
-  /** The share coordinator forgets what it kept of deleted topics by itself. */
+  /** Drops deleted topics. The share coordinator deletes their state on its own. */
   #existing(partitions: NamedPartitions): NamedPartitions {
     return new Map([...partitions].filter(([topicId]) => this.around.topics.byId(topicId) !== undefined));
   }

@@ -10,7 +10,7 @@ import { followShareGroup } from './follow-share-group';
 import { ShareGroupEdit } from './share-group-edit';
 import { shareHeartbeatProblem, type ShareHeartbeatRequest } from './share-heartbeat';
 
-/** The share groups (KIP-932) of one coordinator. They are what is kept of them; only the ends of sessions live here. */
+/** Manages one coordinator's share groups (KIP-932). Their state is the image; only session timeouts are transient. */
 export class ShareGroups {
   readonly #deadlines: MemberDeadlines;
 
@@ -18,7 +18,7 @@ export class ShareGroups {
     this.#deadlines = new MemberDeadlines(context, (groupId, memberId) => this.#giveUp(groupId, memberId));
   }
 
-  /** Gives the members that a former coordinator kept a whole session to find this one. */
+  /** Starts the timeouts of the persisted members, giving each a full session timeout to find this coordinator. */
   load(): void {
     for (const [groupId, { share }] of this.context.image().entries()) {
       for (const memberId of share?.members.keys() ?? []) this.#isAlive(groupId, memberId);
@@ -40,7 +40,7 @@ export class ShareGroups {
     const edit = found.value;
     if (memberEpoch === LEAVES) {
       if (!edit.group.members.has(memberId))
-        return refuse('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+        return refuse('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
       remove(edit, memberId);
       return this.#answerWhenKept(edit, respond, { error: 'NONE', memberId, memberEpoch, heartbeatIntervalMs: 0 });
     }
@@ -50,14 +50,19 @@ export class ShareGroups {
     this.#answerWhenKept(edit, respond, followed.value);
   }
 
-  /** The share coordinator keeps states of these partitions now. Also makes a group of which somebody has set the offsets. */
+  /**
+   * Records that the partitions' share state is initialized. Creates the group if needed, as when an admin client sets
+   * its offsets.
+   */
   hasStates(groupId: string, partitions: Partitions, respond: Respond<ErrorName>): void {
     const edit = new ShareGroupEdit(groupId, this.find(groupId) ?? NEW_SHARE_GROUP, this.#around(groupId));
     edit.hasStates(partitions);
     this.#write(edit, 'states of a share group', respond);
   }
 
-  /** The share coordinator has forgotten these topics: the group begins anew when it reads them again. */
+  /**
+   * Records that the topics' share state was deleted. It is initialized again if the group subscribes to them later.
+   */
   forgetTopics(groupId: string, topicIds: ReadonlySet<string>, respond: Respond<ErrorName>): void {
     const group = this.find(groupId);
     if (group === undefined) return this.context.outbox.answer(respond, 'GROUP_ID_NOT_FOUND');
@@ -75,9 +80,9 @@ export class ShareGroups {
     const kept = this.context.image().group(groupId);
     const isNew = kept === undefined && memberEpoch === JOINS;
     const group = isNew ? NEW_SHARE_GROUP : kept?.share;
-    if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `there is no share group ${groupId}`);
+    if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Share group ${groupId} not found.`);
     if (isNew && this.#deadlines.groupCount >= GROUPS_MAX) {
-      return failure('COORDINATOR_NOT_AVAILABLE', 'there are too many groups');
+      return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     }
     return success(new ShareGroupEdit(groupId, group, this.#around(groupId)));
   }
@@ -92,12 +97,12 @@ export class ShareGroups {
   }
 
   #giveUp(groupId: string, memberId: string): void {
-    // Other members may have been given up in this very step: what that wrote has to be part of the image.
+    // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const group = this.find(groupId);
     const member = group?.members.get(memberId);
     if (group === undefined || member === undefined) return this.#deadlines.forget(groupId, memberId);
-    this.context.logger.info('member is given up', { groupId, memberId, why: 'its session ended' });
+    this.context.logger.info('fencing group member', { groupId, memberId, why: 'session timeout expired' });
     const edit = new ShareGroupEdit(groupId, group, this.#around(groupId));
     remove(edit, memberId);
     this.#write(edit, 'member of a share group given up', () => {
@@ -117,7 +122,10 @@ export class ShareGroups {
     });
   }
 
-  /** `settled` runs once everything up to here is committed; a step without records may tell of what others wrote. */
+  /**
+   * Calls `settled` once all records so far are committed. Even a response without records may reveal other requests'
+   * writes.
+   */
   #write({ records }: ShareGroupEdit, operation: string, settled: Respond<ErrorName>): void {
     const { outbox } = this.context;
     outbox.write({
@@ -135,6 +143,6 @@ function remove(edit: ShareGroupEdit, memberId: string): void {
   edit.write({ kind: 'member', memberId, value });
   edit.bumpEpoch();
   if (!edit.group.members.isEmpty()) return;
-  // Nothing to give out, and whoever comes next need not wait for the next time.
+  // The group is empty: there is nothing to assign, and the next member need not wait for the assignment interval.
   edit.write({ kind: 'assignment epoch', value: { assignmentEpoch: edit.group.epoch, assignedAtMs: 0 } });
 }

@@ -1,20 +1,22 @@
 import type { ConsumerHeartbeatRequest, Refusal } from '../consumer-groups/consumer-heartbeat';
 import { LEAVES } from '../consumer-groups/consumer-heartbeat';
 
-/** A member of a share group joins, is alive, or leaves (ShareGroupHeartbeat). What is undefined is as before. */
+/**
+ * A ShareGroupHeartbeat request, with which a member joins, stays in or leaves a group. Undefined fields are unchanged.
+ */
 export type ShareHeartbeatRequest = Pick<
   ConsumerHeartbeatRequest,
   'groupId' | 'memberId' | 'memberEpoch' | 'rackId' | 'topicNames' | 'clientId' | 'clientHost'
 >;
 
-/** Why a heartbeat makes no sense, whatever the group is like: INVALID_REQUEST. */
+/** Validates a ShareGroupHeartbeat request independently of group state. The only error is INVALID_REQUEST. */
 export function shareHeartbeatProblem(request: ShareHeartbeatRequest): Refusal | undefined {
   const { groupId, memberId, memberEpoch, rackId, topicNames } = request;
   const invalid = (message: string): Refusal => ({ error: 'INVALID_REQUEST', message });
-  if (groupId === '') return invalid('the group id is empty');
-  if (memberId === '') return invalid('the member id is empty');
-  if (rackId === '') return invalid('the rack id is empty');
-  if (memberEpoch < LEAVES) return invalid(`there is no member epoch ${memberEpoch}`);
+  if (groupId === '') return invalid('GroupId must not be empty.');
+  if (memberId === '') return invalid('MemberId must not be empty.');
+  if (rackId === '') return invalid('RackId must not be empty.');
+  if (memberEpoch < LEAVES) return invalid(`MemberEpoch ${memberEpoch} is invalid.`);
   const saysNothing = memberEpoch === 0 && (topicNames === undefined || topicNames.length === 0);
-  return saysNothing ? invalid('who joins has to say what it reads') : undefined;
+  return saysNothing ? invalid('SubscribedTopicNames must be provided when joining.') : undefined;
 }

@@ -6,23 +6,26 @@ import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
 
 /**
- * The group's topology, which its first member brings. A member with an older one may stay, and is told; INVALID_REQUEST for another one
- * of the same or a later epoch, because Kafka, too, has no way yet from one topology to the next.
+ * Returns the group's topology, which its first member supplies. A member with an older topology epoch may stay and
+ * gets STALE_TOPOLOGY. A different topology with the same or a later epoch is INVALID_REQUEST: as in Kafka, topology
+ * updates are not supported yet.
  */
 export function agreeOnTopology(edit: StreamsEdit, offered: Topology | undefined): Result<Topology> {
   const { topology } = edit.group;
   if (offered === undefined) {
-    return topology === undefined ? failure('INVALID_REQUEST', 'the group has no topology') : success(topology);
+    return topology === undefined
+      ? failure('INVALID_REQUEST', 'The group has no topology. The member must rejoin with one.')
+      : success(topology);
   }
   if (topology === undefined) {
     edit.write({ type: 'StreamsGroupTopology', value: offered });
     return success(offered);
   }
   const isKnown = offered.epoch < topology.epoch || textOf(offered) === textOf(topology);
-  return isKnown ? success(topology) : failure('INVALID_REQUEST', 'topology updates are not supported yet');
+  return isKnown ? success(topology) : failure('INVALID_REQUEST', 'Topology updates are not supported yet.');
 }
 
-/** Takes in what a member says of itself. True when tasks have to be shared otherwise because of it. */
+/** Updates a streams member's metadata. Returns true if the change calls for a new target assignment. */
 export function changeStreamsMember(edit: StreamsEdit, request: StreamsHeartbeatRequest): boolean {
   const { memberId } = request;
   const before = edit.group.members.get(memberId);
@@ -30,13 +33,13 @@ export function changeStreamsMember(edit: StreamsEdit, request: StreamsHeartbeat
   if (before !== undefined && textOf(before) === textOf(member)) return false;
   edit.writeMember(memberId, member);
   if (before === undefined || request.instanceId === undefined) return true;
-  // A static member that comes back from another address gets the same tasks.
+  // A static member that returns from another address keeps its tasks.
   const relevant = ({ topologyEpoch, rackId, clientTags, processId }: StreamsMember) =>
     textOf([topologyEpoch, rackId, clientTags, processId]);
   return relevant(before) !== relevant(member);
 }
 
-/** Begins the group's next epoch, in which tasks are shared anew, if anything they depend on has changed. */
+/** Bumps the group epoch if any input of the task assignment has changed. */
 export function beginEpochIfNeeded(edit: StreamsEdit, configured: ConfiguredTopology, isChanged: boolean): void {
   const { epoch, topology, ...former } = edit.group;
   const { topicsHash, problem } = configured;
@@ -74,7 +77,7 @@ function describedMember(before: StreamsMember | undefined, request: StreamsHear
   };
 }
 
-/** Whether two values say the same, whatever the order of their fields. */
+/** Serializes a value as JSON with sorted keys, for comparisons that ignore field order. */
 function textOf(value: unknown): string {
   return JSON.stringify(value, (_, part: unknown) =>
     typeof part === 'object' && part !== null && !Array.isArray(part)

@@ -2,11 +2,14 @@ import { internalTopicsOf, isNoTask, type Topology } from '@milena/group-metadat
 import { JOINS, STEPS_OUT, type Refusal } from '../consumer-groups/consumer-heartbeat';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 
-/** Kafka has no such limits: what is looked at between two requests has to have an end. */
+/** Bounds the work that one heartbeat can cause. Kafka has no such limits. */
 const SUBTOPOLOGIES_MAX = 1_000;
 const INTERNAL_TOPICS_MAX = 10_000;
 
-/** Why a heartbeat makes no sense, whatever the group is like: INVALID_REQUEST, STREAMS_INVALID_TOPOLOGY. */
+/**
+ * Validates a StreamsGroupHeartbeat request independently of group state. Errors: INVALID_REQUEST,
+ * STREAMS_INVALID_TOPOLOGY.
+ */
 export function streamsHeartbeatProblem(request: StreamsHeartbeatRequest): Refusal | undefined {
   const { memberEpoch, topology } = request;
   const message = emptyName(request) ?? (memberEpoch === JOINS ? joinProblem(request) : stayProblem(request));
@@ -17,34 +20,35 @@ export function streamsHeartbeatProblem(request: StreamsHeartbeatRequest): Refus
 
 function emptyName({ groupId, memberId, instanceId, rackId, topology }: StreamsHeartbeatRequest): string | undefined {
   const hasPatterns = topology?.subtopologies.some(({ sourceTopicRegex }) => sourceTopicRegex.length > 0) === true;
-  if (hasPatterns) return 'regular expressions for source topics are not supported';
-  if (memberId === '') return 'the member id is empty';
-  if (groupId === '') return 'the group id is empty';
-  if (instanceId === '') return 'the instance id is empty';
-  return rackId === '' ? 'the rack id is empty' : undefined;
+  if (hasPatterns) return 'Regular expressions for source topics are not supported.';
+  if (memberId === '') return 'MemberId must not be empty.';
+  if (groupId === '') return 'GroupId must not be empty.';
+  if (instanceId === '') return 'InstanceId must not be empty.';
+  return rackId === '' ? 'RackId must not be empty.' : undefined;
 }
 
 function joinProblem({ rebalanceTimeoutMs, topology, owned }: StreamsHeartbeatRequest): string | undefined {
-  if (rebalanceTimeoutMs === undefined) return 'who joins has to say its rebalance timeout';
-  if (owned !== undefined && !isNoTask(owned)) return 'who joins must have no tasks';
-  return topology === undefined ? 'who joins has to say its topology' : undefined;
+  if (rebalanceTimeoutMs === undefined) return 'RebalanceTimeoutMs must be provided when joining.';
+  if (owned !== undefined && !isNoTask(owned))
+    return 'ActiveTasks, StandbyTasks and WarmupTasks must be empty when joining.';
+  return topology === undefined ? 'Topology must be provided when joining.' : undefined;
 }
 
 function stayProblem({ memberEpoch, instanceId, topology }: StreamsHeartbeatRequest): string | undefined {
-  if (memberEpoch < STEPS_OUT) return `there is no member epoch ${memberEpoch}`;
+  if (memberEpoch < STEPS_OUT) return `MemberEpoch ${memberEpoch} is invalid.`;
   const isDynamic = instanceId === undefined && memberEpoch === STEPS_OUT;
-  if (isDynamic) return 'only a static member can go away for a while';
-  return topology === undefined ? undefined : 'only who joins may say its topology';
+  if (isDynamic) return 'InstanceId must be provided to leave temporarily (member epoch -2).';
+  return topology === undefined ? undefined : 'Topology can only be provided when joining.';
 }
 
 function topologyProblem(topology: Topology): string | undefined {
   const { subtopologies } = topology;
-  if (subtopologies.length > SUBTOPOLOGIES_MAX) return `there are more than ${SUBTOPOLOGIES_MAX} subtopologies`;
+  if (subtopologies.length > SUBTOPOLOGIES_MAX) return `The topology has more than ${SUBTOPOLOGIES_MAX} subtopologies.`;
   if ([...internalTopicsOf(topology)].length > INTERNAL_TOPICS_MAX)
-    return `there are more than ${INTERNAL_TOPICS_MAX} internal topics`;
+    return `The topology has more than ${INTERNAL_TOPICS_MAX} internal topics.`;
   for (const { subtopologyId, stateChangelogTopics, copartitionGroups, ...subtopology } of subtopologies) {
     const fixed = stateChangelogTopics.find(({ partitions }) => partitions !== 0);
-    if (fixed !== undefined) return `the changelog ${fixed.name} must not say how many partitions it has`;
+    if (fixed !== undefined) return `Changelog topic ${fixed.name} must not specify a partition count.`;
     const { sourceTopics, repartitionSourceTopics } = subtopology;
     const isWithin = (indexes: readonly number[], { length }: readonly unknown[]): boolean =>
       indexes.every((index) => index >= 0 && index < length);
@@ -52,8 +56,8 @@ function topologyProblem(topology: Topology): string | undefined {
       (group) =>
         isWithin(group.sourceTopics, sourceTopics) && isWithin(group.repartitionSourceTopics, repartitionSourceTopics),
     );
-    if (!areNamed) return `a copartition group of ${subtopologyId} has topics that it does not read`;
+    if (!areNamed) return `A copartition group of subtopology ${subtopologyId} has a topic index that is out of range.`;
   }
   const isTwice = new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length;
-  return isTwice ? 'a subtopology is there twice' : undefined;
+  return isTwice ? 'The topology has duplicate subtopology ids.' : undefined;
 }

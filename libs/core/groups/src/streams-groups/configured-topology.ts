@@ -5,27 +5,30 @@ import type { TopicsView } from '../topics-view';
 import { partitionCounts } from './partition-counts';
 import { summary, type StreamsStatus } from './streams-status';
 
-/** What a subtopology amounts to. */
+/** A subtopology resolved against the cluster's topics. */
 export interface ConfiguredSubtopology {
   readonly taskCount: number;
-  /** Whether it has stores, of which standby tasks can keep copies. */
+  /** Whether the subtopology has state stores, and so can have standby tasks. */
   readonly isStateful: boolean;
   readonly sources: readonly string[];
 }
 
-/** A topology beside the topics that exist. */
+/** A topology resolved against the cluster's topics. */
 export interface ConfiguredTopology {
-  /** Of the topics it needs: which exist, and with how many partitions. */
+  /** Hash of the ids and partition counts of the required topics that exist. */
   readonly topicsHash: number;
-  /** Why there can be no tasks yet; undefined when all topics are there as they have to be. */
+  /** Why tasks cannot be assigned yet; undefined if all topics exist with the right partition counts. */
   readonly problem: StreamsStatus | undefined;
-  /** By id; empty where source topics are missing or do not go together. */
+  /** Subtopologies by id. Empty if source topics are missing or topics are incorrectly partitioned. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;
-  /** Topics to be created before there can be tasks, with all their partitions. */
+  /** Internal topics that must be created before tasks can be assigned, with their partition counts. */
   readonly missing: readonly InternalTopic[];
 }
 
-/** Looks at the topics that an application needs. STREAMS_INVALID_TOPOLOGY when no topics could ever do. */
+/**
+ * Resolves a topology against the cluster's topics. Returns STREAMS_INVALID_TOPOLOGY if no set of topics could satisfy
+ * it.
+ */
 export function configureTopology(topology: Topology, topics: TopicsView): Result<ConfiguredTopology> {
   const nothing = { topicsHash: hashOf(topology, topics), subtopologies: new Map<string, never>(), missing: [] };
   const absent = topology.subtopologies.flatMap(({ sourceTopics }) =>
@@ -73,7 +76,9 @@ function hashOf(topology: Topology, topics: TopicsView): number {
   return hashOfTopics([...names].sort().flatMap((name) => topics.byName(name) ?? []));
 }
 
-/** Remembers what was found out as long as neither the topology nor any topic has changed: heartbeats ask all the time. */
+/**
+ * Caches each group's configured topology until the topology or the cluster metadata changes. Every heartbeat needs it.
+ */
 export class ConfiguredTopologies {
   readonly #known = new Map<string, { topology: Topology; version: number; found: Result<ConfiguredTopology> }>();
 

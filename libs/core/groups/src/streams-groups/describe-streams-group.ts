@@ -17,40 +17,40 @@ import { readBy } from './endpoints';
 import type { GroupNotes } from './group-notes';
 import type { ReadPartitions, TaskOffsets } from './streams-heartbeat';
 
-/** A member of a group of Kafka Streams as administrators see it. */
+/** A streams group member as StreamsGroupDescribe reports it. */
 export interface DescribedStreamsMember extends StreamsMember {
   readonly memberId: string;
   readonly epoch: number;
   readonly assigned: Tasks;
   readonly target: Tasks;
-  /** Partitions that its active tasks read. */
+  /** The input partitions of the member's active tasks. */
   readonly reads: readonly ReadPartitions[];
   readonly offsets: TaskOffsets;
   readonly endOffsets: TaskOffsets;
 }
 
-/** A group of Kafka Streams as administrators see it (StreamsGroupDescribe). */
+/** A streams group as StreamsGroupDescribe reports it. */
 export interface StreamsGroupDescription {
-  /** GROUP_ID_NOT_FOUND for groups of other kinds too; nothing else is to be relied upon then. */
+  /** GROUP_ID_NOT_FOUND for other group types too. On error, the other fields are placeholders. */
   readonly error: ErrorName;
   readonly groupId: string;
   readonly state: StreamsGroupState;
   readonly epoch: number;
   readonly assignmentEpoch: number;
-  /** Internal topics with all their partitions, as far as those are known. */
+  /** The topology, with the partition counts of internal topics filled in where known. */
   readonly topology: Topology;
   readonly members: readonly DescribedStreamsMember[];
 }
 
 const NO_OFFSETS: TaskOffsets = new Map();
 
-/** What is told of a group that is not there, or cannot be looked at. */
+/** Builds the StreamsGroupDescribe result for a group that is missing or unavailable. */
 export function missingStreamsGroup(groupId: string, error: ErrorName): StreamsGroupDescription {
   const topology = { epoch: -1, subtopologies: [] };
   return { error, groupId, state: 'Empty', epoch: 0, assignmentEpoch: 0, topology, members: [] };
 }
 
-/** A group as an image has it, beside what its coordinator knows of it and the topics that exist. */
+/** Describes a streams group from the given image, the cluster's topics and the task offsets that members reported. */
 export function describeStreamsGroup(
   image: GroupsImage,
   groupId: string,

@@ -2,7 +2,7 @@ import { sourcesOf, tasksOf, type Partitions, type StreamsGroup, type Topology }
 import type { TopicsView } from '../topics-view';
 import type { EndpointPartitions, ReadPartitions } from './streams-heartbeat';
 
-/** What can be asked of each member that answers interactive queries: the partitions that its tasks read. */
+/** Returns the input partitions of each member that has an interactive query endpoint. */
 export function endpointsOf(
   { members, positions, topology }: StreamsGroup,
   topics: TopicsView,
@@ -16,7 +16,7 @@ export function endpointsOf(
   });
 }
 
-/** The partitions that tasks read. */
+/** Returns the input partitions of the given tasks. */
 export function readBy(tasks: Partitions, { subtopologies }: Topology, topics: TopicsView): readonly ReadPartitions[] {
   return subtopologies.flatMap((subtopology) => {
     const partitions = [...(tasks.get(subtopology.subtopologyId) ?? [])].sort((left, right) => left - right);

@@ -13,7 +13,10 @@ import type { StreamsHeartbeatRequest, StreamsHeartbeatResponse } from './stream
 import type { StreamsEdit } from './streams-edit';
 import type { StreamsStatus } from './streams-status';
 
-/** A member joins or is alive: the group takes in what it says, and it gets the next step towards the tasks it is to have. */
+/**
+ * Handles the heartbeat of a joining or existing streams member: updates its metadata and reconciles it one step
+ * towards its target assignment.
+ */
 export function followStreamsGroup(
   edit: StreamsEdit,
   request: StreamsHeartbeatRequest,
@@ -30,8 +33,8 @@ export function followStreamsGroup(
   const found = around.topologies.configured(groupId, topology.value, around.topics);
   if (!found.ok) return found;
   const configured = found.value;
-  const stranger = owned === undefined ? undefined : unknownTask(owned, configured);
-  if (stranger !== undefined) return failure('INVALID_REQUEST', `there is no task ${stranger}`);
+  const unknown = owned === undefined ? undefined : unknownTask(owned, configured);
+  if (unknown !== undefined) return failure('INVALID_REQUEST', `Task ${unknown} does not exist in the topology.`);
   beginEpochIfNeeded(edit, configured, changeStreamsMember(edit, request));
   takeNotes(notes, request);
   if (isSharingDue(edit) && !notes.firstSharing.isSet) shareTasks(edit, { configured, notes });
@@ -42,7 +45,7 @@ export function followStreamsGroup(
   const isElsewhere = endpoint?.host !== formerEndpoint?.host || endpoint?.port !== formerEndpoint?.port;
   if (isElsewhere || (isMoved && endpoint !== undefined)) notes.endpointEpoch += 1;
   const hasIt = owned !== undefined && hasSameTasks(owned, position.assigned);
-  // The answer that told of its tasks may have been lost with a coordinator.
+  // The response with its tasks may have been lost in a coordinator failover.
   const hasMissed = memberEpoch !== before.epoch || (owned !== undefined && !hasIt);
   const isNews = memberEpoch === JOINS || isMoved || hasMissed;
   const isTold = isNews || deadlines.needsReminder(groupId, memberId, around.times.sessionTimeoutMs);
@@ -60,7 +63,7 @@ export function followStreamsGroup(
   });
 }
 
-/** What the member is told of the group's condition. */
+/** Yields the statuses to include in a member's heartbeat response. */
 function* statusesOf(
   { group, around }: StreamsEdit,
   { memberId, knowsClientTagStatus }: StreamsHeartbeatRequest,

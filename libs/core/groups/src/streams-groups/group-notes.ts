@@ -2,21 +2,21 @@ import { Deadline } from '../deadlines';
 import type { GroupContext } from '../group-context';
 import type { StreamsHeartbeatRequest, TaskOffsets } from './streams-heartbeat';
 
-/** What is known of a group besides its records; the next coordinator begins anew. */
+/** The transient state of a streams group. It is not persisted and starts empty after a coordinator failover. */
 export interface GroupNotes {
-  /** Grows when members have other tasks or endpoints, which those who answer interactive queries want to know. */
+  /** Bumped when the tasks or endpoints of members change, so that members refresh their interactive query routing. */
   endpointEpoch: number;
-  /** The member that wants all of them to stop. */
+  /** The id of the member that requested an application shutdown. */
   stoppedBy?: string;
-  /** How far members have restored the stores of their tasks. */
+  /** The task offsets and end offsets that members have reported, by member id. */
   readonly restored: Map<string, { readonly offsets: TaskOffsets; readonly endOffsets: TaskOffsets }>;
-  /** Set while the first member waits for others. */
+  /** Set during the initial rebalance delay. */
   readonly firstSharing: Deadline;
 }
 
 const NO_OFFSETS: TaskOffsets = new Map();
 
-/** The notes of a coordinator on its groups with members. */
+/** The transient state of a coordinator's non-empty streams groups. */
 export class NotesOnGroups {
   readonly #known = new Map<string, GroupNotes>();
 
@@ -35,24 +35,24 @@ export class NotesOnGroups {
     return known;
   }
 
-  /** Without making any. */
+  /** Returns a group's transient state without creating it. */
   find(groupId: string): GroupNotes | undefined {
     return this.#known.get(groupId);
   }
 
-  /** Has the first member wait for others. */
+  /** Starts the initial rebalance delay. */
   delayFirstSharing(groupId: string, delayMs: number): void {
     this.context.deadlines.set(this.of(groupId).firstSharing, this.context.now().monotonicMs + delayMs);
   }
 
-  /** Forgets what members said that are gone. */
+  /** Drops the task offsets of members that have left. */
   keep(groupId: string, members: { readonly size: number; has(memberId: string): boolean }): void {
     const restored = this.#known.get(groupId)?.restored;
     if (restored === undefined || restored.size <= members.size) return;
     for (const memberId of restored.keys()) if (!members.has(memberId)) restored.delete(memberId);
   }
 
-  /** The group has no members any more. */
+  /** Drops the transient state of a group that has become empty. */
   forget(groupId: string): void {
     const known = this.#known.get(groupId);
     if (known !== undefined) this.context.deadlines.clear(known.firstSharing);
@@ -60,7 +60,7 @@ export class NotesOnGroups {
   }
 }
 
-/** Takes down what a member says of its stores, and whether it wants everybody to stop. */
+/** Records the task offsets and the shutdown request from a heartbeat. */
 export function takeNotes(notes: GroupNotes, request: StreamsHeartbeatRequest): void {
   const { memberId, taskOffsets, taskEndOffsets, shutsDown } = request;
   if (taskOffsets !== undefined || taskEndOffsets !== undefined) {

@@ -5,7 +5,7 @@ import { forgetStreamsMember } from './admit-streams-member';
 import type { StreamsHeartbeatRequest } from './streams-heartbeat';
 import type { StreamsEdit } from './streams-edit';
 
-/** The member that says that it leaves: UNKNOWN_MEMBER_ID or FENCED_INSTANCE_ID when it is none. */
+/** Validates the member that a leave heartbeat names. Errors: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID. */
 export function leavingStreamsMember(
   { members, staticMembers }: StreamsGroup,
   { memberId, instanceId }: StreamsHeartbeatRequest,
@@ -16,22 +16,25 @@ export function leavingStreamsMember(
   }
   return members.has(memberId)
     ? success(memberId)
-    : failure('UNKNOWN_MEMBER_ID', `${memberId} is no member of the group`);
+    : failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is not a member of the group.`);
 }
 
-/** Takes a member out; the others share what it had. */
+/** Removes a streams member and bumps the group epoch, so that its tasks are reassigned. */
 export function removeStreamsMember(edit: StreamsEdit, memberId: string): void {
   forgetStreamsMember(edit, memberId);
   const { epoch, topicsHash, validatedTopologyEpoch, assignmentConfigs, members } = edit.group;
   const next = { epoch: epoch + 1, topicsHash, validatedTopologyEpoch, assignmentConfigs };
   edit.write({ type: 'StreamsGroupMetadata', value: next });
   if (!members.isEmpty()) return;
-  // Nothing to share, and whoever comes next need not wait for the next time.
+  // The group is empty: there is nothing to assign, and the next member need not wait for the assignment interval.
   const value = { assignmentEpoch: next.epoch, assignedAtMs: 0 };
   edit.write({ type: 'StreamsGroupTargetMetadata', value });
 }
 
-/** What forgets a whole group; its epoch comes last, so that a deletion cut short can be made again. */
+/**
+ * Returns the tombstones that delete a streams group. The epoch comes last, so that an interrupted deletion can be
+ * retried.
+ */
 export function forgettingStreams({ members, positions, targets }: StreamsGroup): readonly StreamsGroupChange[] {
   const value = undefined;
   return [

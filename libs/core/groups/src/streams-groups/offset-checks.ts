@@ -30,7 +30,7 @@ function subtopologyIdsByTopic({ topology }: StreamsGroup): ReadonlyMap<string, 
   );
 }
 
-/** Topics that the group reads: what it has committed for them is kept while it has members. */
+/** Returns the input topics of a streams group, whose offsets are retained. Empty if the group has no members. */
 export function readByStreams({ members, topology }: StreamsGroup): ReadonlySet<string> {
   return new Set(members.isEmpty() ? [] : topology?.subtopologies.flatMap((each) => [...sourcesOf(each)]));
 }

@@ -3,14 +3,14 @@ import { failure, success, type Result } from '@milena/model';
 import type { TopicsView } from '../topics-view';
 import { summary, type StreamsStatus } from './streams-status';
 
-/** Partitions of the application's topics, or which of them do not go together. */
+/** The partition counts of a topology's internal topics, or the status that reports a copartitioning mismatch. */
 export type PartitionCounts =
   { readonly counts: ReadonlyMap<string, number>; readonly problem?: undefined } | { readonly problem: StreamsStatus };
 
 /**
- * How many partitions the topics of an application have, or are to have. A repartition topic gets as many as the largest topic that those
- * who write to it read, unless it says how many it needs or has to go with others; a changelog as many as its subtopology has tasks.
- * All source topics have to exist. STREAMS_INVALID_TOPOLOGY when that leads nowhere.
+ * Computes the partition counts of a topology's internal topics. A repartition topic gets the count of the largest
+ * input topic of its writers, unless it specifies one or is copartitioned. A changelog gets one partition per task. All
+ * source topics must exist. Returns STREAMS_INVALID_TOPOLOGY if the counts cannot be determined.
  */
 export function partitionCounts(topology: Topology, topics: TopicsView): Result<PartitionCounts> {
   const { subtopologies } = topology;
@@ -31,13 +31,14 @@ export function partitionCounts(topology: Topology, topics: TopicsView): Result<
   }
   for (const subtopology of subtopologies) {
     const tasks = Math.max(0, ...[...sourcesOf(subtopology)].map(countOf));
-    if (tasks === 0) return failure('STREAMS_INVALID_TOPOLOGY', `${subtopology.subtopologyId} reads no topic`);
+    if (tasks === 0)
+      return failure('STREAMS_INVALID_TOPOLOGY', `Subtopology ${subtopology.subtopologyId} has no source topics.`);
     for (const { name } of subtopology.stateChangelogTopics) counts.set(name, tasks);
   }
   return success({ counts });
 }
 
-/** Repartition topics depend on those before them: each round decides those of which that is known. */
+/** Computes the partition counts of repartition topics. Each round resolves those whose upstream counts are known. */
 function repartitionCounts(subtopologies: readonly Subtopology[], topics: TopicsView): Result<Map<string, number>> {
   const counts = new Map<string, number>();
   for (const { repartitionSourceTopics } of subtopologies)
@@ -51,24 +52,28 @@ function repartitionCounts(subtopologies: readonly Subtopology[], topics: Topics
       for (const name of subtopology.repartitionSinkTopics) if (!counts.has(name)) counts.set(name, most);
       return false;
     });
-    if (left.length === waiting.length) return failure('STREAMS_INVALID_TOPOLOGY', 'repartition topics go in a circle');
+    if (left.length === waiting.length)
+      return failure(
+        'STREAMS_INVALID_TOPOLOGY',
+        'Cannot compute partition counts: the repartition topics form a cycle.',
+      );
     waiting = left;
   }
   const unwritten = subtopologies.flatMap(({ repartitionSourceTopics }) =>
     repartitionSourceTopics.filter(({ name }) => !counts.has(name)).map(({ name }) => name),
   );
   if (unwritten.length === 0) return success(counts);
-  return failure('STREAMS_INVALID_TOPOLOGY', `nobody writes to the repartition topics ${summary(unwritten)}`);
+  return failure('STREAMS_INVALID_TOPOLOGY', `No subtopology writes to the repartition topics ${summary(unwritten)}.`);
 }
 
 interface Counting {
   readonly counts: Map<string, number>;
-  /** Repartition topics that say how many partitions they need. */
+  /** Repartition topics with an explicit partition count. */
   readonly fixed: ReadonlySet<string>;
   countOf(name: string): number;
 }
 
-/** Gives the repartition topics of a group the number of partitions that all of it needs. */
+/** Gives the repartition topics of a copartition group a common partition count, or reports a mismatch. */
 function alignGroup(names: readonly string[], { counts, fixed, countOf }: Counting): StreamsStatus | undefined {
   const decidable = names.filter((name) => counts.has(name));
   const settled = names.filter((name) => !counts.has(name) || fixed.has(name));

@@ -14,13 +14,14 @@ import {
 } from '@milena/group-metadata';
 import { inEpoch } from '../consumer-groups/reconcile';
 
-/** A task of a member, with the epoch in which it was given. */
+/** A member's task, with the epoch in which it was assigned. */
 type HeldTask = readonly [role: TaskRole, subtopologyId: string, partition: number, since: number];
 
 /**
- * The next step of a member towards the tasks it is to have. First it lets go, in its old epoch; only when it says that it has, it goes
- * on to the epoch of the assignment and gets what is free. Who is to process a task goes on with its copy of the stores until then, and
- * who processed it may keep one at once. Returns the present position when there is nothing to do.
+ * Computes a streams member's next step towards its target assignment. The member first revokes tasks in its old epoch.
+ * Once it confirms that, it moves to the assignment epoch and receives the tasks that are free. A standby that is being
+ * promoted stays a standby until then; a demoted active task becomes a standby at once. Returns the current assignment
+ * unchanged if there is nothing to do.
  */
 export function reconcileTasks(group: StreamsGroup, memberId: string, owned: Tasks | undefined): StreamsPosition {
   const position = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
@@ -47,7 +48,7 @@ export function reconcileTasks(group: StreamsGroup, memberId: string, owned: Tas
   return { ...inEpoch(position, group.assignmentEpoch), state: next, assigned: now, revoking: NO_TASKS };
 }
 
-/** What a member goes on with of its tasks, and what it has to let go. */
+/** Splits a member's tasks into those it keeps and those it must revoke. */
 function sort({ assigned }: StreamsPosition, target: Tasks) {
   const wanted = new Map([...eachTask(target)].map(([role, ...task]) => [taskKey(...task), role]));
   const kept = new Map<string, HeldTask>();
@@ -69,7 +70,10 @@ function gathered(held: Iterable<HeldTask>): StreamsPosition['assigned'] {
   return tasks.finish();
 }
 
-/** Nobody else may process the task, and no other thread of the same process have it at all: they share their folder. */
+/**
+ * Whether a member can take a task. A task has one active owner, and at most one owner per process, whose threads share
+ * a state directory.
+ */
 function isFree(
   { holders, members }: StreamsGroup,
   { key, role, memberId }: { readonly key: string; readonly role: TaskRole; readonly memberId: string },

@@ -7,22 +7,25 @@ import type { TaskOffsets } from './streams-heartbeat';
 
 const NOTHING_RESTORED: TaskOffsets = new Map();
 
-/** What tasks are shared by besides the group. */
+/** The inputs of the task assignment other than the group itself. */
 export interface TaskSharing {
   readonly configured: ConfiguredTopology;
-  /** How far members have restored their stores. */
+  /** The task offsets that members have reported. */
   readonly notes: Pick<GroupNotes, 'restored'>;
 }
 
-/** Whether the group's tasks have to be shared anew, and the last time is long enough ago. */
+/** Whether the target assignment is behind the group epoch and the assignment interval has passed. */
 export function isSharingDue({ group, around }: StreamsEdit): boolean {
   const { epoch, assignmentEpoch, assignedAtMs } = group;
-  // A clock that was set back must not keep a group waiting.
+  // Use the absolute difference, so that a clock set backwards does not stall the group.
   const hasRested = assignedAtMs === 0 || Math.abs(around.nowMs - assignedAtMs) >= around.times.assignmentIntervalMs;
   return epoch > assignmentEpoch && hasRested;
 }
 
-/** Shares the tasks for the group's epoch; there are none as long as topics are missing. */
+/**
+ * Computes a streams group's target assignment for the group epoch. It is empty while the topology's topics are not
+ * ready.
+ */
 export function shareTasks(edit: StreamsEdit, { configured, notes }: TaskSharing): void {
   const { group, around } = edit;
   const memberIds = [...group.members.keys()].sort();

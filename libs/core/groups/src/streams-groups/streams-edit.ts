@@ -11,17 +11,17 @@ import type { StreamsGroupSettings, StreamsGroupTimes } from '../group-settings'
 import type { TopicsView } from '../topics-view';
 import type { ConfiguredTopologies } from './configured-topology';
 
-/** What decisions about a group look at besides the group. */
+/** The configuration, topic metadata and time that streams group decisions depend on. */
 export interface StreamsSurroundings {
   readonly settings: StreamsGroupSettings;
   readonly times: StreamsGroupTimes;
   readonly topics: TopicsView;
   readonly topologies: ConfiguredTopologies;
-  /** Wall clock, milliseconds. */
+  /** Wall-clock time in ms. */
   readonly nowMs: number;
 }
 
-/** A decision in the making: the records it writes, and the group with all of them. */
+/** A pending change to a streams group: the records to write, and the group with those records applied. */
 export class StreamsEdit {
   readonly records: CoordinatorRecord[];
 
@@ -29,7 +29,7 @@ export class StreamsEdit {
     readonly groupId: string,
     public group: StreamsGroup,
     readonly around: StreamsSurroundings,
-    /** Records that come first. */
+    /** Records to write ahead of the change. */
     before: readonly CoordinatorRecord[] = [],
   ) {
     this.records = [...before];

@@ -28,15 +28,15 @@ import {
   type StreamsHeartbeatResponse,
 } from './streams-heartbeat';
 
-/** A group that somebody joins, and the classic one without members that it replaces. */
+/** The streams group that a member joins, and the empty classic group that it replaces, if any. */
 interface Joined {
   readonly edit: StreamsEdit;
   readonly classic?: ClassicGroup;
 }
 
 /**
- * The groups of Kafka Streams (KIP-1071) of one coordinator. Like those of consumers they are what is kept of them: every request is decided
- * on the latest image, and answered when its records, and all before them, are committed.
+ * Manages one coordinator's streams groups (KIP-1071). Their state is the image: each request is decided on the latest
+ * image and gets its response once its records, and all earlier ones, are committed.
  */
 export class StreamsGroups {
   readonly #deadlines: MemberDeadlines;
@@ -51,7 +51,7 @@ export class StreamsGroups {
     this.#notes = new NotesOnGroups(context, (groupId) => this.#shareFirst(groupId));
   }
 
-  /** Gives the members that a former coordinator kept a whole session to find this one. */
+  /** Starts the timeouts of the persisted members, giving each a full session timeout to find this coordinator. */
   load(): void {
     for (const [groupId, { streams }] of this.context.image().entries()) {
       if (streams === undefined) continue;
@@ -86,16 +86,16 @@ export class StreamsGroups {
     this.#answerWhenKept(edit, respond, followed.value);
   }
 
-  /** Forgets a group without members that becomes a classic one; its offsets stay. */
+  /** Deletes an empty streams group so that a classic group can take its id. The committed offsets remain. */
   forgetEmpty(groupId: string, group: StreamsGroup): void {
     const edit = new StreamsEdit(groupId, group, this.#around(groupId));
     for (const change of forgettingStreams(group)) edit.write(change);
     this.#write(edit, 'streams group becomes a classic one', () => undefined);
-    // What follows in this step has to find it gone.
+    // The rest of this step must see the group as deleted.
     this.context.outbox.flush();
   }
 
-  /** A group as administrators see it, by what is committed. */
+  /** Describes a streams group from the committed image. */
   describe(groupId: string, committed: GroupsImage): StreamsGroupDescription {
     return describeStreamsGroup(committed, groupId, {
       topics: this.context.topics(),
@@ -112,20 +112,23 @@ export class StreamsGroups {
 
   #existing(groupId: string): Result<Joined> {
     const group = this.find(groupId);
-    if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `there is no streams group ${groupId}`);
+    if (group === undefined) return failure('GROUP_ID_NOT_FOUND', `Streams group ${groupId} not found.`);
     return success({ edit: new StreamsEdit(groupId, group, this.#around(groupId)) });
   }
 
-  /** The group that somebody joins: one of this protocol, or a new one, also in place of a classic one without members. */
+  /**
+   * Returns the streams group for a joining member, creating it if needed. A new group may replace an empty classic
+   * one.
+   */
   #findOrMake(groupId: string): Result<Joined> {
     const kept = this.context.image().group(groupId);
     if (kept?.streams !== undefined) return this.#existing(groupId);
     const classic = this.classicGroups.find(groupId);
     const isOther = kept?.consumer !== undefined || (classic !== undefined && classic.members.size > 0);
-    if (isOther) return failure('GROUP_ID_NOT_FOUND', `${groupId} is no streams group`);
-    if (classic?.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'the group is being deleted');
+    if (isOther) return failure('GROUP_ID_NOT_FOUND', `Group ${groupId} is not a streams group.`);
+    if (classic?.state === 'Dead') return failure('COORDINATOR_NOT_AVAILABLE', 'The group is being deleted.');
     if (this.classicGroups.size + this.#deadlines.groupCount >= GROUPS_MAX)
-      return failure('COORDINATOR_NOT_AVAILABLE', 'there are too many groups');
+      return failure('COORDINATOR_NOT_AVAILABLE', 'The coordinator has reached its maximum number of groups.');
     const isKept = kept?.metadata !== undefined;
     const gone: readonly CoordinatorRecord[] = isKept ? [{ type: 'GroupMetadata', groupId, value: undefined }] : [];
     const edit = new StreamsEdit(groupId, NEW_STREAMS_GROUP, this.#around(groupId), gone);
@@ -140,12 +143,12 @@ export class StreamsGroups {
     if (request.shutsDown) this.#notes.of(groupId).stoppedBy ??= memberId;
     if (memberEpoch === STEPS_OUT) stepOutOfStreams(edit, memberId);
     else removeStreamsMember(edit, memberId);
-    this.context.logger.info('member leaves its group', { groupId, memberId, memberEpoch });
+    this.context.logger.info('member left group', { groupId, memberId, memberEpoch });
     this.#deadlines.hasMoved(groupId, memberId);
     this.#answerWhenKept(edit, respond, { ...refusedStreamsHeartbeat({ error: 'NONE' }), memberId, memberEpoch });
   }
 
-  /** Sets until when the member has to be heard of, and to have let go of what it was told to. */
+  /** Resets the member's session timeout, and starts or cancels its rebalance timeout for pending revocations. */
   #expect({ groupId, group, around }: StreamsEdit, memberId: string, isNewStep: boolean): void {
     this.#deadlines.isAlive(groupId, memberId, around.times.sessionTimeoutMs);
     const { state, epoch } = group.positions.get(memberId) ?? NEW_STREAMS_POSITION;
@@ -155,12 +158,12 @@ export class StreamsGroups {
   }
 
   #giveUp(groupId: string, memberId: string, why: string): void {
-    // Other members may have been given up in this very step: what that wrote has to be part of the image.
+    // Other members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const found = this.#existing(groupId);
     const member = found.ok ? found.value.edit.group.members.get(memberId) : undefined;
     if (!found.ok || member === undefined) return this.#deadlines.forget(groupId, memberId);
-    this.context.logger.info('member is given up', { groupId, memberId, why });
+    this.context.logger.info('fencing group member', { groupId, memberId, why });
     removeStreamsMember(found.value.edit, memberId);
     this.#write(found.value.edit, 'streams member given up', () => {
       const present = this.find(groupId)?.members.get(memberId);
@@ -168,7 +171,7 @@ export class StreamsGroups {
     });
   }
 
-  /** The first member has waited for others long enough. */
+  /** Computes the first target assignment when the initial rebalance delay ends. */
   #shareFirst(groupId: string): void {
     this.context.outbox.flush();
     const found = this.#existing(groupId);
@@ -178,7 +181,7 @@ export class StreamsGroups {
     const configured = this.#topologies.configured(groupId, topology, edit.around.topics);
     if (!configured.ok || edit.group.epoch <= edit.group.assignmentEpoch) return;
     shareTasks(edit, { configured: configured.value, notes: this.#notes.of(groupId) });
-    // When this fails the next heartbeat shares them.
+    // If the write fails, the next heartbeat computes the assignment.
     this.#write(edit, 'first assignment of a streams group', () => undefined);
   }
 

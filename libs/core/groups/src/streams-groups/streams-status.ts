@@ -1,4 +1,4 @@
-/** What a group's members are told of its condition, under Kafka's names. */
+/** The status codes of a StreamsGroupHeartbeat response, under Kafka's names. */
 export type StreamsStatusCode =
   | 'STALE_TOPOLOGY'
   | 'MISSING_SOURCE_TOPICS'
@@ -8,16 +8,16 @@ export type StreamsStatusCode =
   | 'ASSIGNMENT_DELAYED'
   | 'MISSING_CLIENT_TAGS';
 
-/** One such line. */
+/** One status in a StreamsGroupHeartbeat response. */
 export interface StreamsStatus {
   readonly code: StreamsStatusCode;
-  /** For people. */
+  /** Human-readable explanation. */
   readonly detail: string;
 }
 
 const NAMES_SHOWN = 3;
 
-/** A few names, and how many more there are. */
+/** Formats the first few names in sorted order, followed by the number omitted. */
 export function summary(names: Iterable<string>): string {
   const sorted = [...new Set(names)].sort();
   const more = sorted.length - NAMES_SHOWN;

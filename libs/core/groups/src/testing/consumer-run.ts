@@ -6,17 +6,17 @@ import { TriedCoordinator } from './tried-coordinator';
 
 const GROUP = 'g';
 const TOPICS = ['t', 'u'];
-/** A client that has not been answered for so long stops by itself, before anybody else gets what it has. */
+/** A client that gets no response for this long drops its partitions, before the coordinator reassigns them. */
 const GIVES_UP_MS = CONSUMER_TIMES.sessionTimeoutMs - 1_000;
 
-/** What a client believes, and what it reads. */
+/** The state of a simulated consumer. */
 interface Client {
   readonly memberId: string;
   readonly instanceId?: string;
   epoch: number;
-  /** Partitions it reads, as `topicId-partition`. */
+  /** The partitions it consumes, as `topicId|partition`. */
   reads: ReadonlySet<string>;
-  /** What it said last that it has is not what it has. */
+  /** Whether its next heartbeat must report its full state. */
   hasNews: boolean;
   topicNames: readonly string[];
   isWaiting: boolean;
@@ -24,9 +24,9 @@ interface Client {
 }
 
 /**
- * One group of the KIP-848 protocol with clients that do what clients do, on a coordinator that fails over at any time with any part of its
- * writes. No partition is ever read by two clients, and once everybody is left alone each is read by one, evenly, and nothing moves
- * any more.
+ * A randomized test of one consumer group (KIP-848) with simulated clients. The coordinator can fail over at any time
+ * and lose any suffix of its uncommitted writes. Checks that no partition ever has two consumers, and that once faults
+ * stop, all partitions are assigned evenly and stay put.
  */
 export class ConsumerRun {
   readonly violations: string[] = [];
@@ -63,7 +63,7 @@ export class ConsumerRun {
     else this.#failover();
   }
 
-  /** Lets everything heal, then looks whether it is whole and stays as it is. */
+  /** Stops injecting faults, then checks that the assignment becomes complete, balanced and stable. */
   finish(): void {
     for (const client of this.#clients) client.topicNames = TOPICS;
     for (const client of this.#clients) client.hasNews = true;
@@ -127,7 +127,7 @@ export class ConsumerRun {
   #refused(client: Client, error: ErrorName): void {
     this.marks.add(error);
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') {
-      // It does not know what the coordinator heard of it: it says everything again.
+      // The client does not know what the coordinator received, so it sends its full state again.
       client.hasNews = true;
       return;
     }
@@ -180,12 +180,14 @@ export class ConsumerRun {
     this.#topics = topicsView(this.#counts, this.#topics.version + 1);
   }
 
-  /** The client's process ends, and begins anew under the same name. */
+  /** Restarts the client's process under the same member id. */
   #die(client: Client): void {
     if (!client.isWaiting) this.#stopReading(client);
   }
 
-  /** Nobody is heard of for longer than a session lasts. Writes do not take that long: whoever waits is told so before. */
+  /**
+   * Silences all clients for longer than the session timeout. Writes never take that long, so they are committed first.
+   */
   #fallSilent(): void {
     this.#tried.commitAll();
     this.#pass(CONSUMER_TIMES.sessionTimeoutMs + 1_000);

@@ -18,15 +18,15 @@ const GROUP = 'g';
 const PARTITIONS = [0, 1, 2, 3];
 const SESSION_MS = 10_000;
 
-/** What a client believes. */
+/** The state of a simulated classic group client. */
 interface Client {
   memberId: string;
   generationId: number;
   readonly name: string;
   readonly groupInstanceId?: string;
-  /** Partitions it was given in that generation. */
+  /** The partitions assigned to it in that generation. */
   owned: readonly number[];
-  /** Members to share the partitions among, when it leads. */
+  /** The members to assign partitions to, if this client is the leader. */
   members: readonly string[];
   isWaiting: boolean;
   needsJoin: boolean;
@@ -34,18 +34,18 @@ interface Client {
 }
 
 /**
- * One group with clients that do what clients do, on a coordinator that fails over at any time with any part of its writes,
- * in an order that the random source decides. Checks what groups promise: one owner per partition and generation (G1), no
- * commit from an old generation (G2), committed offsets that never go back (G3) and are never lost (G4), a generation that
- * never forms twice with an assignment, an answer for every request, and at the end a group that is stable (G5).
+ * A randomized test of one classic group with simulated clients. The coordinator can fail over at any time and lose any
+ * suffix of its uncommitted writes. Checks: one owner per partition and generation (G1), no commit from an old
+ * generation (G2), committed offsets never go back (G3) and are never lost (G4), no generation gets two assignments,
+ * every request gets a response, and the group is stable at the end (G5).
  */
 export class RandomRun {
   readonly violations: string[] = [];
   readonly marks = new Set<string>();
   readonly #clients: Client[];
-  /** Owner by generation and partition, as clients were told. */
+  /** Partition owners by generation and partition, according to SyncGroup responses. */
   readonly #owners = new Map<string, string>();
-  /** Highest acknowledged offset by partition: every commit commits a higher one. */
+  /** Highest acknowledged offset by partition. Each commit uses a higher offset than the last. */
   readonly #acknowledged = new Map<number, number>();
   #held: { readonly write: RequestedWrite; readonly image: GroupsImage }[] = [];
   #latest = GroupsImage.empty;
@@ -84,7 +84,7 @@ export class RandomRun {
     else this.#failover();
   }
 
-  /** Lets everything heal: all clients go on until the group is stable with all of them. */
+  /** Stops injecting faults and runs all clients until the group is stable with all of them. */
   finish(): void {
     const isSettled = (): boolean =>
       this.#coordinator.describeGroup(GROUP).state === 'Stable' &&
@@ -206,7 +206,7 @@ export class RandomRun {
     client.owned = [];
   }
 
-  /** The client's process dies and another begins: a static one keeps its name, the others are strangers. */
+  /** Restarts the client's process. A static member keeps its instance id; a dynamic one joins as a new member. */
   #forget(client: Client): void {
     if (client.isWaiting) return;
     Object.assign(client, { memberId: '', generationId: -1, owned: [], needsJoin: true, needsSync: false });
@@ -227,7 +227,7 @@ export class RandomRun {
     this.#coordinator.advance(this.#now());
   }
 
-  /** Commits some of what was written, oldest first. */
+  /** Commits some of the pending writes, oldest first. */
   #commitSome(): void {
     for (const { write, image } of this.#held.splice(0, 1 + this.random.below(3))) {
       this.#committed = image;
@@ -235,7 +235,7 @@ export class RandomRun {
     }
   }
 
-  /** The wait for the oldest write is over; it may still be committed later. */
+  /** Times out the oldest pending write, which may still be committed later. */
   #refuseWrites(): void {
     const [held] = this.#held;
     if (held === undefined) return;
@@ -246,7 +246,7 @@ export class RandomRun {
 
   #failover(): void {
     this.marks.add(`failover while ${this.#coordinator.describeGroup(GROUP).state}`);
-    // The next leader may have any beginning of what was written.
+    // The next leader may have any prefix of the uncommitted writes.
     const survivors = this.random.below(this.#held.length + 1);
     const lost = this.#held.splice(0);
     for (const { image } of lost.slice(0, survivors)) this.#committed = image;

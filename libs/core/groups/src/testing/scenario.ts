@@ -32,7 +32,7 @@ import { shownStreamsGroup } from './shown-streams';
 import { StreamsThreads } from './streams-threads';
 import { shownAssignment, shownJoin, shownRecord, shownSync } from './shown';
 
-/** A wall clock that is easy to tell from the monotonic one. */
+/** Start of the wall clock, chosen to be easy to distinguish from the monotonic clock. */
 const WALL_START_MS = 1_000_000;
 
 const SETTINGS: GroupSettings = {
@@ -47,15 +47,15 @@ const SETTINGS: GroupSettings = {
   streamsGroups: STREAMS_GROUPS,
 };
 
-/** What a client of a scenario knows about its membership. */
+/** A test client's member id and generation. */
 interface Client {
   memberId: string;
   generationId: number;
 }
 
 /**
- * One coordinator with clients named by letters, on a log whose records are committed at once unless they are held back.
- * What happens is noted as lines of text.
+ * A test fixture of one group coordinator and named clients. Records are committed at once unless held. Responses and
+ * records are logged as lines of text.
  */
 export class Scenario {
   readonly lines: string[] = [];
@@ -92,12 +92,12 @@ export class Scenario {
     return client;
   }
 
-  /** The cluster has these topics from now on. */
+  /** Replaces the cluster's topics. */
   setTopics(counts: ReadonlyMap<string, number>): void {
     this.#topics = topicsView(counts, this.#topics.version + 1);
   }
 
-  /** A member of the KIP-848 protocol whose id is its name; it goes on from what it was told. */
+  /** Returns the last epoch and assignment that a KIP-848 member received. Its member id is its name. */
   consumer(name: string): { epoch: number; assigned: Partitions } {
     const consumer = this.#consumers.get(name) ?? { epoch: 0, assigned: new Map() };
     this.#consumers.set(name, consumer);
@@ -125,7 +125,7 @@ export class Scenario {
     this.#settle();
   }
 
-  /** The share coordinator keeps states of these partitions now. */
+  /** Reports that the share coordinator has initialized these partitions. */
   shareStatesKept(groupId: string, topics: readonly { readonly topic: string; readonly partitions: number[] }[]): void {
     const partitions = new Map<string, Set<number>>();
     for (const {
@@ -138,7 +138,7 @@ export class Scenario {
     this.#settle();
   }
 
-  /** A thread of an application joins, is alive or leaves. */
+  /** Sends a StreamsGroupHeartbeat for a stream thread. */
   stream(name: string, said: Parameters<StreamsThreads['beat']>[2]): void {
     this.threads.beat({ coordinator: this.#coordinator, now: this.#now() }, name, said);
     this.#settle();
@@ -257,7 +257,7 @@ export class Scenario {
     }
   }
 
-  /** Lets time pass, deadline by deadline. */
+  /** Advances time, firing each deadline on the way. */
   wait(ms: number): void {
     const end = this.#nowMs + ms;
     for (;;) {
@@ -268,7 +268,7 @@ export class Scenario {
     this.#advance(end);
   }
 
-  /** Commits what was held back, or lets it fail. */
+  /** Commits the held writes, or fails them with `error`. */
   release(error?: ErrorName): void {
     this.isHolding = false;
     for (const { write, image } of this.#held.splice(0)) {
@@ -279,7 +279,7 @@ export class Scenario {
     this.#settle();
   }
 
-  /** The coordinator is lost with what was not committed; another one, perhaps with other settings, loads the log. */
+  /** Fails the coordinator over, losing uncommitted writes. The new one loads the log, with any changed settings. */
   failover(settings: Partial<GroupSettings>): void {
     this.#settings = { ...this.#settings, ...settings };
     this.#coordinator.close(this.#now());

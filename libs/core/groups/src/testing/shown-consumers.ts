@@ -4,7 +4,7 @@ import type { ConsumerGroupDescription, DescribedConsumer } from '../consumer-gr
 
 type ConsumerGroupRecord = Extract<CoordinatorRecord, { readonly type: `ConsumerGroup${string}` }>;
 
-/** Partitions with the names that `topicId` made ids of. */
+/** Formats partitions as `topic-partition`, recovering topic names from the ids that `topicId` generates. */
 export function shownPartitions(partitions: ReadonlyMap<string, { keys(): Iterable<number> }>): string {
   const shown = [...partitions].flatMap(([topicId, ofTopic]) =>
     [...ofTopic.keys()].map((partition) => `${topicId.replace(/A+$/, '')}-${partition}`),
@@ -12,14 +12,14 @@ export function shownPartitions(partitions: ReadonlyMap<string, { keys(): Iterab
   return shown.sort().join(' ') || 'nothing';
 }
 
-/** A line about an answer to a heartbeat. */
+/** Formats a heartbeat response as a transcript line. */
 export function shownHeartbeat(response: ConsumerHeartbeatResponse): string {
   const { error, memberEpoch, assigned } = response;
   if (error !== 'NONE') return error;
   return assigned === undefined ? `epoch ${memberEpoch}` : `epoch ${memberEpoch}, has ${shownPartitions(assigned)}`;
 }
 
-/** Lines about a group. */
+/** Formats a consumer group description as transcript lines. */
 export function shownConsumerGroup(group: ConsumerGroupDescription): readonly string[] {
   const { error, state, epoch, assignmentEpoch, assignor, members } = group;
   if (error !== 'NONE') return [error];
@@ -34,7 +34,7 @@ function shownMember({ memberId, instanceId, classic, epoch, assigned, target }:
   return `  ${who}: epoch ${epoch}, has ${shownPartitions(assigned)}${aim}`;
 }
 
-/** A line about a record of a group of the KIP-848 protocol. */
+/** Formats a consumer group record as a transcript line. */
 export function shownConsumerRecord(record: ConsumerGroupRecord): string {
   const { groupId, type, value } = record;
   const what = 'memberId' in record ? ` ${record.memberId}` : 'pattern' in record ? ` /${record.pattern}/` : '';

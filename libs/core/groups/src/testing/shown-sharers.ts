@@ -2,7 +2,7 @@ import type { NamedPartitions, ShareGroupRecord } from '@milena/group-metadata';
 import { unreachable } from '@milena/model';
 import { shownPartitions } from './shown-consumers';
 
-/** A line about a record of a share group. */
+/** Formats a share group record as a transcript line. */
 export function shownShareRecord({ groupId, change }: ShareGroupRecord): string {
   const { kind, value } = change;
   const what = 'memberId' in change ? ` ${change.memberId}` : '';

@@ -10,7 +10,7 @@ import {
 import type { StreamsGroupDescription } from '../streams-groups/describe-streams-group';
 import type { StreamsHeartbeatResponse } from '../streams-groups/streams-heartbeat';
 
-/** Tasks as `SUBTOPOLOGY_PARTITION`, standby ones in brackets. */
+/** Formats tasks as `SUBTOPOLOGY_PARTITION`, with standby tasks in parentheses. */
 export function shownTasks(tasks: Tasks | HeldTasks): string {
   const shown = [...eachTask(tasks)].map(([role, subtopologyId, partition]) => {
     const name = `${subtopologyId}_${partition}`;
@@ -19,7 +19,7 @@ export function shownTasks(tasks: Tasks | HeldTasks): string {
   return shown.sort().join(' ') || 'nothing';
 }
 
-/** A line about an answer to a heartbeat. */
+/** Formats a StreamsGroupHeartbeat response as a transcript line. */
 export function shownStreamsHeartbeat(response: StreamsHeartbeatResponse): string {
   const { error, memberEpoch, assigned, statuses, missingTopics, endpoints } = response;
   if (error !== 'NONE') return error;
@@ -36,7 +36,7 @@ export function shownStreamsHeartbeat(response: StreamsHeartbeatResponse): strin
   ].join(', ');
 }
 
-/** Lines about a group. */
+/** Formats a streams group description as transcript lines. */
 export function shownStreamsGroup(group: StreamsGroupDescription): readonly string[] {
   const { error, state, epoch, assignmentEpoch, members } = group;
   if (error !== 'NONE') return [error];
@@ -48,7 +48,7 @@ export function shownStreamsGroup(group: StreamsGroupDescription): readonly stri
   return [`${state}, epoch ${epoch}, shared for epoch ${assignmentEpoch}`, ...lines];
 }
 
-/** A line about a record of a group of Kafka Streams. */
+/** Formats a streams group record as a transcript line. */
 export function shownStreamsRecord(record: StreamsGroupRecord): string {
   const { groupId, type, value } = record;
   const what = 'memberId' in record ? ` ${record.memberId}` : '';

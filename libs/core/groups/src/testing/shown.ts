@@ -5,7 +5,7 @@ import { shownConsumerRecord } from './shown-consumers';
 import { shownStreamsRecord } from './shown-streams';
 import type { JoinGroupResponse, SyncGroupResponse } from '../membership-requests';
 
-/** A line about an answer to JoinGroup. */
+/** Formats a JoinGroup response as a transcript line. */
 export function shownJoin(response: JoinGroupResponse): string {
   const { error, generationId, protocolName = '', leader, skipAssignment, memberId, members } = response;
   if (error !== 'NONE') return memberId === '' ? error : `${error} ${memberId}`;
@@ -17,12 +17,12 @@ export function shownJoin(response: JoinGroupResponse): string {
   ].join(', ');
 }
 
-/** A line about an answer to SyncGroup. */
+/** Formats a SyncGroup response as a transcript line. */
 export function shownSync({ error, protocolName = '', assignment }: SyncGroupResponse): string {
   return error === 'NONE' ? `assigned '${shownAssignment(assignment)}' by ${protocolName}` : error;
 }
 
-/** A line about a record that is written. */
+/** Formats a written record as a transcript line. */
 export function shownRecord(record: CoordinatorRecord): string {
   switch (record.type) {
     case 'OffsetCommit': {
@@ -53,7 +53,10 @@ export function shownRecord(record: CoordinatorRecord): string {
   }
 }
 
-/** What consumers have, or the text that a transcript gave instead: no text begins with a zero. */
+/**
+ * Formats a consumer protocol assignment, or the plain text that a transcript used instead. Text never starts with a
+ * zero byte.
+ */
 export function shownAssignment(assignment: Buffer): string {
   if (assignment[0] !== 0) return assignment.toString();
   const topics = consumerAssignment.decode(assignment).assignedPartitions;

@@ -1,9 +1,9 @@
 import type { InternalTopic, Subtopology, Topology } from '@milena/group-metadata';
 
 /**
- * A topology in short: a word for each subtopology, as `1<*words<colours>*pairs!total`. It reads what follows `<`, writes what follows `>`
- * and keeps what follows `!`; a star marks topics that records are passed on by, `*words:4` with so many partitions. All that a
- * subtopology reads has to have the same number of partitions.
+ * Parses a topology from one word per subtopology, such as `1<*words<colours>*pairs!total`. `<` precedes a source, `>`
+ * a sink and `!` a changelog. A star marks a repartition topic; `*words:4` fixes its partition count. All sources of a
+ * subtopology are copartitioned.
  */
 export function applicationOf(words: readonly string[], epoch = 0): Topology {
   return { epoch, subtopologies: words.map(subtopologyOf) };

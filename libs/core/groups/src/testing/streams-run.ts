@@ -7,29 +7,30 @@ import { applicationOf } from './streams-application';
 import { TriedCoordinator } from './tried-coordinator';
 
 const GROUP = 'g';
-/** A client that has not been answered for so long stops by itself, before anybody else gets what it has. */
+/** A thread that gets no response for this long drops its tasks, before the coordinator reassigns them. */
 const GIVES_UP_MS = STREAMS_TIMES.sessionTimeoutMs - 1_000;
-/** Three tasks without stores, and four with them. */
+/** Three stateless tasks and four stateful ones. */
 const APPLICATION = applicationOf(['0<lines>*words', '1<*words<colours!total']);
 const TASKS = 7;
 
-/** A thread of an application, and what it believes. */
+/** The state of a simulated stream thread. */
 interface Thread {
   readonly memberId: string;
   readonly processId: string;
   readonly instanceId?: string;
   epoch: number;
   has: Tasks;
-  /** What it said last that it has is not what it has. */
+  /** Whether its next heartbeat must report its tasks. */
   hasNews: boolean;
   isWaiting: boolean;
   answeredMs: number;
 }
 
 /**
- * One group of Kafka Streams: two processes of two threads that do what Java's do, on a coordinator that fails over at any time with any
- * part of its writes. No task is processed by two threads, none is with two threads of a process; and once everybody is left alone each
- * task is processed by one and has its copy in the other process, evenly, and nothing moves any more.
+ * A randomized test of one streams group with two processes of two threads that behave like the Java client. The
+ * coordinator can fail over at any time and lose any suffix of its uncommitted writes. Checks that no task is active on
+ * two threads or held by two threads of one process, and that once faults stop, tasks are assigned evenly, have their
+ * standbys in the other process and stay put.
  */
 export class StreamsRun {
   readonly violations: string[] = [];
@@ -68,7 +69,7 @@ export class StreamsRun {
     else this.#failover();
   }
 
-  /** Lets everything heal, then looks whether it is whole and stays as it is. */
+  /** Stops injecting faults, then checks that the assignment becomes complete, balanced and stable. */
   finish(): void {
     this.#copies = 1;
     for (const thread of this.#threads) thread.hasNews = true;
@@ -133,7 +134,7 @@ export class StreamsRun {
 
   #refused(thread: Thread, error: ErrorName): void {
     this.marks.add(error);
-    // It does not know what the coordinator heard of it: it says everything again.
+    // The thread does not know what the coordinator received, so it reports its tasks again.
     if (error === 'NOT_COORDINATOR' || error === 'COORDINATOR_NOT_AVAILABLE') thread.hasNews = true;
     else this.#stop(thread);
   }
@@ -153,7 +154,7 @@ export class StreamsRun {
     }
   }
 
-  /** It has nothing any more, and joins again when it comes next. */
+  /** Drops the thread's tasks. It rejoins with its next heartbeat. */
   #stop(thread: Thread): void {
     if (thread.isWaiting) return;
     thread.epoch = 0;
@@ -169,7 +170,9 @@ export class StreamsRun {
     this.#tried.groups.streamsHeartbeat(leaving, this.#tried.now, ({ error }) => this.marks.add(`left ${error}`));
   }
 
-  /** Nobody is heard of for longer than a session lasts. Writes do not take that long: whoever waits is told so before. */
+  /**
+   * Silences all threads for longer than the session timeout. Writes never take that long, so they are committed first.
+   */
   #fallSilent(): void {
     this.#tried.commitAll();
     this.#pass(STREAMS_TIMES.sessionTimeoutMs + 1_000);

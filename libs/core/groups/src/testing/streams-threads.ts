@@ -4,26 +4,26 @@ import type { Moment } from '../moment';
 import type { StreamsHeartbeatRequest } from '../streams-groups/streams-heartbeat';
 import { shownStreamsHeartbeat } from './shown-streams';
 
-/** What a thread of an application goes on with. */
+/** The epochs and tasks that a stream thread last received. */
 interface Thread {
   epoch: number;
   endpointEpoch: number;
   assigned: Tasks;
 }
 
-/** Members of groups of Kafka Streams whose ids are their names; each goes on from what it was told. */
+/** Simulated streams group members. Each uses its name as member id and continues from its last response. */
 export class StreamsThreads {
   readonly #threads = new Map<string, Thread>();
   readonly #applications = new Map<string, Topology>();
 
   constructor(private readonly note: (line: string) => void) {}
 
-  /** Threads of the group run this application from now on. */
+  /** Sets the topology with which the group's threads join from now on. */
   setApplication(groupId: string, topology: Topology): void {
     this.#applications.set(groupId, topology);
   }
 
-  /** Joins with `joins`, which names its process; says what it has with `saysTasks`. */
+  /** Sends a heartbeat. `joins` makes it a join and names the process; `saysTasks` includes the owned tasks. */
   beat(
     { coordinator, now }: { readonly coordinator: GroupCoordinator; readonly now: Moment },
     name: string,

@@ -7,7 +7,7 @@ import type {
 } from '../group-settings';
 import type { KnownTopic, TopicsView } from '../topics-view';
 
-/** Kafka's defaults. */
+/** Consumer group settings for tests, based on Kafka's defaults. */
 export const CONSUMER_GROUPS: ConsumerGroupSettings = {
   membersMax: 1_000,
   assignors: ['uniform', 'range'],
@@ -16,20 +16,20 @@ export const CONSUMER_GROUPS: ConsumerGroupSettings = {
   patternRefreshMs: 600_000,
 };
 
-/** Short ones; partitions are shared at once. */
+/** Short consumer group timeouts for tests, with no assignment interval. */
 export const CONSUMER_TIMES: ConsumerGroupTimes = {
   sessionTimeoutMs: 10_000,
   heartbeatIntervalMs: 1_000,
   assignmentIntervalMs: 0,
 };
 
-/** The same of share groups. */
+/** Share group settings for tests: short timeouts and at most three members. */
 export const SHARE_SETTINGS: ShareGroupSettings = { ...CONSUMER_TIMES, membersMax: 3 };
 
-/** Kafka's default is without a limit. */
+/** Streams group settings for tests. Kafka's default size is unlimited. */
 export const STREAMS_GROUPS: StreamsGroupSettings = { membersMax: 1_000 };
 
-/** The same times; nobody waits for others. */
+/** Short streams group timeouts for tests, with no initial rebalance delay. */
 export const STREAMS_TIMES: StreamsGroupTimes = {
   ...CONSUMER_TIMES,
   initialRebalanceDelayMs: 0,
@@ -37,7 +37,7 @@ export const STREAMS_TIMES: StreamsGroupTimes = {
   requiredTags: [],
 };
 
-/** Topics by name, each with its partition count; `t` has the id `T...`. */
+/** Builds a `TopicsView` from partition counts by topic name, with ids from `topicId`. */
 export function topicsView(counts: ReadonlyMap<string, number>, version: number): TopicsView {
   const known = new Map<string, KnownTopic>();
   for (const [name, partitionCount] of counts) {
@@ -56,7 +56,7 @@ export function topicsView(counts: ReadonlyMap<string, number>, version: number)
 /** A cluster without topics. */
 export const NO_TOPICS = topicsView(new Map(), 0);
 
-/** The id of a topic: its name, made as long as an id is. */
+/** Derives a topic id by padding the topic name to 22 characters. */
 export function topicId(name: string): string {
   return `${name.replaceAll('.', '-')}${'A'.repeat(22)}`.slice(0, 22);
 }

@@ -13,28 +13,43 @@ const SETTING_NAMES: Readonly<Record<string, keyof GroupSettings>> = {
 };
 
 /**
- * Plays a transcript: lines that begin with `> ` are commands to a coordinator, the lines below each are what it did, up to
- * an empty line. Everything else is prose. Returns the same text with the outputs as they are now.
+ * Runs a transcript and returns it with the actual outputs. Lines that start with `> ` are commands; the lines below
+ * each, up to an empty line, are its output. Everything else is prose. Clients are named and remember their member id,
+ * generation or epoch, and assignment; options override those.
  *
- * Clients have names and remember the member id and the generation they were told; options overrule that. Commands:
- * `coordinator [delay=] [max=] [retention=] [check=]` begins anew; `failover` has another one load what was
- * committed, with other settings if they are given;
- * `join GROUP NAME [member=] [instance=] [protocols=a,b] [topics=a,b] [session=] [rebalance=] [type=] [known] [no-skip]`;
- * `sync GROUP NAME [generation=] [member=] [instance=] [protocol=] [assign=NAME:text,...]`;
- * `heartbeat GROUP NAME [generation=] [member=] [instance=]`; `leave GROUP NAME... [instance=]`;
- * `commit GROUP NAME TOPIC-P=OFFSET... [generation=] [member=] [instance=] [keep=] [text=] [version=] [producer=]`, NAME `-` for nobody;
- * with `producer=` it is a TxnOffsetCommit, pending until `end-transaction PRODUCER commit|abort`;
- * `fetch GROUP [TOPIC-P...]`; `describe GROUP`; `list [states=] [types=]`; `delete GROUP`; `delete-offsets GROUP TOPIC-P...`;
- * `topics NAME-COUNT...` says which topics there are; members of the KIP-848 protocol, whose ids are their names, and who remember their
- * epoch and partitions: `consume GROUP NAME [topics=] [pattern=] [instance=] [assignor=] [rebalance=]` joins; `beat GROUP NAME [epoch=] [topics=] [owned]`,
- * with `owned` it says what it has, `denied=` are topics that it may not describe; `quit GROUP NAME [instance=] [away]`; `consumers GROUP` describes; `interval MS` between two assignments;
- * `share GROUP NAME [topics=] [epoch=]` joins a share group or is alive in it, `unshare GROUP NAME` leaves; `states GROUP TOPIC-P...`: the
- * share coordinator keeps states of these;
- * threads of Kafka Streams, likewise: `application GROUP SUBTOPOLOGY... [epoch=]` says what they run, in the words of
- * `streams-application`; `thread GROUP NAME PROCESS [instance=] [endpoint=]` joins; `tick GROUP NAME [epoch=] [has] [stop]`, with `has` it
- * says what it has, with `stop` that all have to end; `halt GROUP NAME [instance=] [away]`; `tasks GROUP` describes; `streams [delay=]
- * [interval=] [copies=]` sets how long the first thread waits, the time between two assignments and how many copies of stores there are;
- * `topic-deleted TOPIC`; `wait MS`; `jump MS` sets the wall clock forward or back; `hold` keeps writes uncommitted until `release [ERROR]`.
+ * Coordinator and cluster:
+ * - `coordinator [delay=] [max=] [retention=] [check=]` starts afresh; `failover` (same options) reloads the log
+ * - `topics NAME-COUNT...` sets the topics; `topic-deleted TOPIC`
+ * - `wait MS`; `jump MS` moves the wall clock; `hold` leaves writes uncommitted until `release [ERROR]`
+ * - `describe GROUP`; `list [states=] [types=]`; `delete GROUP`
+ *
+ * Classic groups:
+ * - `join GROUP NAME [member=] [instance=] [protocols=a,b] [topics=a,b] [session=] [rebalance=] [type=]
+ *   [known] [no-skip]`
+ * - `sync GROUP NAME [generation=] [member=] [instance=] [protocol=] [assign=NAME:text,...]`
+ * - `heartbeat GROUP NAME [generation=] [member=] [instance=]`; `leave GROUP NAME... [instance=]`
+ *
+ * Offsets:
+ * - `commit GROUP NAME TOPIC-P=OFFSET... [generation=] [member=] [instance=] [keep=] [text=] [version=] [producer=]`
+ * - NAME `-` commits as a non-member
+ * - `producer=` sends TxnOffsetCommit, which is pending until `end-transaction PRODUCER commit|abort`
+ * - `fetch GROUP [TOPIC-P...]`; `delete-offsets GROUP TOPIC-P...`
+ *
+ * Consumer groups (KIP-848; a member's id is its name):
+ * - `consume GROUP NAME [topics=] [pattern=] [instance=] [assignor=] [rebalance=]` joins
+ * - `beat GROUP NAME [epoch=] [topics=] [owned] [denied=]`: `owned` reports partitions; ACLs hide `denied=` topics
+ * - `quit GROUP NAME [instance=] [away]`; `consumers GROUP` describes; `interval MS` sets the assignment interval
+ *
+ * Share groups:
+ * - `share GROUP NAME [topics=] [epoch=]` joins or heartbeats; `unshare GROUP NAME` leaves
+ * - `states GROUP TOPIC-P...` reports initialized share state
+ *
+ * Streams groups:
+ * - `application GROUP SUBTOPOLOGY... [epoch=]` sets the topology, in the syntax of `applicationOf`
+ * - `thread GROUP NAME PROCESS [instance=] [endpoint=]` joins; `halt GROUP NAME [instance=] [away]` leaves
+ * - `tick GROUP NAME [epoch=] [has] [stop]`: `has` reports owned tasks, `stop` requests an application shutdown
+ * - `tasks GROUP` describes
+ * - `streams [delay=] [interval=] [copies=]` sets the initial delay, assignment interval and standby replicas
  */
 export function playTranscript(text: string): string {
   const output: string[] = [];
@@ -61,7 +76,7 @@ export function playTranscript(text: string): string {
 class Command {
   readonly name: string;
   readonly target: string;
-  /** Words without an equals sign, and those that name a partition. */
+  /** Positional arguments: words without an equals sign, and those that name a partition. */
   readonly words: string[] = [];
   readonly #options = new Map<string, string>();
 
@@ -171,7 +186,7 @@ function run(scenario: Scenario, command: Command): void {
   }
 }
 
-/** What a thread of an application says. */
+/** Builds the heartbeat fields for a `thread`, `tick` or `halt` command. */
 function threadSays(command: Command): Omit<Parameters<Scenario['stream']>[1], 'groupId'> {
   const { host } = command.text('endpoint', 'host');
   const said = {
@@ -186,7 +201,7 @@ function threadSays(command: Command): Omit<Parameters<Scenario['stream']>[1], '
   return command.name === 'thread' ? { ...said, joins: process } : said;
 }
 
-/** What a member of the KIP-848 protocol says; names of partitions with `+` between them are bytes as consumers have them. */
+/** Builds the heartbeat fields for a `consume`, `beat` or `quit` command. */
 function heartbeat(scenario: Scenario, command: Command, name: string): Partial<ConsumerHeartbeatRequest> {
   const topics = command.list('topics');
   const said = {

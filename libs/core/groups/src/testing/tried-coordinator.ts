@@ -19,7 +19,10 @@ const SETTINGS = {
   streamsGroups: STREAMS_GROUPS,
 };
 
-/** A coordinator whose writes are committed a few at a time, and that fails over at any time with any part of them. */
+/**
+ * A coordinator for randomized tests. It commits writes a few at a time, and a failover loses a random suffix of the
+ * rest.
+ */
 export class TriedCoordinator {
   nowMs = 0;
   #held: { readonly write: RequestedWrite; readonly image: GroupsImage }[] = [];

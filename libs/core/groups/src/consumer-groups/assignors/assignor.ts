@@ -1,26 +1,26 @@
 import type { Partitions } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
 
-/** A member as assignors see it. */
+/** A member's input to an assignor. */
 export interface AssignedMember {
   readonly memberId: string;
-  /** Topics it reads; all of them exist. */
+  /** The subscribed topics. All of them exist. */
   readonly topicIds: ReadonlySet<Uuid>;
-  /** What it was to have until now. */
+  /** The member's previous target assignment. */
   readonly before: Partitions;
 }
 
-/** What partitions are shared by. */
+/** The input of a server-side assignor. */
 export interface AssignorInput {
-  /** In an order that stays the same from one assignment to the next. */
+  /** The members, in an order that is stable across assignments. */
   readonly members: readonly AssignedMember[];
   partitionCount(topicId: Uuid): number;
 }
 
-/** What each member is to have. Every partition of every topic that somebody reads goes to exactly one of its readers. */
+/** Target assignment by member id. Each partition of each subscribed topic goes to exactly one of its subscribers. */
 export type Assignment = ReadonlyMap<string, Partitions>;
 
-/** Members that read each topic, in the order of the members. */
+/** Returns the subscribers of each topic, in member order. */
 export function readersByTopic({ members }: AssignorInput): ReadonlyMap<Uuid, readonly AssignedMember[]> {
   const readers = new Map<Uuid, AssignedMember[]>();
   for (const member of members) {

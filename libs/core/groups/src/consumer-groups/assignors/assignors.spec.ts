@@ -8,9 +8,9 @@ import { uniformAssignment } from './uniform';
 const ASSIGNORS = { uniform: uniformAssignment, range: rangeAssignment };
 const RUNS = { seed: 848, numRuns: 300 };
 
-/** Topic `t3` has that many partitions. */
+/** Partition counts: topic `t3` has the count at index 3. */
 const partitionCounts = fc.array(fc.integer({ min: 1, max: 12 }), { minLength: 1, maxLength: 5 });
-/** For each member which topics it reads, as bits. */
+/** Each member's subscribed topics, as a bit mask. */
 const subscriptions = fc.array(fc.integer({ min: 0, max: 31 }), { minLength: 1, maxLength: 8 });
 
 function inputOf(counts: readonly number[], bits: readonly number[], before: Assignment = new Map()): AssignorInput {
@@ -26,7 +26,7 @@ function load(partitions: Partitions | undefined): number {
   return [...(partitions?.values() ?? [])].reduce((sum, { size }) => sum + size, 0);
 }
 
-/** Partitions that somebody has now who had them not before, though the one who had them could have gone on. */
+/** Counts the partitions that moved although their previous owner could have kept them. */
 function moved(input: AssignorInput, after: Assignment): number {
   let count = 0;
   for (const { memberId, before, topicIds } of input.members) {
@@ -39,7 +39,7 @@ function moved(input: AssignorInput, after: Assignment): number {
 }
 
 describe.each(Object.entries(ASSIGNORS))('%s', (_name, assign) => {
-  it('gives every partition that somebody reads to exactly one who reads it', () => {
+  it('assigns every subscribed partition to exactly one subscriber', () => {
     fc.assert(
       fc.property(partitionCounts, subscriptions, subscriptions, (counts, first, next) => {
         const before = assign(inputOf(counts, first));
@@ -61,7 +61,7 @@ describe.each(Object.entries(ASSIGNORS))('%s', (_name, assign) => {
     );
   });
 
-  it('changes nothing when nothing changed', () => {
+  it('keeps the assignment when the input is unchanged', () => {
     fc.assert(
       fc.property(partitionCounts, subscriptions, (counts, bits) => {
         const input = inputOf(counts, bits, assign(inputOf(counts, bits)));
@@ -71,7 +71,7 @@ describe.each(Object.entries(ASSIGNORS))('%s', (_name, assign) => {
     );
   });
 
-  it('moves no more than a balance of equals demands when members come and go', () => {
+  it('moves no more partitions than balancing requires when members with the same subscription join and leave', () => {
     fc.assert(
       fc.property(
         partitionCounts,
@@ -81,7 +81,7 @@ describe.each(Object.entries(ASSIGNORS))('%s', (_name, assign) => {
           const everything = (members: number) => Array.from({ length: members }, () => 31);
           const input = inputOf(counts, everything(next), assign(inputOf(counts, everything(first))));
           const after = assign(input);
-          // Each member gives only what it has beyond its new share, of all partitions or topic by topic.
+          // A member gives up only its excess over its new quota, counted overall or per topic.
           const excess = (own: Partitions, given: Partitions | undefined, topicId?: Uuid): number =>
             topicId === undefined
               ? Math.max(0, load(own) - load(given))
@@ -100,7 +100,7 @@ describe.each(Object.entries(ASSIGNORS))('%s', (_name, assign) => {
 });
 
 describe('uniform', () => {
-  it('leaves nobody two partitions behind somebody who has one that it could take', () => {
+  it('leaves no member two partitions behind a member from which it could take one', () => {
     fc.assert(
       fc.property(partitionCounts, subscriptions, subscriptions, (counts, first, next) => {
         const input = inputOf(counts, next, uniformAssignment(inputOf(counts, first)));
@@ -118,7 +118,7 @@ describe('uniform', () => {
 });
 
 describe('range', () => {
-  it('gives members the same partitions of topics with equally many', () => {
+  it('copartitions topics that have the same partition count', () => {
     const after = rangeAssignment(inputOf([6, 6], [3, 3, 3, 3]));
     const shown = [...after].map(([, partitions]) => [...partitions.values()].map((each) => [...each].join()));
     expect(shown).toEqual([

@@ -2,9 +2,9 @@ import { PartitionsEdit } from '@milena/group-metadata';
 import { readersByTopic, type AssignedMember, type Assignment, type AssignorInput } from './assignor';
 
 /**
- * Shares each topic by itself, evenly among its readers. Members keep what they have as far as that allows, lowest partitions first, and get
- * what is free in ranges: of topics with equally many partitions and the same readers each member has the same partitions, so that it
- * can join them. Racks are not looked at.
+ * The range assignor: spreads each topic evenly over its subscribers. Members keep their partitions where possible,
+ * lowest first, and get free ones in ranges. Topics with the same partition count and subscribers are thus
+ * copartitioned, as joins require. Not rack-aware.
  */
 export function rangeAssignment(input: AssignorInput): Assignment {
   const shares = new Map(input.members.map(({ memberId }) => [memberId, new PartitionsEdit<true>()]));
@@ -26,7 +26,10 @@ function keptOf({ before }: AssignedMember, topicId: string, partitionCount: num
     .sort((left, right) => left - right);
 }
 
-/** Partitions of one topic per reader. The larger shares stay with those who have more already, in their order. */
+/**
+ * Assigns one topic's partitions to its subscribers. Extra partitions go first, in order, to those that already have
+ * more.
+ */
 function shareTopic(partitionCount: number, before: readonly (readonly number[])[]): readonly (readonly number[])[] {
   const least = Math.floor(partitionCount / before.length);
   let extra = partitionCount % before.length;

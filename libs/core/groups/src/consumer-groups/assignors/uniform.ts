@@ -2,28 +2,28 @@ import type { Partitions } from '@milena/group-metadata';
 import type { Uuid } from '@milena/model';
 import { readersByTopic, type Assignment, type AssignorInput } from './assignor';
 
-/** Rounds of levelling: with overlapping subscriptions each may make room for another. */
+/** Maximum number of balancing rounds. With overlapping subscriptions, one round can enable moves in the next. */
 const ROUNDS_MAX = 100;
 
-/** What a member gets. */
+/** One member's assignment while it is being computed. */
 interface Share {
   readonly memberId: string;
-  /** What it had before. */
+  /** Partitions retained from the previous assignment. */
   readonly kept: Map<Uuid, Set<number>>;
-  /** What is new to it; it goes first when somebody else needs it more, because nobody has begun to read it. */
+  /** Newly assigned partitions. Balancing moves these first, because no member has started to consume them. */
   readonly given: Map<Uuid, Set<number>>;
   load: number;
 }
 
-/** Topics that the same members read: their partitions may go to any of them. */
+/** Topics that have the same subscribers, so that any of their partitions may go to any of those members. */
 interface Pool {
   readonly topicIds: readonly Uuid[];
   readonly readers: readonly Share[];
 }
 
 /**
- * Shares all partitions evenly: no member has two more than another that could take one of them. Members keep what they have as
- * far as that allows. Racks are not looked at.
+ * The uniform assignor: no member has two more partitions than another member that could take one of them. Members keep
+ * their partitions where possible. Not rack-aware.
  */
 export function uniformAssignment(input: AssignorInput): Assignment {
   const shares = input.members.map(({ memberId }): Share => ({ memberId, kept: new Map(), given: new Map(), load: 0 }));
@@ -46,7 +46,7 @@ function partitionsOf({ kept, given }: Share): Partitions {
   return all;
 }
 
-/** Gives everybody what it has and still reads; returns what is taken thereby. */
+/** Retains each member's previous partitions of topics it still subscribes to. Returns all retained partitions. */
 function keepShares({ members, partitionCount }: AssignorInput, shares: readonly Share[]): Map<Uuid, Set<number>> {
   const taken = new Map<Uuid, Set<number>>();
   for (const [index, { before, topicIds }] of members.entries()) {
@@ -54,7 +54,7 @@ function keepShares({ members, partitionCount }: AssignorInput, shares: readonly
       if (!topicIds.has(topicId)) continue;
       const ofTopic = taken.get(topicId) ?? new Set();
       taken.set(topicId, ofTopic);
-      // The highest come first, because who has to give begins with the first.
+      // Highest first, because balancing takes partitions from the front.
       for (const partition of [...partitions].sort((left, right) => right - left)) {
         const share = shares[index];
         if (share === undefined || partition >= partitionCount(topicId) || ofTopic.has(partition)) continue;
@@ -66,7 +66,7 @@ function keepShares({ members, partitionCount }: AssignorInput, shares: readonly
   return taken;
 }
 
-/** Pools in order of how few members may read them: who has a choice is asked last. */
+/** Groups topics into pools, fewest subscribers first, so that the most constrained topics are assigned first. */
 function poolsOf(input: AssignorInput, shares: readonly Share[]): readonly Pool[] {
   const byMember = new Map(shares.map((share) => [share.memberId, share]));
   const pools = new Map<string, { readonly topicIds: Uuid[]; readonly readers: readonly Share[] }>();
@@ -101,7 +101,7 @@ function giveFree({ topicIds, readers }: Pool, { partitionCount }: AssignorInput
   }
 }
 
-/** Moves partitions from who has most to who has least, until that would change nothing. True when any moved. */
+/** Moves partitions from the most to the least loaded member until the pool is balanced. Returns whether any moved. */
 function level({ topicIds, readers }: Pool): boolean {
   const takers = new ByLoad(readers);
   const givers = new ByLoad(readers);
@@ -112,7 +112,7 @@ function level({ topicIds, readers }: Pool): boolean {
     if (giver === undefined || taker === undefined || giver.load - taker.load < 2) return hasMoved;
     const place = takeAny(giver, topicIds);
     if (place === undefined) {
-      // All it has is of topics that others read: somebody else has to give.
+      // This member has no partitions in this pool, so try the next most loaded one.
       takers.add(taker);
       continue;
     }
@@ -145,7 +145,9 @@ function put(share: Share, part: 'kept' | 'given', topicId: Uuid, partition: num
   share.load += 1;
 }
 
-/** Shares by how much they have. One whose load changed meanwhile is put where it belongs when its turn comes. */
+/**
+ * A bucket queue of members by partition count. A member whose count changed is moved to its bucket when it is reached.
+ */
 class ByLoad {
   readonly #levels: Share[][] = [];
   #least = 0;

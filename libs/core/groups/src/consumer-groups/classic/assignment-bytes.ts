@@ -2,7 +2,7 @@ import type { MemberPosition } from '@milena/group-metadata';
 import { consumerAssignment } from '@milena/kafka-protocol';
 import type { TopicsView } from '../../topics-view';
 
-/** What a member has, as a leader of a classic group would have assigned it, in the version in which the member speaks. */
+/** Serializes a member's assignment as a ConsumerProtocolAssignment, in the version of the member's subscription. */
 export function assignmentBytes(
   position: MemberPosition | undefined,
   subscription: Buffer,

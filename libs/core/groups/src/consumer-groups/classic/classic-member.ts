@@ -16,13 +16,16 @@ import type { GroupEdit } from '../group-edit';
 import { sharePartitionsIfDue } from '../share-partitions';
 import { assignmentBytes } from './assignment-bytes';
 
-/** A member that speaks the classic protocol. */
+/** A consumer group member that uses the classic protocol. */
 export interface ClassicMember {
   readonly member: ConsumerMember & Required<Pick<ConsumerMember, 'classic'>>;
   readonly position: MemberPosition;
 }
 
-/** Who sent a request: UNKNOWN_MEMBER_ID, FENCED_INSTANCE_ID or ILLEGAL_GENERATION when it is no classic member in its epoch. */
+/**
+ * Looks up the classic member that sent a request and checks its generation. Errors: UNKNOWN_MEMBER_ID,
+ * FENCED_INSTANCE_ID, ILLEGAL_GENERATION.
+ */
 export function classicMember(group: ConsumerGroup, claim: HeartbeatRequest): Result<ClassicMember> {
   const { memberId, groupInstanceId, generationId } = claim;
   if (groupInstanceId !== undefined) {
@@ -32,16 +35,21 @@ export function classicMember(group: ConsumerGroup, claim: HeartbeatRequest): Re
   const member = group.members.get(memberId);
   const { classic } = member ?? {};
   if (member === undefined || classic === undefined) {
-    return failure('UNKNOWN_MEMBER_ID', `${memberId} is no member that speaks the classic protocol`);
+    return failure('UNKNOWN_MEMBER_ID', `Member ${memberId} is unknown or does not use the classic protocol.`);
   }
   const position = group.positions.get(memberId) ?? NEW_POSITION;
   if (generationId !== position.epoch) {
-    return failure('ILLEGAL_GENERATION', `${memberId} is in generation ${position.epoch}`);
+    return failure(
+      'ILLEGAL_GENERATION',
+      `The generation id does not match epoch ${position.epoch} of member ${memberId}.`,
+    );
   }
   return success({ member: { ...member, classic }, position });
 }
 
-/** A classic member asks what it has; REBALANCE_IN_PROGRESS when it has to join again first. */
+/**
+ * Handles SyncGroup from a classic member of a consumer group. Returns REBALANCE_IN_PROGRESS if it must rejoin first.
+ */
 export function syncConsumerGroup(edit: GroupEdit, request: SyncGroupRequest): Result<SyncGroupResponse> {
   const found = classicMember(edit.group, request);
   if (!found.ok) return found;
@@ -49,10 +57,13 @@ export function syncConsumerGroup(edit: GroupEdit, request: SyncGroupRequest): R
   const [protocol] = member.classic.protocols;
   const { protocolType = CONSUMER_PROTOCOL_TYPE, protocolName = protocol?.name } = request;
   if (protocolType !== CONSUMER_PROTOCOL_TYPE || protocolName !== protocol?.name) {
-    return failure('INCONSISTENT_GROUP_PROTOCOL', 'that is not what the member joined with');
+    return failure(
+      'INCONSISTENT_GROUP_PROTOCOL',
+      'The protocol type or name differs from the one the member joined with.',
+    );
   }
   if (edit.group.assignmentEpoch > position.epoch && position.state !== 'unrevoked') {
-    return failure('REBALANCE_IN_PROGRESS', 'partitions were shared anew');
+    return failure('REBALANCE_IN_PROGRESS', 'The group has a new target assignment. The member must rejoin.');
   }
   return success({
     error: 'NONE',
@@ -62,9 +73,12 @@ export function syncConsumerGroup(edit: GroupEdit, request: SyncGroupRequest): R
   });
 }
 
-/** Whether a classic member that is alive has to join again: to learn what to let go, that it has let go, or that there is more for it. */
+/**
+ * Whether a classic member must rejoin: to learn what to revoke, to confirm a revocation, or to receive released
+ * partitions.
+ */
 export function hasToRejoin(edit: GroupEdit, memberId: string): boolean {
-  // Nobody else may be there to do it.
+  // No other member may be heartbeating to trigger the assignment.
   sharePartitionsIfDue(edit);
   const { positions, assignmentEpoch, targets, owners } = edit.group;
   const position = positions.get(memberId) ?? NEW_POSITION;

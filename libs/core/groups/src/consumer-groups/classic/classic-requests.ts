@@ -20,7 +20,10 @@ import type { GroupEdit } from '../group-edit';
 import { classicMember, hasToRejoin, syncConsumerGroup } from './classic-member';
 import { joinConsumerGroup, subscriptionOf } from './join-group';
 
-/** Requests of the classic protocol to groups of the KIP-848 protocol: during an upgrade both kinds of members share partitions. */
+/**
+ * Handles classic protocol requests for consumer groups (KIP-848), which have both kinds of member during an online
+ * upgrade.
+ */
 export class ClassicRequests {
   constructor(
     private readonly context: GroupContext,
@@ -80,7 +83,7 @@ export class ClassicRequests {
     });
   }
 
-  /** Members of either protocol: administrators take out both so. */
+  /** Handles LeaveGroup for members of either protocol, since admin clients use it to remove both kinds. */
   leaveGroup(edit: GroupEdit, { members }: LeaveGroupRequest, respond: Respond<LeaveGroupResponse>): void {
     const gone = new Set<string>();
     const left = members.map((leaving): LeftMember => {
@@ -107,7 +110,8 @@ function leavingId(
   { memberId, groupInstanceId }: LeavingMember,
 ): Result<string> {
   const holder = groupInstanceId === undefined ? memberId : staticMembers.get(groupInstanceId);
-  if (holder === undefined || !members.has(holder)) return failure('UNKNOWN_MEMBER_ID', 'there is no such member');
+  if (holder === undefined || !members.has(holder))
+    return failure('UNKNOWN_MEMBER_ID', 'The member is not a member of the group.');
   const isMeant = memberId === '' || memberId === holder;
-  return isMeant ? success(holder) : failure('FENCED_INSTANCE_ID', 'another member has the instance id');
+  return isMeant ? success(holder) : failure('FENCED_INSTANCE_ID', 'The instance id belongs to another member.');
 }

@@ -4,7 +4,7 @@ import type { GroupEdit } from '../group-edit';
 import { forgettingOf } from '../forget-group';
 import { assignmentBytes } from './assignment-bytes';
 
-/** Whether nobody of a group speaks the KIP-848 protocol any more, and it may be a classic one. */
+/** Whether a consumer group can be downgraded: only classic members remain, and the policy and size limit allow it. */
 export function isClassicAgain(
   { members }: ConsumerGroup,
   { canDowngrade, membersMax }: { readonly canDowngrade: boolean; readonly membersMax: number },
@@ -13,7 +13,10 @@ export function isClassicAgain(
   return members.every(({ classic }) => classic !== undefined);
 }
 
-/** Makes a group whose members all speak the classic protocol a classic group, with the same members and partitions. They have to rebalance. */
+/**
+ * Downgrades a consumer group of only classic members to a classic group with the same members and assignments. A
+ * rebalance must follow.
+ */
 export function downgradeGroup(edit: GroupEdit): void {
   const { groupId, around, group } = edit;
   const value = persistedGroup(edit);
@@ -48,7 +51,7 @@ function persistedGroup({ group, around }: GroupEdit): Omit<PersistedGroup, 'gen
   };
 }
 
-/** The protocol that all classic members offer, the first of them by the order of the first member. */
+/** Returns a protocol that all classic members support, by the first member's order of preference. */
 export function commonProtocol({ members }: Pick<ConsumerGroup, 'members'>): string | undefined {
   const offers = [...members.values()].flatMap(({ classic }) => classic?.protocols ?? []);
   const counts = new Map<string, number>();

@@ -14,8 +14,8 @@ import { partitionsByName } from './upgrade';
 type Subscription = ReturnType<typeof consumerSubscription.decode>;
 
 /**
- * A client of the classic protocol joins a group of the KIP-848 protocol, or comes to learn what it has to let go. `memberId` is its own or a
- * new one. Each member is in the generation that is its epoch; there is no leader.
+ * Handles JoinGroup from a classic client of a consumer group (KIP-848), which joins or rejoins to reconcile.
+ * `memberId` is its existing or newly generated id. A member's generation id is its member epoch; there is no leader.
  */
 export function joinConsumerGroup(
   edit: GroupEdit,
@@ -24,7 +24,10 @@ export function joinConsumerGroup(
 ): Result<JoinGroupResponse> {
   const subscription = subscriptionOf(edit.group, memberId, request);
   if (subscription === undefined)
-    return failure('INCONSISTENT_GROUP_PROTOCOL', 'the members have no protocol in common');
+    return failure(
+      'INCONSISTENT_GROUP_PROTOCOL',
+      'The member supports no protocol that all other classic members support.',
+    );
   const admitted = admit(edit, request, memberId);
   if (!admitted.ok) return admitted;
   changeMember(edit, memberId, memberOf(request, subscription));
@@ -43,7 +46,10 @@ export function joinConsumerGroup(
   });
 }
 
-/** What the member reads; undefined when it is no consumer, or offers nothing that the other classic members know. */
+/**
+ * Parses the member's subscription. Returns undefined if it is not a consumer or has no protocol in common with the
+ * other classic members.
+ */
 export function subscriptionOf(
   { members }: ConsumerGroup,
   memberId: string,
@@ -77,7 +83,7 @@ function admit(
     return success(undefined);
   }
   if (members.has(memberId) || members.size < edit.around.settings.membersMax) return success(undefined);
-  return failure('GROUP_MAX_SIZE_REACHED', 'the group is full');
+  return failure('GROUP_MAX_SIZE_REACHED', 'The consumer group has reached its maximum size.');
 }
 
 function memberOf(request: JoinGroupRequest, { topics, rackId }: Subscription): ConsumerMember {

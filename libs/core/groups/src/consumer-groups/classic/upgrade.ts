@@ -9,18 +9,22 @@ import { CONSUMER_PROTOCOL_TYPE } from '../../classic-groups/subscribed-topics';
 import type { TopicsView } from '../../topics-view';
 import type { GroupEdit } from '../group-edit';
 
-/** Partitions of topics by name, as consumers list them. */
+/** Partitions by topic name, as the consumer protocol lists them. */
 type NamedPartitions = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
 
 /**
- * Makes a classic group one of the KIP-848 protocol, with the same members and partitions; they go on by the classic protocol.
- * `edit` is of a new group. GROUP_ID_NOT_FOUND when that may not be or the members are no consumers.
+ * Upgrades a classic group to a consumer group (KIP-848) with the same members and assignments. The members keep using
+ * the classic protocol. `edit` must be of a new group. Returns GROUP_ID_NOT_FOUND if the upgrade is not allowed or the
+ * members are not consumers.
  */
 export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<void> {
   const { members, protocolType, generationId } = classic;
   const { canUpgrade, membersMax } = edit.around.settings;
   if (!canUpgrade || protocolType !== CONSUMER_PROTOCOL_TYPE || members.size > membersMax) {
-    return failure('GROUP_ID_NOT_FOUND', `${classic.groupId} is no consumer group`);
+    return failure(
+      'GROUP_ID_NOT_FOUND',
+      `Group ${classic.groupId} is not a consumer group and cannot be upgraded to one.`,
+    );
   }
   const protocolName = classic.protocolName ?? classic.selectProtocol();
   const taken = new Set<string>();
@@ -31,7 +35,7 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
       const assigned = new PartitionsEdit<number>();
       for (const [topicId, ofTopic] of partitions) {
         for (const partition of ofTopic) {
-          // Members of a group that rebalances may say the same of what one of them has lost.
+          // During a rebalance, two members may both claim a partition that one of them has lost.
           if (taken.has(`${topicId}${partition}`)) continue;
           taken.add(`${topicId}${partition}`);
           assigned.set(topicId, partition, generationId);
@@ -41,7 +45,10 @@ export function upgradeGroup(edit: GroupEdit, classic: ClassicGroup): Result<voi
     }
   } catch (error) {
     if (!(error instanceof MalformedInput)) throw error;
-    return failure('GROUP_ID_NOT_FOUND', `${classic.groupId} has members that are no consumers`);
+    return failure(
+      'GROUP_ID_NOT_FOUND',
+      `Cannot upgrade classic group ${classic.groupId}: its members do not use the consumer protocol format.`,
+    );
   }
   const value = { assignmentEpoch: generationId, assignedAtMs: 0 };
   edit.write({ type: 'ConsumerGroupTargetMetadata', value });
@@ -68,7 +75,7 @@ function keptMember(member: GroupMember, protocolName: string | undefined, topic
   const { memberId, groupInstanceId, traits, assignment } = member;
   const { clientId, clientHost, rebalanceTimeoutMs, sessionTimeoutMs, protocols } = traits;
   const subscription = consumerSubscription.decode(member.metadataFor(protocolName));
-  // While a classic group rebalances nothing is assigned, but cooperative members go on with what they had.
+  // During a classic rebalance there is no assignment, but cooperative members still own their partitions.
   const named =
     assignment.length === 0 ? subscription.ownedPartitions : consumerAssignment.decode(assignment).assignedPartitions;
   return {
@@ -87,7 +94,7 @@ function keptMember(member: GroupMember, protocolName: string | undefined, topic
   };
 }
 
-/** Partitions that exist, by the ids of their topics. */
+/** Converts partitions by topic name to partitions by topic id, dropping those that do not exist. */
 export function partitionsByName(named: NamedPartitions, topics: TopicsView): Partitions {
   const known = new Map<string, Set<number>>();
   for (const { topic: name, partitions } of named) {

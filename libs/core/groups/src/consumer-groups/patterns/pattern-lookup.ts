@@ -2,14 +2,14 @@ import type { TopicsView } from '../../topics-view';
 import type { MayDescribe } from '../consumer-heartbeat';
 import { compilePattern } from '@milena/patterns';
 
-/** Work of one step: the lengths of names times the sizes of the patterns that they are matched against. */
+/** Work budget of one step, in units of topic name length times pattern cost. */
 const STEP_WORK = 500_000;
 /** Compiling a pattern counts as matching a name of this length. */
 const COMPILE_LENGTH = 250;
 /** Work of one authorization, in the unit of `STEP_WORK`. */
 const AUTHORIZATION_WORK = 500;
 
-/** Looks up which topics the patterns of a group mean, some names at a time, so that nobody else waits for it. */
+/** Resolves a group's regular expressions to topics incrementally, so as not to block other requests. */
 export class PatternLookup {
   readonly #found = new Map<string, string[]>();
   readonly #matches: Iterator<number>;
@@ -23,7 +23,7 @@ export class PatternLookup {
     this.#matches = this.#matchAll(patterns);
   }
 
-  /** Goes on; true when every topic has been looked at. */
+  /** Does one step of work. Returns true when all topics have been matched. */
   step(): boolean {
     for (let work = 0; work < STEP_WORK;) {
       const next = this.#matches.next();
@@ -33,7 +33,7 @@ export class PatternLookup {
     return false;
   }
 
-  /** Names of topics by pattern, in order. */
+  /** Returns the sorted topic names for each pattern. */
   found(): ReadonlyMap<string, readonly string[]> {
     return new Map([...this.#found].map(([text, found]) => [text, [...found].sort()]));
   }

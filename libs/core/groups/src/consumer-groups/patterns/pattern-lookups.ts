@@ -6,14 +6,14 @@ import type { GroupEdit } from '../group-edit';
 import { PatternLookup } from './pattern-lookup';
 import { needsLookup, resolvePatterns, subscribedPatterns } from './resolve-patterns';
 
-/** A lookup that has not begun. */
+/** A queued pattern lookup. */
 interface Waiting {
   /** No newer than the ACLs in `patterns`, so that a later change of ACLs causes another lookup. */
   readonly topics: TopicsView;
   readonly patterns: Map<string, MayDescribe | undefined>;
 }
 
-/** Lookups of patterns under way: one group after the other, a step at a time, so that requests get their turn between two. */
+/** The queue of pattern lookups. Runs one group at a time, in steps, so that requests are served in between. */
 export class PatternLookups {
   readonly #waiting = new Map<string, Waiting>();
   readonly #step = new Deadline(() => this.#goOn());
@@ -65,7 +65,7 @@ export class PatternLookups {
   }
 
   #finish(lookup: PatternLookup): void {
-    // Members may have been given up in this very step.
+    // Members may have been fenced in this step. Flush, so that the image includes those records.
     this.context.outbox.flush();
     const edit = this.edit(lookup.groupId);
     if (edit === undefined) return;
@@ -74,9 +74,10 @@ export class PatternLookups {
     this.context.outbox.write({
       operation: 'patterns looked up',
       records: edit.records,
-      // Its next heartbeat looks them up again.
+      // On failure, the next heartbeat triggers another lookup.
       settled: (error) => {
-        if (error !== undefined) this.context.logger.warn('topics of patterns were not kept', { groupId, error });
+        if (error !== undefined)
+          this.context.logger.warn('failed to persist resolved regular expressions', { groupId, error });
       },
     });
   }

@@ -6,7 +6,7 @@ import { needsLookup } from './resolve-patterns';
 
 const FOUND_MS = 1_000_000;
 
-/** Whether a pattern that was looked up has to be again, so much later. */
+/** Whether a resolved pattern needs another lookup after `ageMs`. */
 function afterMs(
   ageMs: number,
   { patternRefreshMs, hasNewTopics = false }: { patternRefreshMs: number; hasNewTopics?: boolean },
@@ -25,7 +25,7 @@ function afterMs(
   return needsLookup(edit, 'a.*');
 }
 
-test('a pattern is looked up again after the interval, and sooner when there are new topics', () => {
+test('a pattern is resolved again after the refresh interval, and sooner when there are new topics', () => {
   expect(afterMs(29_999, { patternRefreshMs: 30_000 })).toBe(false);
   expect(afterMs(30_000, { patternRefreshMs: 30_000 })).toBe(true);
   expect(afterMs(30_000, { patternRefreshMs: 60_000 })).toBe(false);

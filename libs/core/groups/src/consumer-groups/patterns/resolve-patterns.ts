@@ -2,7 +2,7 @@ import type { ConsumerGroup } from '@milena/group-metadata';
 import type { GroupEdit } from '../group-edit';
 import type { PatternLookup } from './pattern-lookup';
 
-/** Between two lookups because of new topics or changed ACLs. */
+/** Minimum interval between lookups triggered by new topics or changed ACLs. */
 const LOOKUP_MIN_MS = 10_000;
 
 /** Patterns that members subscribe to. */
@@ -21,7 +21,7 @@ export function needsLookup({ group, around }: GroupEdit, pattern: string): bool
   return ageMs >= settings.patternRefreshMs || (topics.lastChangeVersion > resolved.version && ageMs >= LOOKUP_MIN_MS);
 }
 
-/** Takes in what a lookup found; a new epoch begins when a pattern means something else now. */
+/** Writes the result of a lookup, and bumps the group epoch if a pattern now matches different topics. */
 export function resolvePatterns(edit: GroupEdit, lookup: PatternLookup): void {
   const subscribed = subscribedPatterns(edit.group);
   let isNews = false;

@@ -34,7 +34,7 @@ describe('the sticky assignor', () => {
     expect(shared).toEqual({ a1: '0 1', b1: '2 3' });
   });
 
-  it('has a task go on where its stores are restored furthest', () => {
+  it('assigns a task to the member with the highest restored offset', () => {
     const restored = (offset: number) => new Map([['0', new Map([[0, offset]])]]);
     const members = [
       { ...member('a1'), restored: restored(5) },
@@ -45,7 +45,7 @@ describe('the sticky assignor', () => {
     expect(shared).toEqual({ a1: '', b1: '0', c1: '' });
   });
 
-  it('puts copies into other processes, and no more of them than there are', () => {
+  it('places standbys in other processes, at most one per process', () => {
     const members = ['a1', 'a2', 'b1'].map((name) => member(name));
     const shared = assigned({ members, subtopologies: subtopologies(2, true), standbyReplicas: 5 });
     const copies = Object.values(shared).join(' ').match(/\(/g);

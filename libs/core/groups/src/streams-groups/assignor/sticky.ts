@@ -3,20 +3,20 @@ import type { Int64 } from '@milena/model';
 import type { ConfiguredSubtopology } from '../configured-topology';
 import { TaskLoad, TaskQuota, type Task, type TaskMember } from './task-load';
 
-/** What tasks are shared by. */
+/** The input of the sticky task assignor. */
 export interface TaskAssignorInput {
-  /** In an order that stays the same from one assignment to the next. */
+  /** The members, in an order that is stable across assignments. */
   readonly members: readonly TaskMember[];
-  /** By id. */
+  /** Subtopologies by id. */
   readonly subtopologies: ReadonlyMap<string, ConfiguredSubtopology>;
-  /** Copies wanted of every store, beside the active task's. */
+  /** The number of standby replicas wanted for each stateful task. */
   readonly standbyReplicas: number;
 }
 
 /**
- * Kafka's `sticky` assignor: every task is active with one member. It stays where it was, else goes to where its stores have been
- * restored, as long as nobody gets more than a fair share, and else to the instance that has the least for each of its threads. Copies of
- * stores go to other instances in the same way, as many as there are instances for.
+ * Kafka's `sticky` task assignor. Each task is active on exactly one member: its previous owner, or else a member that
+ * has restored its state, in both cases only up to the member's quota; or else the instance with the lowest load per
+ * thread. Standby tasks go to other instances by the same rules, as far as there are instances.
  */
 export function stickyAssignment(input: TaskAssignorInput): ReadonlyMap<string, Tasks> {
   const { members, subtopologies, standbyReplicas } = input;
@@ -42,10 +42,10 @@ interface Sharing {
   readonly everything: TaskQuota;
 }
 
-/** Who had a task. */
+/** The previous owners of a task. */
 interface Holders {
   active?: TaskMember;
-  /** Those with stores of it, the ones that kept copies first, and then by how far they have restored them. */
+  /** Members that have state for the task: former standbys first, then by restored offset, highest first. */
   copies: { readonly member: TaskMember; readonly isStandby: boolean; readonly restored: Int64 }[];
 }
 

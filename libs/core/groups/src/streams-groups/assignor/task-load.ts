@@ -7,24 +7,24 @@ export interface Task {
   readonly partition: number;
 }
 
-/** A member as the assignor sees it. */
+/** A member's input to the task assignor. */
 export interface TaskMember {
   readonly memberId: string;
-  /** The instance it is a thread of. */
+  /** Identifies the application instance that runs this stream thread. */
   readonly processId: string;
-  /** What it has. */
+  /** The member's current tasks. */
   readonly before: Tasks;
-  /** How far it has restored the stores of tasks, by subtopology. */
+  /** The offsets up to which the member has restored task state, by subtopology and partition. */
   readonly restored: ReadonlyMap<string, ReadonlyMap<number, Int64>>;
 }
 
-/** A process: its threads share what it is given. */
+/** An application instance: its stream threads and the tasks assigned to any of them. */
 interface Process {
   readonly members: TaskMember[];
   readonly tasks: Set<string>;
 }
 
-/** What has been given so far, and who has the least of it. */
+/** Tracks the tasks assigned so far, and finds the least loaded member. */
 export class TaskLoad {
   readonly #processes = new Map<string, Process>();
   readonly #given = new Map<string, { count: number; readonly tasks: TasksEdit }>();
@@ -38,17 +38,17 @@ export class TaskLoad {
     }
   }
 
-  /** Tasks that a member has been given, of all roles. */
+  /** Returns the number of tasks assigned to a member, in all roles. */
   countOf({ memberId }: TaskMember): number {
     return this.#given.get(memberId)?.count ?? 0;
   }
 
-  /** Whether any thread of the member's process has been given the task. */
+  /** Whether the task is assigned to any thread of the member's process. */
   isInProcessOf({ processId }: TaskMember, { subtopologyId, partition }: Task): boolean {
     return this.#processes.get(processId)?.tasks.has(taskKey(subtopologyId, partition)) === true;
   }
 
-  /** Gives a task to a member; how many it has then. */
+  /** Assigns a task to a member and returns the member's new task count. */
   give(member: TaskMember, role: TaskRole, { subtopologyId, partition }: Task): number {
     const given = this.#given.get(member.memberId);
     if (given === undefined) return 0;
@@ -58,7 +58,7 @@ export class TaskLoad {
     return given.count;
   }
 
-  /** The member with the fewest tasks in the process that has the fewest for each thread, and not this one yet. */
+  /** Returns the least loaded member of the process with the lowest load per thread that does not have the task yet. */
   leastLoaded(task: Task): TaskMember | undefined {
     const key = taskKey(task.subtopologyId, task.partition);
     let least: Process | undefined;
@@ -69,7 +69,7 @@ export class TaskLoad {
     return least === undefined ? undefined : this.leastOf(least.members);
   }
 
-  /** The one of these members whose process, and then who itself, has been given the least. */
+  /** Returns the least loaded of the given members, comparing their processes first and then the members. */
   leastOf(members: readonly TaskMember[]): TaskMember | undefined {
     const rank = (member: TaskMember): number => {
       const process = this.#processes.get(member.processId);
@@ -101,7 +101,7 @@ function loadOf({ members, tasks }: Process): number {
   return tasks.size / members.length;
 }
 
-/** How many tasks a member may keep of what it had, so that the others get their share. */
+/** The number of tasks that a member may keep, so that the other members get a fair share. */
 export class TaskQuota {
   constructor(
     private tasks: number,
@@ -112,7 +112,9 @@ export class TaskQuota {
     return this.members === 0 ? 0 : Math.ceil(this.tasks / this.members);
   }
 
-  /** A member has that many now; when that is its share, the others share the rest. */
+  /**
+   * Records a member's new task count. Once it reaches the quota, the quota is recomputed for the remaining members.
+   */
   has(count: number): void {
     if (count !== this.perMember) return;
     this.members -= 1;
