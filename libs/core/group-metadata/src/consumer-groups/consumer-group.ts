@@ -3,26 +3,26 @@ import type { Uuid } from '@milena/model';
 import { NO_PARTITIONS, type HeldPartitions, type Partitions } from './partitions';
 
 /**
- * State of a group of the KIP-848 protocol. Assigning: partitions have to be shared anew. Reconciling: members have not all
- * followed yet.
+ * State of a consumer group (KIP-848). Assigning: a new target assignment has to be computed. Reconciling: some members
+ * have not reached their target assignment yet.
  */
 export type ConsumerGroupState = 'Empty' | 'Assigning' | 'Reconciling' | 'Stable';
 
-/** One way of sharing partitions that a member offers, in order of preference. */
+/** An assignment protocol that a member supports, as listed in its JoinGroup request. */
 export interface GroupProtocol {
   readonly name: string;
-  /** What the member tells the group's leader; opaque here, and kept as it is. For consumers a ConsumerProtocolSubscription. */
+  /** Opaque metadata for the group leader, stored unchanged. For consumers, a ConsumerProtocolSubscription. */
   readonly metadata: Buffer;
 }
 
-/** What a member speaks the classic protocol with. */
+/** Metadata of a consumer group member that uses the classic protocol. */
 export interface ClassicTraits {
   readonly sessionTimeoutMs: number;
-  /** In order of preference; not empty. */
+  /** Supported protocols in order of preference; never empty. */
   readonly protocols: readonly GroupProtocol[];
 }
 
-/** What a member says of itself. */
+/** Metadata and subscription of a consumer group member, as sent in its heartbeats. */
 export interface ConsumerMember {
   readonly instanceId?: string;
   readonly rackId?: string;
@@ -30,62 +30,64 @@ export interface ConsumerMember {
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly topicNames: readonly string[];
-  /** Topics whose whole names match are read too; empty for none. */
+  /** Subscribed regular expression, matched against the entire topic name; empty for none. */
   readonly topicPattern: string;
   readonly serverAssignor?: string;
-  /** Set for members that speak the classic protocol. */
+  /** Set for members that use the classic protocol. */
   readonly classic?: ClassicTraits;
 }
 
 /**
- * How far a member has followed the group. stable: it has all it is to have in its epoch. unrevoked: it still has to let go
- * of partitions, and stays in its epoch until it has. unreleased: others still have partitions that it is to have. unknown: what
- * a later version of Kafka may write.
+ * Reconciliation state of a member.
+ * - stable: it owns its full assignment for its epoch.
+ * - unrevoked: it must revoke partitions, and stays in its epoch until it has.
+ * - unreleased: other members still own partitions of its target assignment.
+ * - unknown: a state written by a later version of Kafka.
  */
 export type MemberState = 'stable' | 'unrevoked' | 'unreleased' | 'unknown';
 
-/** What a member has. */
+/** The current assignment of a consumer group member, with its epoch and reconciliation state. */
 export interface MemberPosition {
-  /** The epoch the member is in; -2 for a static member that went away for a while. */
+  /** The member epoch; -2 for a static member that has left temporarily. */
   readonly epoch: number;
-  /** The one before: a member that missed an answer comes with it. */
+  /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
   readonly state: MemberState;
   readonly assigned: HeldPartitions;
-  /** What it was told to let go; nobody else is given it before. */
+  /** Partitions pending revocation. No other member is assigned them until they are revoked. */
   readonly revoking: HeldPartitions;
 }
 
-/** The topics that a pattern meant. */
+/** The topics that a subscribed regular expression matched. */
 export interface ResolvedPattern {
   readonly topics: readonly string[];
-  /** Version of the metadata they were looked up in. */
+  /** Version of the cluster metadata against which the expression was resolved. */
   readonly version: number;
   readonly timestamp: number;
 }
 
-/** A group of the KIP-848 protocol as its records tell it, one part per kind of record, and what follows from them. */
+/** A consumer group (KIP-848) replayed from its records: one part per record type, plus derived indexes. */
 export interface ConsumerGroup {
-  /** Grows whenever partitions have to be shared anew. */
+  /** The group epoch, bumped whenever a new target assignment is needed. */
   readonly epoch: number;
-  /** Of the topics that members read, when the epoch began. */
+  /** Hash of the subscribed topics' metadata at the start of the group epoch. */
   readonly topicsHash: number;
-  /** The epoch for which partitions were shared last. */
+  /** The group epoch for which the target assignment was last computed. */
   readonly assignmentEpoch: number;
-  /** Wall clock of that, milliseconds; 0 when the next time need not wait. */
+  /** Wall-clock time of the last target assignment, in ms; 0 if the next one may be computed at once. */
   readonly assignedAtMs: number;
   readonly members: Map<string, ConsumerMember>;
   readonly positions: Map<string, MemberPosition>;
-  /** What each member is to have in the end. */
+  /** Target assignment by member id. */
   readonly targets: Map<string, Partitions>;
   readonly patterns: Map<string, ResolvedPattern>;
-  /** Who has a partition or still has to let it go, by `ownerKey`. */
+  /** The id of the member that owns each partition or has yet to revoke it, by `ownerKey`. */
   readonly owners: Map<string, string>;
   /** Member ids by instance id. */
   readonly staticMembers: Map<string, string>;
 }
 
-/** A group before its first record. */
+/** The state of a consumer group before its first record. */
 export const NEW_GROUP: ConsumerGroup = {
   epoch: 1,
   topicsHash: 0,
@@ -99,7 +101,7 @@ export const NEW_GROUP: ConsumerGroup = {
   staticMembers: Map(),
 };
 
-/** What a member has before it was ever given anything. */
+/** The initial, empty assignment of a new member. */
 export const NEW_POSITION: MemberPosition = {
   epoch: 0,
   previousEpoch: 0,
@@ -108,12 +110,12 @@ export const NEW_POSITION: MemberPosition = {
   revoking: NO_PARTITIONS,
 };
 
-/** Where `owners` has a partition. */
+/** Returns the key of a partition in `ConsumerGroup.owners`. */
 export function ownerKey(topicId: Uuid, partition: number): string {
   return `${topicId}${partition}`;
 }
 
-/** State of a group as administrators see it. */
+/** Returns the state of a consumer group as ListGroups and ConsumerGroupDescribe report it. */
 export function stateOf({ members, epoch, assignmentEpoch, positions }: ConsumerGroup): ConsumerGroupState {
   if (members.isEmpty()) return 'Empty';
   if (epoch > assignmentEpoch) return 'Assigning';

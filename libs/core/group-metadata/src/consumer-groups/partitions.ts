@@ -1,44 +1,44 @@
 import type { Uuid } from '@milena/model';
 
-/** Partitions of a topic, whatever is known of each of them. */
+/** The partitions of one topic: a set, or a map keyed by partition. */
 interface PartitionKeys {
   readonly size: number;
   has(partition: number): boolean;
   keys(): Iterable<number>;
 }
 
-/** Partitions by topic id; no topic without any. */
+/** Partitions by topic id. Topics without partitions are omitted. */
 export type Partitions = ReadonlyMap<Uuid, ReadonlySet<number>>;
-/** Partitions that a member has, each with the group's epoch in which it was given (KIP-1251). */
+/** Partitions that a member owns, each with the epoch in which it was assigned (KIP-1251). */
 export type HeldPartitions = ReadonlyMap<Uuid, ReadonlyMap<number, number>>;
 type AnyPartitions = ReadonlyMap<Uuid, PartitionKeys>;
 
 /** No partitions. */
 export const NO_PARTITIONS: Partitions & HeldPartitions = new Map<Uuid, never>();
 
-/** Each partition with its topic. */
+/** Iterates over all pairs of topic id and partition. */
 export function* eachPartition(partitions: AnyPartitions): Iterable<readonly [topicId: Uuid, partition: number]> {
   for (const [topicId, ofTopic] of partitions) for (const partition of ofTopic.keys()) yield [topicId, partition];
 }
 
-/** Whether a partition is among them. */
+/** Whether `partitions` contains the given partition. */
 export function includesPartition(partitions: AnyPartitions, topicId: Uuid, partition: number): boolean {
   return partitions.get(topicId)?.has(partition) === true;
 }
 
-/** Whether everything of `part` is in `whole`. */
+/** Whether `part` is a subset of `whole`. */
 export function isWithin(part: AnyPartitions, whole: AnyPartitions): boolean {
   for (const [topicId, partition] of eachPartition(part))
     if (!includesPartition(whole, topicId, partition)) return false;
   return true;
 }
 
-/** Whether both have the same partitions. */
+/** Whether two assignments contain the same partitions. */
 export function hasSamePartitions(left: AnyPartitions, right: AnyPartitions): boolean {
   return isWithin(left, right) && isWithin(right, left);
 }
 
-/** Gathers partitions by topic, each with what is known of it. */
+/** Builds a map of partitions by topic id, with a value for each partition. */
 export class PartitionsEdit<T> {
   readonly #topics = new Map<Uuid, Map<number, T>>();
 

@@ -5,8 +5,8 @@ import { NEW_GROUP, ownerKey, type ConsumerGroup, type ConsumerMember, type Memb
 import { eachPartition } from './partitions';
 
 /**
- * The group with what a record says. Each record stands for itself: a compacted log, and a store sorted by key, have them in
- * any order.
+ * Returns the consumer group with one record applied. Records must not depend on each other: a compacted log or a store
+ * sorted by key can yield them in any order.
  */
 export function replayConsumerGroup(group: ConsumerGroup, change: ConsumerGroupChange): ConsumerGroup {
   switch (change.type) {
@@ -31,7 +31,7 @@ export function replayConsumerGroup(group: ConsumerGroup, change: ConsumerGroupC
   }
 }
 
-/** Whether no record is left of a group. */
+/** Whether all records of a consumer group have been tombstoned. */
 export function isForgotten(group: ConsumerGroup): boolean {
   const { epoch, assignmentEpoch, members, positions, targets, patterns } = group;
   const hasBegun = epoch !== NEW_GROUP.epoch || assignmentEpoch !== NEW_GROUP.assignmentEpoch;

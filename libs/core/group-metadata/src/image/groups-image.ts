@@ -23,19 +23,19 @@ import {
 /** Committed offsets of one topic by partition. */
 export type TopicOffsets = Map<number, CommittedOffset>;
 
-/** What is kept of one group. */
+/** The persisted state of one group. */
 export interface GroupImage {
   /** Set for a classic group, unless it has only offsets. */
   readonly metadata: PersistedGroup | undefined;
-  /** Set for a group of the KIP-848 protocol. */
+  /** Set for a consumer group (KIP-848). */
   readonly consumer: ConsumerGroup | undefined;
   /** Set for a share group. */
   readonly share: ShareGroup | undefined;
-  /** Set for a group of Kafka Streams (KIP-1071). */
+  /** Set for a streams group (KIP-1071). */
   readonly streams: StreamsGroup | undefined;
-  /** By topic; no topic without offsets. */
+  /** Committed offsets by topic. Topics without offsets are omitted. */
   readonly offsets: Map<string, TopicOffsets>;
-  /** Of transactions that have not ended. */
+  /** Offsets committed in transactions that are still open. */
   readonly pending: PendingOffsets;
 }
 
@@ -50,7 +50,7 @@ const NOTHING: GroupImage = {
   pending: NOTHING_PENDING,
 };
 
-/** What replaying changes. */
+/** The mutable state that a replay updates. */
 interface Replayed {
   readonly groups: Map<string, GroupImage>;
   /** Groups with pending offsets, by producer. */
@@ -58,8 +58,8 @@ interface Replayed {
 }
 
 /**
- * The groups of one partition of `__consumer_offsets`: its records replayed in order. Persistent: every state that was
- * can be returned to by assignment.
+ * The groups of one `__consumer_offsets` partition, built by replaying its records in order. Immutable, so a caller can
+ * roll back by keeping a reference to an earlier image.
  */
 export class GroupsImage {
   static readonly empty = new GroupsImage(Map(), Map());
@@ -73,12 +73,12 @@ export class GroupsImage {
     return this.groups.size;
   }
 
-  /** Undefined for a group of which nothing is kept. */
+  /** Returns a group, or undefined if it has no persisted state. */
   group(groupId: string): GroupImage | undefined {
     return this.groups.get(groupId);
   }
 
-  /** Every group with its id; in the same order wherever the same records were replayed. */
+  /** Iterates over all groups with their ids. The order is deterministic for the same replayed records. */
   entries(): Iterable<[string, GroupImage]> {
     return this.groups.entries();
   }
@@ -88,13 +88,13 @@ export class GroupsImage {
     return this.groups.get(groupId)?.offsets.get(topic)?.get(partition);
   }
 
-  /** Whether an offset is pending that may replace the committed one. */
+  /** Whether an open transaction has committed an offset for the partition. */
   isPending(groupId: string, topic: string, partition: number): boolean {
     const pending = this.groups.get(groupId)?.pending ?? NOTHING_PENDING;
     return hasPending(pending, topic, partition);
   }
 
-  /** The image with the records taken in. */
+  /** Returns the image with the records applied. */
   replay(records: Iterable<CoordinatorRecord>): GroupsImage {
     let { open } = this;
     const groups = this.groups.withMutations((changedGroups) => {

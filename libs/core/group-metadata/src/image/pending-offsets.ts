@@ -2,7 +2,7 @@ import { List, OrderedMap } from 'immutable';
 import type { ProducerId } from '@milena/model';
 import type { CommittedOffset } from '../records/coordinator-record';
 
-/** An offset that counts once its producer's transaction is committed. */
+/** A transactional offset commit that takes effect when the producer's transaction commits. */
 export interface PendingOffset {
   readonly producerId: ProducerId;
   readonly topic: string;
@@ -10,7 +10,10 @@ export interface PendingOffset {
   readonly value: CommittedOffset;
 }
 
-/** The pending offsets of one group by partition, so that a commit need not search them; each list in the order of the log. */
+/**
+ * The pending transactional offsets of one group, indexed by partition so that a commit need not scan them. Each list
+ * is in log order.
+ */
 export type PendingOffsets = OrderedMap<string, List<PendingOffset>>;
 
 /** No pending offsets. */
@@ -27,19 +30,22 @@ export function hasPending(pending: PendingOffsets, topic: string, partition: nu
   return !pending.isEmpty() && pending.has(keyOf(topic, partition));
 }
 
-/** Of several offsets for one partition the last one in the log counts, whenever transactions end: those before a certain one go. */
+/**
+ * Drops a partition's pending offsets when a non-transactional commit or tombstone follows them: the last offset in the
+ * log wins, regardless of when transactions end.
+ */
 export function withoutOlder(pending: PendingOffsets, topic: string, partition: number): PendingOffsets {
   return pending.isEmpty() ? pending : pending.delete(keyOf(topic, partition));
 }
 
-/** What is still pending after a transaction was aborted. */
+/** Returns the pending offsets without those of the aborted producer. */
 export function abortPending(pending: PendingOffsets, producerId: ProducerId): PendingOffsets {
   return pending
     .map((offsets) => offsets.filter((each) => each.producerId !== producerId))
     .filterNot((offsets) => offsets.isEmpty());
 }
 
-/** What a committed transaction brings, and what is still pending afterwards. */
+/** Commits a producer's transaction: returns the offsets that take effect and those that remain pending. */
 export function commitPending(
   pending: PendingOffsets,
   producerId: ProducerId,

@@ -36,8 +36,8 @@ function decode({ key, value }: { readonly key: Buffer; readonly value: Buffer |
   return decodeConsumerGroupRecord(key.readInt16BE(0), key, value);
 }
 
-describe('records of groups of the KIP-848 protocol', () => {
-  it('are read as they were written, and so are those that forget', () => {
+describe('consumer group records (KIP-848)', () => {
+  it('round-trip, including tombstones', () => {
     for (const record of RECORDS) {
       expect(decode(encodeConsumerGroupRecord(record))).toEqual(record);
       const forgets = { ...record, value: undefined } as ConsumerGroupRecord;
@@ -45,16 +45,16 @@ describe('records of groups of the KIP-848 protocol', () => {
     }
   });
 
-  it('have the keys that Kafka gives them', () => {
+  it('use the key versions of Kafka', () => {
     const kinds = RECORDS.map((record) => encodeConsumerGroupRecord(record).key.readInt16BE(0));
     expect(kinds).toEqual([3, 5, 5, 6, 7, 8, 16]);
   });
 
-  it('lay out what a member has as Kafka 4.4 does', () => {
+  it('encode the current assignment as Kafka 4.4 does', () => {
     const id = '00000000000000000000000000000003';
     const bytes = [
       ...['0000', '00000007', '00000006', '01'],
-      // One topic with one partition, and in tag 0 the epoch in which it was given.
+      // One topic with one partition, and its assignment epoch in tag 0.
       ...['02', id, '02', '00000000', '01', '00', '05', '02', '00000005'],
       ...['02', id, '02', '00000003', '01', '00', '05', '02', '00000004'],
       '00',
@@ -68,7 +68,7 @@ describe('records of groups of the KIP-848 protocol', () => {
     expect(encoded.value?.toString('hex')).toBe(bytes.join(''));
   });
 
-  it('without the epochs of partitions, as before 4.3, take the one of the member', () => {
+  it('fall back to the member epoch when assignment epochs are absent (before 4.3)', () => {
     const id = '00000000000000000000000000000003';
     const { key } = encodeConsumerGroupRecord({
       type: 'ConsumerGroupCurrentMember',
@@ -82,7 +82,7 @@ describe('records of groups of the KIP-848 protocol', () => {
     });
   });
 
-  it('without sense are malformed', () => {
+  it('throw MalformedInput on invalid bytes', () => {
     for (const record of RECORDS) {
       const { key } = encodeConsumerGroupRecord(record);
       expect(() => decode({ key, value: Buffer.from('0000ff', 'hex') })).toThrow(MalformedInput);

@@ -22,10 +22,10 @@ import {
   encodePosition,
 } from './member-values';
 
-/** The only version of the values. */
+/** The only version of the record values. */
 const VALUE = 0;
 
-/** The bytes of a record about a group of the KIP-848 protocol, laid out as Kafka lays them out (keys 3 and 5 to 8, and 16). */
+/** Serializes a consumer group record (KIP-848) in Kafka's format (key versions 3, 5 to 8, and 16). */
 export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyedBytes {
   const { groupId } = record;
   const valueOf = <T>(value: T | undefined, encode: (value: T) => Buffer): Buffer | null =>
@@ -67,7 +67,10 @@ export function encodeConsumerGroupRecord(record: ConsumerGroupRecord): KeyedByt
   }
 }
 
-/** Reads such a record; undefined when the key is of another kind, MalformedInput when the bytes make no sense. */
+/**
+ * Deserializes a consumer group record. Returns undefined for other key versions; throws MalformedInput on invalid
+ * bytes.
+ */
 export function decodeConsumerGroupRecord(
   keyVersion: number,
   key: Buffer,

@@ -1,10 +1,10 @@
 import type { ConsumerMember, MemberPosition, ResolvedPattern } from '../consumer-groups/consumer-group';
 import type { Partitions } from '../consumer-groups/partitions';
 
-/** A record about a group of the KIP-848 protocol. Without a value it removes what it names. */
+/** A consumer group record (KIP-848) in `__consumer_offsets`. An undefined value is a tombstone. */
 export type ConsumerGroupRecord = { readonly groupId: string } & ConsumerGroupChange;
 
-/** What such a record says of its group. */
+/** The content of a consumer group record, without the group id. */
 export type ConsumerGroupChange =
   | {
       readonly type: 'ConsumerGroupMetadata';

@@ -16,14 +16,14 @@ const MEMBER = {
 };
 const GROUP = { protocolType: 'consumer', generation: 5, protocol: 'range', leader: 'm-1', stateTimestamp: 9 };
 
-/** The bytes of a record with a key. */
+/** Serializes a record that has a key, that is, not a transaction marker. */
 function bytesOf(record: CoordinatorRecord): KeyedBytes {
   const entry = encodeCoordinatorRecord(record);
   if ('type' in entry) throw new Error('a marker has no key');
   return entry;
 }
 
-describe('records of groups', () => {
+describe('group coordinator records', () => {
   it.each<[string, CoordinatorRecord]>([
     ['an offset', { ...KEY, value: OFFSET }],
     ['an offset that is forgotten', { ...KEY, value: undefined }],
@@ -33,11 +33,11 @@ describe('records of groups', () => {
       { type: 'GroupMetadata', groupId: 'g', value: { ...GROUP, members: [{ ...MEMBER, groupInstanceId: 'i' }] } },
     ],
     ['a group that is forgotten', { type: 'GroupMetadata', groupId: 'g', value: undefined }],
-  ])('%s is read as it was written', (_what, record) => {
+  ])('%s round-trips', (_what, record) => {
     expect(decodeCoordinatorRecord(encodeCoordinatorRecord(record))).toEqual(record);
   });
 
-  it('are written in the versions that every tool reads; only an offset with its own time of expiry needs version 1', () => {
+  it('are written in the versions that all tools read; only an offset with an expiry timestamp uses version 1', () => {
     const versions = (record: CoordinatorRecord) => {
       const { key, value } = bytesOf(record);
       return [key.readInt16BE(0), value?.readInt16BE(0)];
@@ -47,18 +47,18 @@ describe('records of groups', () => {
     expect(versions({ type: 'GroupMetadata', groupId: 'g', value: { ...GROUP, members: [] } })).toEqual([2, 3]);
   });
 
-  it('of a kind that is not known mean nothing', () => {
+  it('of an unknown type decode as Unknown', () => {
     const key = Buffer.from('000900016700', 'hex');
     expect(decodeCoordinatorRecord({ key, value: Buffer.of(1) })).toEqual({ type: 'Unknown', keyVersion: 9 });
   });
 
-  it('without sense are malformed', () => {
+  it('throw MalformedInput on invalid bytes', () => {
     const { key } = bytesOf({ ...KEY, value: OFFSET });
     expect(() => decodeCoordinatorRecord({ key, value: Buffer.from('0003', 'hex') })).toThrow(MalformedInput);
     expect(() => decodeCoordinatorRecord({ key: Buffer.of(0), value: null })).toThrow(MalformedInput);
   });
 
-  it('keep nothing of the bytes they were read from', () => {
+  it('do not reference the buffers they were decoded from', () => {
     const { key, value } = bytesOf({
       type: 'GroupMetadata',
       groupId: 'g',

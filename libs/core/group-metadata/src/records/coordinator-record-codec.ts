@@ -8,15 +8,15 @@ import { decodeShareGroupRecord, encodeShareGroupRecord } from './share-group-re
 import { isStreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsGroupRecord, encodeStreamsGroupRecord } from './streams-group-record-codec';
 
-/** Versions written: what Kafka writes and every tool reads. */
+/** The record versions written: those that Kafka writes and all tools can read. */
 const OFFSET_KEY_VERSION = 1;
 const OFFSET_VALUE_VERSION = 3;
-/** The one version that has a time of expiry; it has no leader epoch. */
+/** The only offset value version with an expiry timestamp. It has no leader epoch. */
 const EXPIRING_OFFSET_VALUE_VERSION = 1;
 const GROUP_KEY_VERSION = 2;
 const GROUP_VALUE_VERSION = 3;
 
-/** The bytes of a record, laid out as Kafka lays them out. */
+/** Serializes a `__consumer_offsets` record in Kafka's format. */
 export function encodeCoordinatorRecord(record: CoordinatorRecord): LogEntry {
   switch (record.type) {
     case 'OffsetCommit': {
@@ -34,14 +34,17 @@ export function encodeCoordinatorRecord(record: CoordinatorRecord): LogEntry {
     case 'ShareGroup':
       return encodeShareGroupRecord(record);
     case 'Unknown':
-      invariant(false, 'records nobody knows are not written');
+      invariant(false, 'only records of a known type are written');
       break;
     default:
       return isStreamsGroupRecord(record) ? encodeStreamsGroupRecord(record) : encodeConsumerGroupRecord(record);
   }
 }
 
-/** Reads a record; MalformedInput when a key or value of a known kind makes no sense. Nothing of the bytes is kept. */
+/**
+ * Deserializes a `__consumer_offsets` record. Throws MalformedInput if a key or value of a known type is invalid. The
+ * result does not reference the input buffers.
+ */
 export function decodeCoordinatorRecord(entry: LogEntry): CoordinatorRecord {
   if ('type' in entry) return entry;
   const { key, value, transaction } = entry;
@@ -107,7 +110,7 @@ function decodeGroup(bytes: Buffer): PersistedGroup {
       clientHost: member.clientHost,
       rebalanceTimeoutMs: member.rebalanceTimeout < 0 ? member.sessionTimeout : member.rebalanceTimeout,
       sessionTimeoutMs: member.sessionTimeout,
-      // Copies: a view would keep a whole read of the log alive for as long as the group lives.
+      // Copy: a view would retain the entire log read buffer for the lifetime of the group.
       subscription: Buffer.from(member.subscription),
       assignment: Buffer.from(member.assignment),
     })),

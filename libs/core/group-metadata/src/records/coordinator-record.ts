@@ -4,20 +4,20 @@ import type { ConsumerGroupRecord } from './consumer-group-record';
 import type { ShareGroupRecord } from './share-group-record';
 import type { StreamsGroupRecord } from './streams-group-record';
 
-/** How far a group has read one partition. */
+/** A group's committed offset for one partition. */
 export interface CommittedOffset {
   /** The next offset to be read. */
   readonly offset: Int64;
-  /** Leader epoch of the last record read, NO_EPOCH when the client did not tell it. */
+  /** Leader epoch of the last consumed record; NO_EPOCH if the client did not send it. */
   readonly leaderEpoch: number;
   readonly metadata: string;
-  /** Wall clock of the coordinator, milliseconds. */
+  /** The coordinator's wall-clock time at the commit, in ms. */
   readonly commitTimestamp: number;
-  /** Wall clock at which it expires whatever the configuration says; only where the client asked for it. */
+  /** Wall-clock expiry time that overrides the configured retention. Set only if the client requested one. */
   readonly expireTimestamp?: number;
 }
 
-/** A member as it is kept. */
+/** The persisted state of a classic group member. */
 export interface PersistedMember {
   readonly memberId: string;
   readonly groupInstanceId?: string;
@@ -25,24 +25,24 @@ export interface PersistedMember {
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly sessionTimeoutMs: number;
-  /** Metadata for the protocol chosen. */
+  /** The member's metadata for the selected protocol. */
   readonly subscription: Buffer;
   readonly assignment: Buffer;
 }
 
-/** A classic group as it is kept: the last generation that had its assignment, or an empty one. */
+/** The persisted state of a classic group: the last generation that completed its assignment, or an empty one. */
 export interface PersistedGroup {
   /** Empty when the group never had members. */
   readonly protocolType: string;
   readonly generation: number;
   readonly protocol?: string;
   readonly leader?: string;
-  /** Wall clock of the last change of state, milliseconds; -1 unknown (records before version 2). */
+  /** Wall-clock time of the last state change, in ms; -1 if unknown (records before version 2). */
   readonly stateTimestamp: number;
   readonly members: readonly PersistedMember[];
 }
 
-/** What `__consumer_offsets` holds. Without a value the record removes what it names. */
+/** A record of `__consumer_offsets`. An undefined value is a tombstone. */
 export type CoordinatorRecord =
   | {
       readonly type: 'OffsetCommit';
@@ -50,7 +50,7 @@ export type CoordinatorRecord =
       readonly topic: string;
       readonly partition: number;
       readonly value: CommittedOffset | undefined;
-      /** The producer in whose transaction it was committed: it counts once that is. */
+      /** The producer of a transactional commit. The offset takes effect when its transaction commits. */
       readonly transaction?: ProducerIdentity;
     }
   | TransactionEnd
@@ -58,5 +58,5 @@ export type CoordinatorRecord =
   | ConsumerGroupRecord
   | ShareGroupRecord
   | StreamsGroupRecord
-  /** A kind of record this version knows nothing of: it stays in the log and means nothing here. */
+  /** A record type unknown to this version. It stays in the log and is ignored on replay. */
   | { readonly type: 'Unknown'; readonly keyVersion: number };

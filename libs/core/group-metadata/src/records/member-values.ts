@@ -3,7 +3,7 @@ import type { Uuid } from '@milena/model';
 import type { ConsumerMember, MemberPosition, MemberState } from '../consumer-groups/consumer-group';
 import type { HeldPartitions, Partitions } from '../consumer-groups/partitions';
 
-/** Kafka's numbers of the states of members, in order. */
+/** Member states, indexed by Kafka's numeric codes. */
 const STATES: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
 const UNKNOWN_STATE = 127;
 
@@ -13,7 +13,7 @@ interface WireTopic {
 }
 type WireHeld = WireTopic & { readonly assignmentEpochs: readonly number[] | null };
 
-/** What a member says of itself, in Kafka's bytes. */
+/** Serializes a member's metadata as Kafka's ConsumerGroupMemberMetadataValue. */
 export function encodeMember(member: ConsumerMember): Buffer {
   const { instanceId, rackId, topicNames, topicPattern, serverAssignor, classic, ...others } = member;
   return consumerGroupMemberValue.encode(0, {
@@ -30,7 +30,7 @@ export function encodeMember(member: ConsumerMember): Buffer {
   });
 }
 
-/** Reads it. Nothing of the bytes is kept. */
+/** Deserializes a ConsumerGroupMemberMetadataValue. The result does not reference the input buffer. */
 export function decodeMember(bytes: Buffer): ConsumerMember {
   const value = consumerGroupMemberValue.decode(bytes);
   const { instanceId, rackId, serverAssignor, classicMemberMetadata: classic } = value;
@@ -53,7 +53,7 @@ export function decodeMember(bytes: Buffer): ConsumerMember {
   };
 }
 
-/** What a member has, in Kafka's bytes. */
+/** Serializes a member's current assignment as Kafka's ConsumerGroupCurrentMemberAssignmentValue. */
 export function encodePosition({ epoch, previousEpoch, state, assigned, revoking }: MemberPosition): Buffer {
   return consumerGroupCurrentMemberValue.encode(0, {
     memberEpoch: epoch,
@@ -64,7 +64,10 @@ export function encodePosition({ epoch, previousEpoch, state, assigned, revoking
   });
 }
 
-/** Reads it. Before 4.3 Kafka did not say when a partition was given: the member's epoch is the latest it can have been. */
+/**
+ * Deserializes a member's current assignment. Kafka before 4.3 did not store assignment epochs; the member epoch, their
+ * upper bound, is used instead.
+ */
 export function decodePosition(bytes: Buffer): MemberPosition {
   const value = consumerGroupCurrentMemberValue.decode(bytes);
   const decoded = (topics: readonly WireHeld[]): HeldPartitions =>
@@ -88,7 +91,7 @@ export function decodePosition(bytes: Buffer): MemberPosition {
   };
 }
 
-/** Partitions by topic as messages list them, in order. */
+/** Converts partitions to the per-topic lists of the wire format, with partitions sorted. */
 export function encodePartitions(partitions: Partitions): readonly WireTopic[] {
   return [...partitions].map(([topicId, ofTopic]) => ({
     topicId,
@@ -96,7 +99,7 @@ export function encodePartitions(partitions: Partitions): readonly WireTopic[] {
   }));
 }
 
-/** Reads them. */
+/** Converts the per-topic lists of the wire format to `Partitions`. */
 export function decodePartitions(topics: readonly WireTopic[]): Partitions {
   return new Map(topics.map(({ topicId, partitions }) => [topicId, new Set(partitions)]));
 }

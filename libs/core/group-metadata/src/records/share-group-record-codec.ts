@@ -18,10 +18,10 @@ import type { NamedPartitions, ShareMember, SharePosition, StatePartitions } fro
 import { decodePartitions, encodePartitions } from './member-values';
 import type { ShareGroupChange, ShareGroupRecord } from './share-group-record';
 
-/** The only version of the values. */
+/** The only version of the record values. */
 const VALUE = 0;
 
-/** The bytes of a record about a share group, laid out as Kafka lays them out (keys 10 to 15). */
+/** Serializes a share group record in Kafka's format (key versions 10 to 15). */
 export function encodeShareGroupRecord({ groupId, change }: ShareGroupRecord): KeyedBytes {
   const valueOf = <T>(value: T | undefined, encode: (value: T) => Buffer): Buffer | null =>
     value === undefined ? null : encode(value);
@@ -60,7 +60,9 @@ export function encodeShareGroupRecord({ groupId, change }: ShareGroupRecord): K
   }
 }
 
-/** Reads such a record; undefined when the key is of another kind, MalformedInput when the bytes make no sense. */
+/**
+ * Deserializes a share group record. Returns undefined for other key versions; throws MalformedInput on invalid bytes.
+ */
 export function decodeShareGroupRecord(
   keyVersion: number,
   key: Buffer,
@@ -123,7 +125,7 @@ function encodePosition({ epoch, previousEpoch, assigned }: SharePosition): Buff
   return shareGroupCurrentMemberValue.encode(VALUE, {
     memberEpoch: epoch,
     previousMemberEpoch: previousEpoch,
-    // Members of share groups follow at once: they are always stable.
+    // Share group members reconcile immediately, so they are always stable.
     state: 0,
     assignedPartitions: encodePartitions(assigned),
   });

@@ -1,14 +1,14 @@
 import type { Partitions } from '../consumer-groups/partitions';
 import type { ShareMember, SharePosition, StatePartitions } from '../share-groups/share-group';
 
-/** A record about a share group. */
+/** A share group record (KIP-932) in `__consumer_offsets`. */
 export interface ShareGroupRecord {
   readonly type: 'ShareGroup';
   readonly groupId: string;
   readonly change: ShareGroupChange;
 }
 
-/** What such a record says of its group. Without a value it removes what it names. */
+/** The content of a share group record. An undefined value is a tombstone. */
 export type ShareGroupChange =
   | {
       readonly kind: 'epoch';

@@ -7,7 +7,7 @@ import { NO_TASKS } from '../streams-groups/tasks';
 import type { StreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsGroupRecord, encodeStreamsGroupRecord } from './streams-group-record-codec';
 
-/** What Apache Kafka wrote while one thread joined, got its tasks and left. */
+/** The records that Apache Kafka wrote while one stream thread joined, received its tasks and left. */
 const KAFKA: readonly KeyedBytes[] = readFileSync(
   join(__dirname, '../../testdata/apache-kafka-4.4-streams-group.hex'),
   'utf8',
@@ -48,18 +48,18 @@ function decode({ key, value }: KeyedBytes): StreamsGroupRecord {
   return record;
 }
 
-describe('records of groups of Kafka Streams', () => {
-  it('have the bytes that Apache Kafka gives them', () => {
+describe('streams group records', () => {
+  it('encode to the same bytes as in Apache Kafka', () => {
     expect(KAFKA.length).toBeGreaterThan(10);
     for (const bytes of KAFKA) {
       const record = decode(bytes);
-      // Its hash of the topics has 64 bits, of which numbers here keep 53.
+      // Kafka's metadata hash has 64 bits, of which a JavaScript number retains 53.
       if (record.type === 'StreamsGroupMetadata' && record.value !== undefined) continue;
       expect(encodeStreamsGroupRecord(record)).toEqual(bytes);
     }
   });
 
-  it('of Apache Kafka tell of the same group here', () => {
+  it('written by Apache Kafka replay to the same group', () => {
     const [groupId = ''] = KAFKA.map((bytes) => decode(bytes).groupId);
     const { streams } = GroupsImage.empty.replay(KAFKA.map(decode)).group(groupId) ?? {};
     expect(streams).toMatchObject({ epoch: 4, assignmentEpoch: 4, validatedTopologyEpoch: 0 });
@@ -68,7 +68,7 @@ describe('records of groups of Kafka Streams', () => {
     expect(streams?.holders.size).toBe(0);
   });
 
-  it('are read as they were written, and so are those that forget', () => {
+  it('round-trip, including tombstones', () => {
     for (const record of RECORDS) {
       expect(decode(encodeStreamsGroupRecord(record))).toEqual(record);
       const forgets = { ...record, value: undefined } as StreamsGroupRecord;
@@ -76,7 +76,7 @@ describe('records of groups of Kafka Streams', () => {
     }
   });
 
-  it('without sense are malformed', () => {
+  it('throw MalformedInput on invalid bytes', () => {
     for (const { key } of KAFKA)
       expect(() => decode({ key, value: Buffer.from('0000ff', 'hex') })).toThrow(MalformedInput);
   });

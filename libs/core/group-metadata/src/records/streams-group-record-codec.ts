@@ -16,10 +16,10 @@ import type { StreamsEpoch, StreamsMember } from '../streams-groups/streams-grou
 import type { StreamsGroupRecord } from './streams-group-record';
 import { decodeStreamsPosition, decodeTarget, encodeStreamsPosition, encodeTarget } from './task-values';
 
-/** The only version of the values. */
+/** The only version of the record values. */
 const VALUE = 0;
 
-/** The bytes of a record about a group of Kafka Streams, laid out as Kafka lays them out (keys 17 and 19 to 23). */
+/** Serializes a streams group record in Kafka's format (key versions 17 and 19 to 23). */
 export function encodeStreamsGroupRecord(record: StreamsGroupRecord): KeyedBytes {
   const { groupId } = record;
   const valueOf = <T>(value: T | undefined, encode: (value: T) => Buffer): Buffer | null =>
@@ -54,7 +54,10 @@ export function encodeStreamsGroupRecord(record: StreamsGroupRecord): KeyedBytes
   }
 }
 
-/** Reads such a record; undefined when the key is of another kind, MalformedInput when the bytes make no sense. */
+/**
+ * Deserializes a streams group record. Returns undefined for other key versions; throws MalformedInput on invalid
+ * bytes.
+ */
 export function decodeStreamsGroupRecord(
   keyVersion: number,
   key: Buffer,

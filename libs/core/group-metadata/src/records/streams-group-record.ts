@@ -2,10 +2,10 @@ import type { StreamsEpoch, StreamsMember, StreamsPosition } from '../streams-gr
 import type { Tasks } from '../streams-groups/tasks';
 import type { Topology } from '../streams-groups/topology';
 
-/** A record about a group of Kafka Streams (KIP-1071). Without a value it removes what it names. */
+/** A streams group record (KIP-1071) in `__consumer_offsets`. An undefined value is a tombstone. */
 export type StreamsGroupRecord = { readonly groupId: string } & StreamsGroupChange;
 
-/** What such a record says of its group. */
+/** The content of a streams group record, without the group id. */
 export type StreamsGroupChange =
   | { readonly type: 'StreamsGroupMetadata'; readonly value: StreamsEpoch | undefined }
   | { readonly type: 'StreamsGroupMember'; readonly memberId: string; readonly value: StreamsMember | undefined }
@@ -21,7 +21,7 @@ export type StreamsGroupChange =
     }
   | { readonly type: 'StreamsGroupTopology'; readonly value: Topology | undefined };
 
-/** Whether a record is about such a group. */
+/** Whether a record is a streams group record. */
 export function isStreamsGroupRecord(record: { readonly type: string }): record is StreamsGroupRecord {
   return record.type.startsWith('StreamsGroup');
 }

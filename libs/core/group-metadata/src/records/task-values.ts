@@ -5,7 +5,7 @@ import type { HeldPartitions, Partitions } from '../consumer-groups/partitions';
 import type { StreamsPosition } from '../streams-groups/streams-group';
 import type { Tasks } from '../streams-groups/tasks';
 
-/** Kafka's numbers of the states of members, in order. */
+/** Member states, indexed by Kafka's numeric codes. */
 const STATES: readonly MemberState[] = ['stable', 'unrevoked', 'unreleased'];
 const UNKNOWN_STATE = 127;
 
@@ -15,7 +15,7 @@ interface WireTasks {
 }
 type WireHeld = WireTasks & { readonly assignmentEpochs: readonly number[] | null };
 
-/** Tasks of one role as messages list them: subtopologies and partitions in order. */
+/** Converts the tasks of one role to the lists of the wire format, sorted by subtopology and partition. */
 export function encodeTasks(tasks: Partitions): readonly WireTasks[] {
   return [...tasks]
     .map(([subtopologyId, partitions]) => ({
@@ -25,7 +25,7 @@ export function encodeTasks(tasks: Partitions): readonly WireTasks[] {
     .sort(bySubtopology);
 }
 
-/** Reads them; a subtopology may be named twice. */
+/** Converts the task lists of the wire format to `Partitions`. A subtopology may be listed more than once. */
 export function decodeTasks(listed: readonly WireTasks[]): Partitions {
   const tasks = new Map<string, Set<number>>();
   for (const { subtopologyId, partitions } of listed) {
@@ -34,7 +34,7 @@ export function decodeTasks(listed: readonly WireTasks[]): Partitions {
   return tasks;
 }
 
-/** The tasks that a member is to have, in Kafka's bytes. */
+/** Serializes a streams member's target assignment in Kafka's format. */
 export function encodeTarget({ active, standby, warmup }: Tasks): Buffer {
   return streamsGroupTargetMemberValue.encode(0, {
     activeTasks: encodeTasks(active),
@@ -43,13 +43,13 @@ export function encodeTarget({ active, standby, warmup }: Tasks): Buffer {
   });
 }
 
-/** Reads them. */
+/** Deserializes a streams member's target assignment. */
 export function decodeTarget(bytes: Buffer): Tasks {
   const { activeTasks, standbyTasks, warmupTasks } = streamsGroupTargetMemberValue.decode(bytes);
   return { active: decodeTasks(activeTasks), standby: decodeTasks(standbyTasks), warmup: decodeTasks(warmupTasks) };
 }
 
-/** The tasks that a member has, in Kafka's bytes. */
+/** Serializes a streams member's current assignment in Kafka's format. */
 export function encodeStreamsPosition({ epoch, previousEpoch, state, assigned, revoking }: StreamsPosition): Buffer {
   return streamsGroupCurrentMemberValue.encode(0, {
     memberEpoch: epoch,
@@ -64,7 +64,10 @@ export function encodeStreamsPosition({ epoch, previousEpoch, state, assigned, r
   });
 }
 
-/** Reads them. Before 4.3 Kafka did not say when a task was given: the member's epoch is the latest it can have been. */
+/**
+ * Deserializes a streams member's current assignment. Kafka before 4.3 did not store assignment epochs; the member
+ * epoch, their upper bound, is used instead.
+ */
 export function decodeStreamsPosition(bytes: Buffer): StreamsPosition {
   const value = streamsGroupCurrentMemberValue.decode(bytes);
   const since = Math.max(value.memberEpoch, 0);

@@ -3,7 +3,10 @@ import { unreachable } from '@milena/model';
 import type { ShareGroupChange } from '../records/share-group-record';
 import { NEW_SHARE_GROUP, NO_STATE, type ShareGroup } from './share-group';
 
-/** The group with what a record says. Each record stands for itself: a store sorted by key has them in any order. */
+/**
+ * Returns the share group with one record applied. Records must not depend on each other: a store sorted by key yields
+ * them in any order.
+ */
 export function replayShareGroup(group: ShareGroup, change: ShareGroupChange): ShareGroup {
   switch (change.kind) {
     case 'epoch': {
@@ -27,7 +30,10 @@ export function replayShareGroup(group: ShareGroup, change: ShareGroupChange): S
   }
 }
 
-/** What forgets a whole group; its epoch comes last, so that a deletion cut short can be made again. */
+/**
+ * Returns the tombstones that delete a share group. The epoch comes last, so that an interrupted deletion can be
+ * retried.
+ */
 export function forgettingOfShareGroup({ members, positions, targets }: ShareGroup): readonly ShareGroupChange[] {
   const value = undefined;
   return [
@@ -40,7 +46,7 @@ export function forgettingOfShareGroup({ members, positions, targets }: ShareGro
   ];
 }
 
-/** Whether no record is left of a group. */
+/** Whether all records of a share group have been tombstoned. */
 export function isShareGroupForgotten(group: ShareGroup): boolean {
   const { epoch, assignmentEpoch, members, positions, targets, state } = group;
   const hasBegun = epoch !== NEW_SHARE_GROUP.epoch || assignmentEpoch !== NEW_SHARE_GROUP.assignmentEpoch;

@@ -2,7 +2,7 @@ import { Map as PersistentMap } from 'immutable';
 import type { Uuid } from '@milena/model';
 import { NO_PARTITIONS, type Partitions } from '../consumer-groups/partitions';
 
-/** What a member of a share group says of itself. */
+/** Metadata and subscription of a share group member, as sent in its heartbeats. */
 export interface ShareMember {
   readonly rackId?: string;
   readonly clientId: string;
@@ -10,33 +10,33 @@ export interface ShareMember {
   readonly topicNames: readonly string[];
 }
 
-/** What a member reads. */
+/** The current assignment and epoch of a share group member. */
 export interface SharePosition {
   readonly epoch: number;
-  /** The one before: a member that missed an answer comes with it. */
+  /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
   readonly assigned: Partitions;
 }
 
-/** Partitions by topic, with the topic's name. */
+/** Partitions by topic id, with the topic name. */
 export type NamedPartitions = ReadonlyMap<Uuid, { readonly name: string; readonly partitions: ReadonlySet<number> }>;
 
-/** Of which partitions the share coordinator keeps what becomes of their records: members read no others. */
+/** The partitions for which the share coordinator holds share state. Members are assigned no others. */
 export interface StatePartitions {
-  /** It is to be asked, or has been asked and has not answered. */
+  /** Partitions whose initialization at the share coordinator is yet to be requested or is in flight. */
   readonly initializing: NamedPartitions;
   readonly initialized: NamedPartitions;
 }
 
-/** A share group (KIP-932) as its records tell it, one part per kind of record. */
+/** A share group (KIP-932) replayed from its records, one part per record type. */
 export interface ShareGroup {
-  /** Grows whenever partitions have to be given out anew. */
+  /** The group epoch, bumped whenever a new target assignment is needed. */
   readonly epoch: number;
-  /** Of the topics that members read, when the epoch began. */
+  /** Hash of the subscribed topics' metadata at the start of the group epoch. */
   readonly topicsHash: number;
-  /** The epoch for which partitions were given out last. */
+  /** The group epoch for which the target assignment was last computed. */
   readonly assignmentEpoch: number;
-  /** Wall clock of that, milliseconds; 0 when the next time need not wait. */
+  /** Wall-clock time of the last target assignment, in ms; 0 if the next one may be computed at once. */
   readonly assignedAtMs: number;
   readonly members: PersistentMap<string, ShareMember>;
   readonly positions: PersistentMap<string, SharePosition>;
@@ -44,10 +44,10 @@ export interface ShareGroup {
   readonly state: StatePartitions;
 }
 
-/** No partitions with a state. */
+/** No initializing or initialized share partitions. */
 export const NO_STATE: StatePartitions = { initializing: new Map(), initialized: new Map() };
 
-/** A group before its first record. */
+/** The state of a share group before its first record. */
 export const NEW_SHARE_GROUP: ShareGroup = {
   epoch: 1,
   topicsHash: 0,
@@ -59,5 +59,5 @@ export const NEW_SHARE_GROUP: ShareGroup = {
   state: NO_STATE,
 };
 
-/** What a member has before it was ever given anything. */
+/** The initial, empty assignment of a new share group member. */
 export const NEW_SHARE_POSITION: SharePosition = { epoch: 0, previousEpoch: 0, assigned: NO_PARTITIONS };

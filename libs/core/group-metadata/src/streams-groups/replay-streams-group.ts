@@ -10,7 +10,7 @@ import {
 } from './streams-group';
 import { eachTask, type TaskRole } from './tasks';
 
-/** The group with what a record says; each record stands for itself, as with groups of consumers. */
+/** Returns the streams group with one record applied. Records may be replayed in any order. */
 export function replayStreamsGroup(group: StreamsGroup, change: StreamsGroupChange): StreamsGroup {
   switch (change.type) {
     case 'StreamsGroupMetadata': {
@@ -34,7 +34,7 @@ export function replayStreamsGroup(group: StreamsGroup, change: StreamsGroupChan
   }
 }
 
-/** Whether no record is left of a group. */
+/** Whether all records of a streams group have been tombstoned. */
 export function isStreamsForgotten(group: StreamsGroup): boolean {
   const { epoch, assignmentEpoch, topology, members, positions, targets } = group;
   const hasBegun = epoch !== NEW_STREAMS_GROUP.epoch || assignmentEpoch !== NEW_STREAMS_GROUP.assignmentEpoch;
@@ -60,7 +60,7 @@ function withPosition(group: StreamsGroup, memberId: string, position: StreamsPo
     }
     for (const [role, ...task] of position === undefined ? [] : heldOf(position)) {
       const others = edited.get(taskKey(...task)) ?? Map<string, TaskRole>();
-      // Who is to go on with a copy only still processes the task until it has let go.
+      // A member that is demoted to standby still counts as active until it has revoked the active task.
       const isActive = role === 'active' || others.get(memberId) === 'active';
       edited.set(taskKey(...task), others.set(memberId, isActive ? 'active' : role));
     }

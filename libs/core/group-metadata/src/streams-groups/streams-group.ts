@@ -3,16 +3,16 @@ import type { ConsumerGroupState, MemberState } from '../consumer-groups/consume
 import { NO_TASKS, type HeldTasks, type TaskRole, type Tasks } from './tasks';
 import type { KeyValue, Topology } from './topology';
 
-/** State of a group of Kafka Streams. NotReady: topics that the application needs are missing, or have too many or too few partitions. */
+/** State of a streams group. NotReady: required topics are missing or have the wrong partition count. */
 export type StreamsGroupState = ConsumerGroupState | 'NotReady';
 
-/** Where an instance of an application answers interactive queries. */
+/** The address at which a Streams application instance serves interactive queries. */
 export interface Endpoint {
   readonly host: string;
   readonly port: number;
 }
 
-/** What a member says of itself: one thread of one instance of the application. */
+/** Metadata of a streams group member, which is one stream thread of one application instance. */
 export interface StreamsMember {
   readonly instanceId?: string;
   readonly rackId?: string;
@@ -20,54 +20,54 @@ export interface StreamsMember {
   readonly clientHost: string;
   readonly rebalanceTimeoutMs: number;
   readonly topologyEpoch: number;
-  /** The instance; its threads share one folder, so that each task is with one of them at most. */
+  /** Identifies the application instance. Its threads share a state directory, so at most one may hold a given task. */
   readonly processId: string;
   readonly userEndpoint?: Endpoint;
   readonly clientTags: readonly KeyValue[];
 }
 
-/** What a member has. */
+/** The current assignment of a streams group member, with its epoch and reconciliation state. */
 export interface StreamsPosition {
-  /** The epoch the member is in; -2 for a static member that went away for a while. */
+  /** The member epoch; -2 for a static member that has left temporarily. */
   readonly epoch: number;
-  /** The one before: a member that missed an answer comes with it. */
+  /** The previous member epoch, which a member still sends if it missed a heartbeat response. */
   readonly previousEpoch: number;
   readonly state: MemberState;
   readonly assigned: HeldTasks;
-  /** What it was told to let go; nobody else is given it before. */
+  /** Tasks pending revocation. No other member is assigned them until they are revoked. */
   readonly revoking: HeldTasks;
 }
 
-/** The epoch of a group, and what it was begun with. */
+/** The epoch of a streams group and the inputs with which that epoch started. */
 export interface StreamsEpoch {
-  /** Grows whenever tasks have to be shared anew. */
+  /** The group epoch, bumped whenever a new target assignment is needed. */
   readonly epoch: number;
-  /** Of the topics that the application needs. */
+  /** Hash of the metadata of the topics that the topology requires. */
   readonly topicsHash: number;
-  /** The topology whose topics were all there, with the partitions they need; -1 for none. */
+  /** Epoch of the topology whose topics all exist with the right partition counts; -1 for none. */
   readonly validatedTopologyEpoch: number;
-  /** What tasks are shared by, under Kafka's names. */
+  /** The assignor's configuration, under Kafka's key names. */
   readonly assignmentConfigs: readonly KeyValue[];
 }
 
-/** A group of Kafka Streams (KIP-1071) as its records tell it, one part per kind of record, and what follows from them. */
+/** A streams group (KIP-1071) replayed from its records: one part per record type, plus derived indexes. */
 export interface StreamsGroup extends StreamsEpoch {
-  /** The epoch for which tasks were shared last. */
+  /** The group epoch for which the target assignment was last computed. */
   readonly assignmentEpoch: number;
-  /** Wall clock of that, milliseconds; 0 when the next time need not wait. */
+  /** Wall-clock time of the last target assignment, in ms; 0 if the next one may be computed at once. */
   readonly assignedAtMs: number;
   readonly topology: Topology | undefined;
   readonly members: Map<string, StreamsMember>;
   readonly positions: Map<string, StreamsPosition>;
-  /** What each member is to have in the end. */
+  /** Target assignment by member id. */
   readonly targets: Map<string, Tasks>;
-  /** Who has a task or still has to let it go, and as what, by `taskKey`. */
+  /** The members that own each task or have yet to revoke it, with their roles, by `taskKey`. */
   readonly holders: Map<string, Map<string, TaskRole>>;
   /** Member ids by instance id. */
   readonly staticMembers: Map<string, string>;
 }
 
-/** A group before its first record. */
+/** The state of a streams group before its first record. */
 export const NEW_STREAMS_GROUP: StreamsGroup = {
   epoch: 1,
   topicsHash: 0,
@@ -83,7 +83,7 @@ export const NEW_STREAMS_GROUP: StreamsGroup = {
   staticMembers: Map(),
 };
 
-/** What a member has before it was ever given anything. */
+/** The initial, empty assignment of a new streams group member. */
 export const NEW_STREAMS_POSITION: StreamsPosition = {
   epoch: 0,
   previousEpoch: 0,
@@ -92,12 +92,12 @@ export const NEW_STREAMS_POSITION: StreamsPosition = {
   revoking: NO_TASKS,
 };
 
-/** Where `holders` has a task. */
+/** Returns the key of a task in `StreamsGroup.holders`. */
 export function taskKey(subtopologyId: string, partition: number): string {
   return `${partition}:${subtopologyId}`;
 }
 
-/** State of a group as administrators see it. */
+/** Returns the state of a streams group as ListGroups and StreamsGroupDescribe report it. */
 export function streamsStateOf(group: StreamsGroup): StreamsGroupState {
   const { members, epoch, assignmentEpoch, positions, topology, validatedTopologyEpoch } = group;
   if (members.isEmpty()) return 'Empty';

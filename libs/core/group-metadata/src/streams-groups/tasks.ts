@@ -9,41 +9,43 @@ import {
 } from '../consumer-groups/partitions';
 
 /**
- * What a member does with a task. active: it processes. standby: it keeps a copy of the stores. warmup: it makes one, so that it can take
- * the task over; Kafka 4.4 gives none of these, and neither do we.
+ * The role in which a member holds a task.
+ * - active: it processes the task.
+ * - standby: it maintains a replica of the task's state stores.
+ * - warmup: it restores the stores in order to take the task over. Neither Kafka 4.4 nor Milena assigns these.
  */
 export type TaskRole = 'active' | 'standby' | 'warmup';
 
-/** Every role. */
+/** All task roles. */
 export const TASK_ROLES: readonly TaskRole[] = ['active', 'standby', 'warmup'];
 
-/** Tasks by role: partitions by subtopology, of which a task is one. */
+/** Tasks by role. A task is one partition of one subtopology. */
 export type Tasks = Readonly<Record<TaskRole, Partitions>>;
-/** Tasks that a member has; the active ones each with the group's epoch in which it was given, the others with 0. */
+/** Tasks that a member owns. Active tasks carry the epoch in which they were assigned, the others 0. */
 export type HeldTasks = Readonly<Record<TaskRole, HeldPartitions>>;
 type AnyTasks = Tasks | HeldTasks;
 
 /** No tasks. */
 export const NO_TASKS: Tasks & HeldTasks = { active: NO_PARTITIONS, standby: NO_PARTITIONS, warmup: NO_PARTITIONS };
 
-/** Each task with its role. */
+/** Iterates over all tasks with their roles. */
 export function* eachTask(
   tasks: AnyTasks,
 ): Iterable<readonly [role: TaskRole, subtopologyId: string, partition: number]> {
   for (const role of TASK_ROLES) for (const task of eachPartition(tasks[role])) yield [role, ...task];
 }
 
-/** Whether a task is among them in that role. */
+/** Whether `tasks` contains the given task in the given role. */
 export function includesTask(tasks: AnyTasks, role: TaskRole, subtopologyId: string, partition: number): boolean {
   return includesPartition(tasks[role], subtopologyId, partition);
 }
 
-/** Whether there are any. */
+/** Whether there are no tasks in any role. */
 export function isNoTask(tasks: AnyTasks): boolean {
   return TASK_ROLES.every((role) => tasks[role].size === 0);
 }
 
-/** Whether both have the same tasks in the same roles. */
+/** Whether two assignments contain the same tasks in the same roles. */
 export function hasSameTasks(left: AnyTasks, right: AnyTasks): boolean {
   return TASK_ROLES.every((role) => hasSamePartitions(left[role], right[role]));
 }
@@ -60,14 +62,14 @@ export function haveTaskInCommon(some: AnyTasks, others: AnyTasks): boolean {
   return false;
 }
 
-/** Tasks without what is known of them. */
+/** Returns the tasks without their assignment epochs. */
 export function tasksOf(held: HeldTasks): Tasks {
   const plain = (partitions: HeldPartitions): Partitions =>
     new Map([...partitions].map(([subtopologyId, ofTopology]) => [subtopologyId, new Set(ofTopology.keys())]));
   return { active: plain(held.active), standby: plain(held.standby), warmup: plain(held.warmup) };
 }
 
-/** Gathers tasks. */
+/** Builds a `HeldTasks` value. */
 export class TasksEdit {
   readonly #parts = {
     active: new PartitionsEdit<number>(),
@@ -75,7 +77,7 @@ export class TasksEdit {
     warmup: new PartitionsEdit<number>(),
   };
 
-  /** `since` counts for active tasks only. */
+  /** Adds a task. `since` is its assignment epoch, which is stored for active tasks only. */
   add(role: TaskRole, subtopologyId: string, partition: number, since = 0): void {
     this.#parts[role].set(subtopologyId, partition, role === 'active' ? since : 0);
   }

@@ -1,54 +1,57 @@
-/** A setting of a topic, or a tag of a client. */
+/** A topic config entry or a client tag. */
 export interface KeyValue {
   readonly key: string;
   readonly value: string;
 }
 
-/** A topic that an application has for itself. */
+/** An internal topic of a Streams application: a repartition or changelog topic. */
 export interface InternalTopic {
   readonly name: string;
-  /** 0 where that follows from the topics it is made from; always so for changelogs. */
+  /** Partition count; 0 if it is derived from the upstream topics, as it always is for changelogs. */
   readonly partitions: number;
-  /** 0 for the brokers' default. */
+  /** Replication factor; 0 for the broker default. */
   readonly replicationFactor: number;
   readonly topicConfigs: readonly KeyValue[];
 }
 
-/** Topics of a subtopology that need the same number of partitions, by their places in its lists. */
+/** Topics that must be copartitioned, as indexes into the subtopology's topic lists. */
 export interface CopartitionGroup {
   readonly sourceTopics: readonly number[];
   readonly sourceTopicRegex: readonly number[];
   readonly repartitionSourceTopics: readonly number[];
 }
 
-/** A part of an application in which records are passed on without a topic between. Each partition of its topics is a task. */
+/**
+ * A part of a Streams topology whose processors are connected without intermediate topics. It has one task per input
+ * partition.
+ */
 export interface Subtopology {
   readonly subtopologyId: string;
   readonly sourceTopics: readonly string[];
-  /** Always empty so far: Kafka refuses them too. */
+  /** Always empty so far: source topic patterns are rejected, as in Kafka. */
   readonly sourceTopicRegex: readonly string[];
-  /** Where its stores are kept. */
+  /** The changelog topics of the subtopology's state stores. */
   readonly stateChangelogTopics: readonly InternalTopic[];
-  /** Topics through which it passes records on to others. */
+  /** The repartition topics that the subtopology writes to. */
   readonly repartitionSinkTopics: readonly string[];
-  /** Topics through which others pass records on to it. */
+  /** The repartition topics that the subtopology reads from. */
   readonly repartitionSourceTopics: readonly InternalTopic[];
   readonly copartitionGroups: readonly CopartitionGroup[];
 }
 
-/** What a Kafka Streams application reads, writes and keeps. All of a group's members have the same one. */
+/** The topology of a Kafka Streams application. All members of a group have the same one. */
 export interface Topology {
   readonly epoch: number;
   readonly subtopologies: readonly Subtopology[];
 }
 
-/** Topics that a subtopology reads. */
+/** Iterates over the source topics and repartition source topics of a subtopology. */
 export function* sourcesOf({ sourceTopics, repartitionSourceTopics }: Subtopology): Iterable<string> {
   yield* sourceTopics;
   for (const { name } of repartitionSourceTopics) yield name;
 }
 
-/** Topics that the application has for itself. */
+/** Iterates over the repartition and changelog topics of a topology. */
 export function* internalTopicsOf({ subtopologies }: Topology): Iterable<InternalTopic> {
   for (const { repartitionSourceTopics, stateChangelogTopics } of subtopologies) {
     yield* repartitionSourceTopics;
