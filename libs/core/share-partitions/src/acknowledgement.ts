@@ -1,26 +1,32 @@
 import { failure, success, type Result } from '@milena/model';
 
-/** What a member says of a record: it is done, somebody is to get it again, nobody is, or it needs more time. */
+/**
+ * How a member acknowledges a record: accept (processed), release (redeliver), reject (never redeliver), renew (extend
+ * the lock), or gap (no record at this offset).
+ */
 export type AcknowledgementType = 'gap' | 'accept' | 'release' | 'reject' | 'renew';
 
-/** Types by Kafka's numbers. A gap is an offset without a record for applications. */
+/** Acknowledgement types, indexed by Kafka's numeric codes. */
 const TYPES: readonly AcknowledgementType[] = ['gap', 'accept', 'release', 'reject', 'renew'];
 
-/** What was said of a range of records. */
+/** The acknowledgement of an offset range. */
 export interface Acknowledgement {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly type: AcknowledgementType;
 }
 
-/** A range as clients say it: one number for all of it, or one for each record. */
+/** An acknowledgement batch as clients send it: one type for the entire range, or one per offset. */
 export interface AcknowledgementBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly acknowledgeTypes: readonly number[];
 }
 
-/** Reads what a client says of one partition, in order of offsets. INVALID_REQUEST for what makes no sense. */
+/**
+ * Parses the acknowledgement batches of one partition, which must be in offset order. Returns INVALID_REQUEST if they
+ * are invalid.
+ */
 export function acknowledgementsOf(
   batches: readonly AcknowledgementBatch[],
   { canRenew }: { readonly canRenew: boolean },
@@ -29,13 +35,16 @@ export function acknowledgementsOf(
   let next = 0;
   for (const { firstOffset, lastOffset, acknowledgeTypes } of batches) {
     const count = acknowledgeTypes.length;
-    if (firstOffset < next || lastOffset < firstOffset) return invalid(`offsets ${firstOffset} to ${lastOffset}`);
-    if (count === 0) return invalid('no type');
-    if (count > 1 && count !== lastOffset - firstOffset + 1) return invalid(`${count} types for the range`);
+    if (firstOffset < next || lastOffset < firstOffset)
+      return invalid(`offsets ${firstOffset} to ${lastOffset} are out of order or overlap`);
+    if (count === 0) return invalid('it has no acknowledge type');
+    if (count > 1 && count !== lastOffset - firstOffset + 1)
+      return invalid(`${count} acknowledge types do not match the offset range`);
     next = lastOffset + 1;
     for (const [index, number] of acknowledgeTypes.entries()) {
       const type = TYPES[number];
-      if (type === undefined || (type === 'renew' && !canRenew)) return invalid(`type ${number}`);
+      if (type === undefined || (type === 'renew' && !canRenew))
+        return invalid(`acknowledge type ${number} is not allowed`);
       const before = acknowledgements.at(-1);
       const first = firstOffset + index;
       const last = count === 1 ? lastOffset : first;
@@ -48,5 +57,5 @@ export function acknowledgementsOf(
 }
 
 function invalid(what: string): Result<never> {
-  return failure('INVALID_REQUEST', `an acknowledgement makes no sense: ${what}`);
+  return failure('INVALID_REQUEST', `Invalid acknowledgement batch: ${what}.`);
 }

@@ -5,31 +5,31 @@ import { throttledRecordsMax } from './throttled-records-max';
 /** Limit on the runs (state batches) of a share partition, as a multiple of its record lock limit. */
 const RUNS_PER_LOCK = 4;
 
-/** A batch as it was read from the log. */
+/** The offset range of a record batch read from the log. */
 export interface ReadBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** Nobody is to get its records: they were aborted. */
+  /** Whether the batch belongs to an aborted transaction and must not be delivered. */
   readonly isSkipped?: boolean;
 }
 
-/** What a member may be given. */
+/** A member's request to acquire records from batches read from the log. */
 export interface Acquiring extends Acquisition {
-  /** Where reading began; records between there and the batches have been compacted away. */
+  /** The offset at which the read started. Offsets between it and the batches were removed by compaction. */
   readonly from: number;
   readonly batches: readonly ReadBatch[];
-  /** Most records; the batch that reaches it is given whole unless `isStrict`. */
+  /** Maximum number of records. The batch that reaches the limit is acquired in full, unless `isStrict` is set. */
   readonly recordsMax: number;
   readonly isStrict: boolean;
-  /** Records the client wants to work on at a time: ranges end with the batch that reaches it. */
+  /** The client's preferred number of records per acquired range. A range ends with the batch that reaches it. */
   readonly batchSize: number;
 }
 
-/** Records that a member was given. */
+/** A range of records acquired by a member. */
 export interface AcquiredRange {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** This time included. */
+  /** The delivery count, including this delivery. */
   readonly deliveryCount: number;
 }
 
@@ -80,7 +80,10 @@ export function acquireRecords(
   return acquired;
 }
 
-/** Adds to the last range where that goes on and is not complete (`ofRange` 0); records of the range then. */
+/**
+ * Extends the last range if it is contiguous and still open (`ofRange` above 0), or starts a new one. Returns the
+ * size of the last range.
+ */
 function add(acquired: AcquiredRange[], range: AcquiredRange, ofRange: number): number {
   const before = acquired.at(-1);
   const size = range.lastOffset - range.firstOffset + 1;
@@ -101,13 +104,13 @@ export function newRecordsMax(runs: RecordRuns, locksMax: number): number {
   return Math.max(0, locksMax - inFlight);
 }
 
-/** Records that nobody was given before become known. */
+/** Starts tracking the offsets up to `last` as available. */
 function extend(runs: RecordRuns, last: number): void {
   const first = runs.endOffset;
   if (first <= last) runs.push({ first, last, state: 'available', deliveryCount: 0 });
 }
 
-/** Nobody will get these: there are none, or they were aborted. */
+/** Archives the available offsets in a range, because they hold no records or only aborted ones. */
 function giveUp(runs: RecordRuns, first: number, last: number): void {
   if (first > last) return;
   extend(runs, last);

@@ -7,8 +7,8 @@ const LOG_END = 400;
 const TYPES = ['accept', 'release', 'reject', 'renew'] as const;
 
 /**
- * Members of a group read a log of small batches, say or do not say what became of records, lose leaders and writes. Accepted
- * means that the acknowledgement was answered. Returns what must not be.
+ * Simulates share group members that consume small batches and randomly acknowledge them, with leader changes and
+ * failed writes. A record counts as accepted once its acknowledgement got a response. Returns the violations.
  */
 function run(seed: number) {
   const random = createSeededRandom(seed);
@@ -93,7 +93,7 @@ function run(seed: number) {
 }
 
 describe('random members of a share group', () => {
-  it('lose no record, and are given none that another one has or that is done with', () => {
+  it('lose no record, and never acquire one that is locked, acknowledged or archived', () => {
     for (let seed = 0; seed < 20; seed += 1) {
       expect({ seed, ...run(seed) }).toEqual({ seed, wrong: [], end: LOG_END });
     }

@@ -1,41 +1,44 @@
 import type { DeliveryState } from './share-state/share-state';
 
-/** A member that records are given to until a time: it says what became of them, or they are given to others. */
+/** An acquisition lock: the member must acknowledge the records before it expires, or they are redelivered. */
 export interface Acquisition {
   readonly memberId: string;
-  /** Monotonic clock, milliseconds. */
+  /** When the lock expires, in monotonic ms. */
   readonly untilMs: number;
 }
 
-/** Records next to each other of which the same is to be said. */
+/** Consecutive records with the same delivery state, delivery count and lock. */
 export interface RecordRun {
   readonly first: number;
   readonly last: number;
-  /** What they are; of acquired ones what they become by what the member has said, and available while it has said nothing. */
+  /**
+   * The delivery state. For acquired records: the state that their acknowledgement leads to, or available if there is
+   * none yet.
+   */
   readonly state: DeliveryState;
-  /** How often they have been given to somebody. */
+  /** How many times the records have been delivered. */
   readonly deliveryCount: number;
   readonly acquisition?: Acquisition;
-  /** Set once the member has spoken: the write with which that is kept. */
+  /** Set once the member has acknowledged the records: the number of the write that persists the acknowledgement. */
   readonly settledBy?: number;
 }
 
-/** Nothing more will come of them. */
+/** Whether the records are in a terminal state, acknowledged or archived. */
 export function isDone({ state, acquisition }: RecordRun): boolean {
   return acquisition === undefined && state !== 'available';
 }
 
-/** Records that somebody may be given. */
+/** Whether the records can be acquired. */
 export function isFree({ state, acquisition }: RecordRun): boolean {
   return acquisition === undefined && state === 'available';
 }
 
-/** Records given to somebody who has not spoken yet. */
+/** Whether the records are acquired and not yet acknowledged. */
 export function isHeld({ acquisition, settledBy }: RecordRun): boolean {
   return acquisition !== undefined && settledBy === undefined;
 }
 
-/** Whether the same is to be said of both. */
+/** Whether two runs are equal except for their offsets, and so can be merged. */
 export function isAlike(left: RecordRun, right: RecordRun): boolean {
   return (
     left.state === right.state &&

@@ -1,16 +1,18 @@
 import { invariant } from '@milena/model';
 import { isAlike, isDone, type RecordRun } from './record-run';
 
-/** Records of a partition from the first one that is not done with to the last one ever given out, without holes. */
+/**
+ * The in-flight records of a share partition: contiguous runs from the start offset (SPSO) to the end offset (SPEO).
+ */
 export class RecordRuns {
   #runs: RecordRun[] = [];
 
   constructor(
-    /** The first record that is not done with. */
+    /** The first offset that is neither acknowledged nor archived. */
     public startOffset: number,
   ) {}
 
-  /** Behind the last record ever given out. */
+  /** The offset after the last record ever acquired. */
   get endOffset(): number {
     const last = this.#runs.at(-1);
     return last === undefined ? this.startOffset : last.last + 1;
@@ -24,15 +26,18 @@ export class RecordRuns {
     return this.#runs.values();
   }
 
-  /** Adds records behind the last ones. */
+  /** Appends a run, which must start at the end offset. */
   push(run: RecordRun): void {
-    invariant(run.first === this.endOffset, 'records follow each other', { first: run.first, end: this.endOffset });
+    invariant(run.first === this.endOffset, 'a new run starts at the end offset', {
+      first: run.first,
+      end: this.endOffset,
+    });
     const before = this.#runs.at(-1);
     if (before === undefined || !isAlike(before, run)) this.#runs.push(run);
     else this.#runs[this.#runs.length - 1] = { ...before, last: run.last };
   }
 
-  /** What there is of a range, cut to it. */
+  /** Returns the runs that overlap a range, clipped to it. */
   within(first: number, last: number): readonly RecordRun[] {
     const found: RecordRun[] = [];
     for (let index = this.#indexOf(first); index < this.#runs.length; index += 1) {
@@ -43,7 +48,7 @@ export class RecordRuns {
     return found;
   }
 
-  /** Replaces what there is of a range. */
+  /** Applies `change` to the runs within a range, splitting and merging runs as needed. */
   change(first: number, last: number, change: (run: RecordRun) => RecordRun): void {
     const from = this.#indexOf(first);
     const changed = this.within(first, last).map(change);
@@ -64,7 +69,7 @@ export class RecordRuns {
     );
   }
 
-  /** Forgets what is done with at the beginning. */
+  /** Advances the start offset past leading acknowledged and archived records. */
   trim(): void {
     const kept = this.#runs.findIndex((run) => !isDone(run));
     const done = kept < 0 ? this.#runs.length : kept;
@@ -73,14 +78,14 @@ export class RecordRuns {
     this.#runs.splice(0, done);
   }
 
-  /** Forgets everything before an offset. */
+  /** Drops all records before an offset. */
   cut(before: number): void {
     if (before <= this.startOffset) return;
     this.#runs = before >= this.endOffset ? [] : [...this.within(before, this.endOffset)];
     this.startOffset = before;
   }
 
-  /** Of the run that has the offset or, when there is none, of the next one. */
+  /** Returns the index of the run that contains the offset or, if none does, of the next run. */
   #indexOf(offset: number): number {
     let [low, high] = [0, this.#runs.length];
     while (low < high) {

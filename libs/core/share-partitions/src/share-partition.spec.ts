@@ -8,7 +8,7 @@ function said(type: Acknowledgement['type'], firstOffset: number, lastOffset = f
   return { type, firstOffset, lastOffset };
 }
 
-/** Ten records, of which a member has the first ones. */
+/** Creates a share partition of ten records, of which a member has acquired the first `count`. */
 function given(memberId: string, count: number) {
   const shared = new SharePartition({ startOffset: 0, deliveryCompleteCount: 0, batches: [] });
   const read = { ...ALL, memberId, recordsMax: count, isStrict: true, batches: [{ firstOffset: 0, lastOffset: 9 }] };
@@ -23,8 +23,8 @@ function given(memberId: string, count: number) {
   return { shared, acquired, acknowledge, keep };
 }
 
-describe('a partition that a group shares', () => {
-  it('gives each record to one member at a time', () => {
+describe('a share partition', () => {
+  it('lets one member at a time acquire each record', () => {
     const { shared, acquired } = given('a', 4);
     expect(acquired).toEqual([{ firstOffset: 0, lastOffset: 3, deliveryCount: 1 }]);
     const batches = [{ firstOffset: 0, lastOffset: 9 }];
@@ -34,7 +34,7 @@ describe('a partition that a group shares', () => {
     expect([shared.nextOffset, shared.startOffset]).toEqual([10, 0]);
   });
 
-  it('goes on where everything is done with, once that is kept', () => {
+  it('advances the start offset past completed records once they are persisted', () => {
     const { shared, acknowledge, keep } = given('a', 4);
     expect(acknowledge('a', said('accept', 0, 1), said('reject', 2))).toEqual({ ok: true, value: true });
     expect(shared.startOffset).toBe(0);
@@ -43,7 +43,7 @@ describe('a partition that a group shares', () => {
     expect(acknowledge('a', said('accept', 0, 1))).toMatchObject({ ok: true });
   });
 
-  it('tells once what nobody gets any more, and why', () => {
+  it('reports each rejected or exhausted record once, with the reason', () => {
     const { shared, acknowledge } = given('a', 6);
     acknowledge('a', said('reject', 0, 1), said('gap', 2), said('accept', 3), said('release', 4, 5));
     const rejected = { firstOffset: 0, lastOffset: 1, deliveryCount: 1, isRejected: true };
@@ -58,7 +58,7 @@ describe('a partition that a group shares', () => {
     expect(shared.beginWrite().givenUp).toEqual([]);
   });
 
-  it('leaves records with their member when nothing could be kept', () => {
+  it('leaves records acquired when the write fails', () => {
     const { shared, acknowledge, keep } = given('a', 2);
     acknowledge('a', said('accept', 0, 1));
     expect(acknowledge('a', said('accept', 0))).toMatchObject({ ok: false });
@@ -68,7 +68,7 @@ describe('a partition that a group shares', () => {
     expect(shared.startOffset).toBe(2);
   });
 
-  it('hears only who has the records, and all or nothing', () => {
+  it('accepts acknowledgements only from the acquiring member, and all or none', () => {
     const { acknowledge } = given('a', 4);
     for (const [who, word] of [
       ['b', said('accept', 0)],
@@ -82,7 +82,7 @@ describe('a partition that a group shares', () => {
     expect(acknowledge('a', said('accept', 0))).toMatchObject({ ok: true });
   });
 
-  it('gives a record to the next one when its lock ends, and gives it up after the last time', () => {
+  it('redelivers a record when its lock expires, and archives it at the delivery count limit', () => {
     const { shared, acknowledge } = given('a', 1);
     expect(shared.nextDeadlineMs).toBe(1_000);
     acknowledge('a', said('renew', 0));
@@ -94,7 +94,7 @@ describe('a partition that a group shares', () => {
     expect(shared.startOffset).toBe(1);
   });
 
-  it('goes on from what was kept, with how often each record was given', () => {
+  it('resumes from the persisted state, including delivery counts', () => {
     const { acknowledge, keep } = given('a', 6);
     acknowledge('a', said('accept', 1), said('release', 2), said('gap', 4));
     const next = new SharePartition(keep());
@@ -127,7 +127,7 @@ describe('a partition that a group shares', () => {
     expect(acknowledge('b', said('accept', 0))).toEqual({ ok: true, value: true });
   });
 
-  it('gives no more than the locks allow, and nobody what is no record', () => {
+  it('respects the record lock limit, and skips gaps and aborted records', () => {
     const shared = new SharePartition({ startOffset: 0, deliveryCompleteCount: 0, batches: [] });
     const batches = [
       { firstOffset: 3, lastOffset: 4 },
@@ -158,7 +158,7 @@ describe('a partition that a group shares', () => {
     expect(shared.canAcquire(limits)).toBe(true);
   });
 
-  it('forgets what the log has lost', () => {
+  it('drops records before the log start offset', () => {
     const { shared, acknowledge } = given('a', 4);
     shared.logBeginsAt(2);
     expect([shared.startOffset, acknowledge('a', said('accept', 0, 3)).ok]).toEqual([2, true]);

@@ -5,36 +5,37 @@ import type { Acknowledgement, AcknowledgementType } from './acknowledgement';
 import { isFree, isHeld, type RecordRun } from './record-run';
 import { RecordRuns } from './record-runs';
 
-/** What is configured for the records of a share group. */
+/** The delivery limits of a share group. */
 export interface SharePartitionLimits {
-  /** `share.delivery.count.limit`: who was given a record that often and did not accept it was the last one. */
+  /** `share.delivery.count.limit`: a record not accepted after this many deliveries is archived. */
   readonly deliveriesMax: number;
-  /** `share.partition.max.record.locks`: records given out and not done with. */
+  /** `share.partition.max.record.locks`: maximum number of in-flight records. */
   readonly locksMax: number;
 }
 
-/** Records that members had and that nobody gets any more. */
+/** Delivered records that were archived without being accepted, and so are candidates for a dead-letter topic. */
 export interface GivenUpRecords {
   readonly firstOffset: number;
   readonly lastOffset: number;
-  /** How often they were given to somebody. */
+  /** How many times the records were delivered. */
   readonly deliveryCount: number;
-  /** Whether a member said so; else they were given to members as often as they may be. */
+  /** True if a member rejected the records, false if they reached the delivery count limit. */
   readonly isRejected: boolean;
 }
 
-/** What is to be kept, and the number of the write that keeps it. */
+/** The share state to persist, and the sequence number of the write. */
 export interface ProgressWrite {
   readonly write: number;
   readonly progress: ShareProgress;
-  /** What was given up since the write before. */
+  /** The records that were rejected or reached the delivery count limit since the previous write. */
   readonly givenUp: readonly GivenUpRecords[];
 }
 
 /**
- * The records of one partition in one share group (KIP-932), while the partition's leader lives. A record is available, or
- * acquired by one member until its lock ends; then it is accepted, given up, or available again. What a member says counts once
- * it is kept: `beginWrite` and `endWrite` frame each write, and there is one at a time.
+ * The delivery state of one partition in one share group (KIP-932), held by the partition leader. A record is
+ * available, or acquired by one member until its lock expires; it then becomes acknowledged, archived or available
+ * again. An acknowledgement takes effect once it is persisted. `beginWrite` and `endWrite` bracket each write, one at a
+ * time.
  */
 export class SharePartition {
   readonly #runs: RecordRuns;
@@ -45,7 +46,7 @@ export class SharePartition {
     this.#runs = new RecordRuns(startOffset);
     for (const { firstOffset, lastOffset, state, deliveryCount } of batches) {
       const first = Math.max(firstOffset, this.#runs.endOffset);
-      // Kafka keeps nothing of records between those it has something to say of.
+      // Kafka persists no state for offsets between state batches; they are available.
       if (firstOffset > this.#runs.endOffset) {
         const gap = { first: this.#runs.endOffset, last: firstOffset - 1 };
         this.#runs.push({ ...gap, state: 'available', deliveryCount: 0 });
@@ -55,12 +56,12 @@ export class SharePartition {
     this.#runs.trim();
   }
 
-  /** The first record that is not done with. */
+  /** The share-partition start offset (SPSO): the first offset that is neither acknowledged nor archived. */
   get startOffset(): number {
     return this.#runs.startOffset;
   }
 
-  /** Where to read for the next member: the first record that nobody has. */
+  /** The next fetch offset: the first available record, or the end offset if there is none. */
   get nextOffset(): number {
     for (const run of this.#runs) if (isFree(run)) return run.first;
     return this.#runs.endOffset;
@@ -74,7 +75,7 @@ export class SharePartition {
     return this.nextOffset < this.#runs.endOffset || newRecordsMax(this.#runs, locksMax) > 0;
   }
 
-  /** When the first lock ends, on the monotonic clock; undefined while nobody has anything. */
+  /** The monotonic time at which the earliest lock expires; undefined if there are no locks. */
   get nextDeadlineMs(): number | undefined {
     let next: number | undefined;
     for (const run of this.#runs) {
@@ -84,7 +85,7 @@ export class SharePartition {
     return next;
   }
 
-  /** Gives a member what nobody has of what was read. */
+  /** Acquires the available records of the fetched batches for a member. */
   acquire(acquiring: Acquiring, limits: SharePartitionLimits): readonly AcquiredRange[] {
     const acquired = acquireRecords(this.#runs, acquiring, limits);
     this.#runs.trim();
@@ -92,9 +93,9 @@ export class SharePartition {
   }
 
   /**
-   * Takes in what a member says of records it has; all of it or nothing. INVALID_RECORD_STATE when it does not have them all,
-   * INVALID_REQUEST for records that nobody was ever given. What is done with already may be said again. True when there is
-   * something to keep before the member is answered.
+   * Applies a member's acknowledgements, all or none. Returns INVALID_RECORD_STATE if the member has not acquired all
+   * the records, and INVALID_REQUEST for offsets beyond the end offset. Offsets before the start offset are ignored.
+   * The value is true if state must be persisted before responding.
    */
   acknowledge(
     { memberId, untilMs }: { readonly memberId: string; readonly untilMs: number },
@@ -106,11 +107,15 @@ export class SharePartition {
       .filter(({ lastOffset }) => lastOffset >= startOffset)
       .map((each) => ({ ...each, firstOffset: Math.max(each.firstOffset, startOffset) }));
     for (const { firstOffset, lastOffset } of acknowledgements) {
-      if (lastOffset >= endOffset) return failure('INVALID_REQUEST', `nobody was given record ${lastOffset}`);
+      if (lastOffset >= endOffset)
+        return failure('INVALID_REQUEST', `Cannot acknowledge offset ${lastOffset}: it has never been acquired.`);
       const found = this.#runs.within(firstOffset, lastOffset);
       const isComplete = found[0]?.first === firstOffset && found.at(-1)?.last === lastOffset;
       if (!isComplete || !found.every((run) => isHeld(run) && run.acquisition?.memberId === memberId)) {
-        return failure('INVALID_RECORD_STATE', `records ${firstOffset} to ${lastOffset} are not all the member's`);
+        return failure(
+          'INVALID_RECORD_STATE',
+          `Cannot acknowledge offsets ${firstOffset} to ${lastOffset}: not all are acquired by this member.`,
+        );
       }
     }
     const settledBy = this.#write;
@@ -125,23 +130,26 @@ export class SharePartition {
     return success(said.some(({ type }) => type !== 'renew'));
   }
 
-  /** A member is gone: others get what it had. Whether it had anything. */
+  /** Releases the records that a member has acquired. Returns whether there were any. */
   release(memberId: string, limits: SharePartitionLimits): boolean {
     return this.#letGo((run) => run.acquisition?.memberId === memberId, limits);
   }
 
-  /** Ends the locks whose time is over; whether there were any. */
+  /** Releases the records whose locks have expired. Returns whether there were any. */
   expire(nowMs: number, limits: SharePartitionLimits): boolean {
     return this.#letGo(({ acquisition }) => (acquisition?.untilMs ?? Infinity) <= nowMs, limits);
   }
 
-  /** Records before an offset are gone from the log. */
+  /** Drops the records before a new log start offset. */
   logBeginsAt(offset: number): void {
     this.#runs.cut(offset);
     this.#runs.trim();
   }
 
-  /** What is to be kept now: what members have said, and who has something may still say it. */
+  /**
+   * Starts a write and returns the state to persist. Acquired records that are not yet acknowledged are persisted as
+   * available.
+   */
   beginWrite(): ProgressWrite {
     const batches: StateBatch[] = [];
     for (const { first, last, state, deliveryCount } of this.#runs) {
@@ -163,7 +171,7 @@ export class SharePartition {
     return { write: this.#write - 1, progress, givenUp };
   }
 
-  /** The write is over. When it failed members still have what they spoke of. */
+  /** Completes a write. If it failed, its acknowledgements are rolled back and the records stay acquired. */
   endWrite(write: number, isKept: boolean): void {
     for (const run of [...this.#runs]) {
       if (run.settledBy === undefined || run.settledBy > write) continue;

@@ -4,26 +4,26 @@ import type { SharePartitionKey, ShareProgress, ShareState } from './share-state
 import type { ShareStateRecord } from './share-state-record';
 import type { ShareStatesImage } from './share-states-image';
 
-/** What a request writes, and its answer for when that is committed. */
+/** The records that a share state request writes, and the response to send once they are committed. */
 export interface ShareStateDecision<Response> {
   readonly records: readonly ShareStateRecord[];
   readonly response: Response;
 }
 
-/** What decisions look at besides the states. */
+/** The time and configuration that share state decisions depend on. */
 export interface ShareStateMoment {
   readonly wallMs: number;
   /** `share.coordinator.snapshot.update.records.per.snapshot` */
   readonly updatesPerSnapshot: number;
 }
 
-/** A group begins to share a partition, or begins anew; -1 leaves it to the partition's leader where. */
+/** The parameters of InitializeShareGroupState. A start offset of -1 lets the partition leader choose it. */
 export interface ShareStateInitialization {
   readonly stateEpoch: number;
   readonly startOffset: number;
 }
 
-/** What the leader of a partition has to keep. */
+/** The parameters of WriteShareGroupState: the state that a partition leader persists. */
 export interface ShareStateWrite extends ShareProgress {
   readonly stateEpoch: number;
   readonly leaderEpoch: number;
@@ -31,7 +31,10 @@ export interface ShareStateWrite extends ShareProgress {
 
 type Decided<T = void> = ShareStateDecision<Result<T>>;
 
-/** FENCED_STATE_EPOCH when the group has begun anew since. */
+/**
+ * Handles InitializeShareGroupState: creates or resets a share partition's state. Returns FENCED_STATE_EPOCH for an
+ * older state epoch.
+ */
 export function initializeShareState(
   image: ShareStatesImage,
   key: SharePartitionKey,
@@ -40,7 +43,7 @@ export function initializeShareState(
 ): Decided {
   const before = image.find(key);
   if (before !== undefined && stateEpoch < before.stateEpoch) return refused(fencedState(before));
-  // Asked twice, perhaps by a former coordinator of the group: members may have read something since.
+  // A retry, perhaps from a former group coordinator, must not reset what members have consumed since.
   const isRepeated = stateEpoch === before?.stateEpoch && startOffset < 0;
   if (isRepeated) return { records: [], response: success(undefined) };
   const state: ShareState = {
@@ -57,8 +60,8 @@ export function initializeShareState(
 }
 
 /**
- * What is kept, for the leader of the partition: former leaders are refused from now on. INVALID_REQUEST when the group does not
- * share the partition, FENCED_LEADER_EPOCH when there is a later leader.
+ * Handles ReadShareGroupState, and fences earlier partition leaders. Returns INVALID_REQUEST if the share partition is
+ * not initialized, and FENCED_LEADER_EPOCH for an older leader epoch.
  */
 export function readShareState(
   image: ShareStatesImage,
@@ -74,7 +77,10 @@ export function readShareState(
   return { records: [changed(key, { ...state, leaderEpoch }, moment)], response };
 }
 
-/** INVALID_REQUEST, FENCED_STATE_EPOCH or FENCED_LEADER_EPOCH for a leader that has missed something. */
+/**
+ * Handles WriteShareGroupState. Returns INVALID_REQUEST if the share partition is not initialized, and
+ * FENCED_LEADER_EPOCH or FENCED_STATE_EPOCH for an older epoch.
+ */
 export function writeShareState(
   image: ShareStatesImage,
   key: SharePartitionKey,
@@ -91,13 +97,16 @@ export function writeShareState(
   return { records: [changed(key, state, moment)], response: success(undefined) };
 }
 
-/** The group shares the partition no more. */
+/** Handles DeleteShareGroupState. */
 export function deleteShareState(image: ShareStatesImage, key: SharePartitionKey): Decided {
   const isKept = image.find(key) !== undefined;
   return { records: isKept ? shareStateTombstones(key) : [], response: success(undefined) };
 }
 
-/** What forgets a state: an update left behind would count for the next one of the same name. */
+/**
+ * Returns the tombstones of a share state. The update needs one too, or it would apply to a later state with the same
+ * key.
+ */
 export function shareStateTombstones(key: SharePartitionKey): readonly ShareStateRecord[] {
   return [
     { type: 'ShareUpdate', key, value: undefined },
@@ -105,7 +114,7 @@ export function shareStateTombstones(key: SharePartitionKey): readonly ShareStat
   ];
 }
 
-/** Snapshots of everything: what was written before them may be deleted. */
+/** Returns a new snapshot of every state, after which all earlier records can be deleted. */
 export function snapshotsOf(image: ShareStatesImage, wallMs: number): readonly ShareStateRecord[] {
   return [...image.all()].map(({ key, state }) => snapshotAfter(key, state, wallMs));
 }
@@ -133,13 +142,13 @@ function refused<T>(response: Result<T>): Decided<T> {
 }
 
 function notShared(): Result<never> {
-  return failure('INVALID_REQUEST', 'the group does not share this partition');
+  return failure('INVALID_REQUEST', 'The share partition is not initialized.');
 }
 
 function fencedState({ stateEpoch }: ShareState): Result<never> {
-  return failure('FENCED_STATE_EPOCH', `the group has begun anew in epoch ${stateEpoch}`);
+  return failure('FENCED_STATE_EPOCH', `The state epoch is older than the current state epoch ${stateEpoch}.`);
 }
 
 function fencedLeader({ leaderEpoch }: ShareState): Result<never> {
-  return failure('FENCED_LEADER_EPOCH', `the partition has a leader of epoch ${leaderEpoch}`);
+  return failure('FENCED_LEADER_EPOCH', `The leader epoch is older than the current leader epoch ${leaderEpoch}.`);
 }

@@ -7,12 +7,12 @@ import type { ShareStateRecord } from './share-state-record';
 
 const SNAPSHOT = 0;
 const UPDATE = 1;
-/** The only version of the values. */
+/** The only version of the record values. */
 const VALUE = 0;
 
-/** The bytes of a record, laid out as Kafka lays them out. */
+/** Serializes a `__share_group_state` record in Kafka's format. */
 export function encodeShareStateRecord(record: ShareStateRecord): KeyedBytes {
-  invariant(record.type !== 'Unknown', 'records nobody knows are not written');
+  invariant(record.type !== 'Unknown', 'only records of a known type are written');
   if (record.type === 'ShareUpdate') {
     const key = shareUpdateKey.encode(UPDATE, record.key);
     if (record.value === undefined) return { key, value: null };
@@ -26,7 +26,7 @@ export function encodeShareStateRecord(record: ShareStateRecord): KeyedBytes {
   return { key, value: shareSnapshotValue.encode(VALUE, wire) };
 }
 
-/** Reads a record; MalformedInput when a key or value of a known kind makes no sense. */
+/** Deserializes a `__share_group_state` record. Throws MalformedInput if a key or value of a known type is invalid. */
 export function decodeShareStateRecord({ key, value }: KeyedBytes): ShareStateRecord {
   const keyVersion = new ByteReader(key).int16();
   if (keyVersion === UPDATE) {

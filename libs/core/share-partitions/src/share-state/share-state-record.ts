@@ -1,18 +1,18 @@
 import type { SharePartitionKey, ShareState } from './share-state';
 
-/** What `__share_group_state` holds. */
+/** A record of `__share_group_state`. */
 export type ShareStateRecord =
-  /** A whole state; without a value the partition is shared no more. */
+  /** The complete state of a share partition. An undefined value is a tombstone. */
   | {
       readonly type: 'ShareSnapshot';
       readonly key: SharePartitionKey;
       readonly value: (Omit<ShareState, 'updates'> & { readonly writtenMs: number }) | undefined;
     }
-  /** What a state is now; it counts while its snapshot is the latest. */
+  /** An update of the state, valid only while its snapshot epoch is the latest. */
   | {
       readonly type: 'ShareUpdate';
       readonly key: SharePartitionKey;
       readonly value: Omit<ShareState, 'updates' | 'stateEpoch' | 'createdMs'> | undefined;
     }
-  /** A kind of record this version knows nothing of. */
+  /** A record type unknown to this version. */
   | { readonly type: 'Unknown'; readonly keyVersion: number };

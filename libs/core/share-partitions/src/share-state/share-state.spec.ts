@@ -15,7 +15,9 @@ const key = { groupId: 'g', topicId: 'WOmmHte4RBKPWAIU6kiJMg', partition: 0 };
 const moment = { wallMs: 1_798_109_665_378, updatesPerSnapshot: 3 };
 const progress = { startOffset: 0, deliveryCompleteCount: 7 };
 
-/** Decisions one after the other, their records through their bytes; `records` has all that were written. */
+/**
+ * Applies share state decisions in sequence, passing their records through the codec. `records` collects all of them.
+ */
 class Kept {
   image = ShareStatesImage.empty;
   readonly records: ShareStateRecord[] = [];
@@ -39,13 +41,13 @@ class Kept {
   }
 }
 
-describe('what is kept of shared partitions', () => {
-  it('is written in the bytes of Kafka 4.4', () => {
+describe('persisted share state', () => {
+  it('is serialized as in Kafka 4.4', () => {
     const kept = new Kept();
     kept.initialize(2, -1);
     kept.write('acknowledged', 0, 6);
     const [first, second] = kept.records.map(encodeShareStateRecord);
-    // As kafka-dump-log shows a broker's own: 25 and 40 bytes, then 25 and 46.
+    // The sizes that kafka-dump-log shows for a Kafka broker's records: 25 and 40 bytes, then 25 and 46.
     expect([first?.key.length, first?.value?.length]).toEqual([25, 40]);
     expect([second?.key.length, second?.value?.length]).toEqual([25, 46]);
   });
@@ -85,7 +87,7 @@ describe('what is kept of shared partitions', () => {
     ]);
   });
 
-  it('has a snapshot after so many updates, and none of what came before it counts', () => {
+  it('is snapshotted after the configured number of updates, and earlier updates are then ignored', () => {
     const kept = new Kept();
     kept.initialize(2, 0);
     for (let offset = 0; offset < 3; offset += 1) kept.write('acknowledged', offset, offset);
@@ -101,7 +103,7 @@ describe('what is kept of shared partitions', () => {
     expect(state).toMatchObject({ snapshotEpoch: 2, stateEpoch: 2, batches: kept.image.find(key)?.batches });
   });
 
-  it('hears neither former leaders nor those of a former beginning', () => {
+  it('fences older leader epochs and older state epochs', () => {
     const kept = new Kept();
     kept.initialize(2, 0);
     expect(kept.decide((image) => readShareState(image, key, { leaderEpoch: 4 }, moment)).ok).toBe(true);
@@ -112,7 +114,7 @@ describe('what is kept of shared partitions', () => {
     expect(kept.image.find(key)).toMatchObject({ startOffset: 5, stateEpoch: 3, leaderEpoch: 4 });
   });
 
-  it('does not begin anew when a coordinator asks a second time', () => {
+  it('is not reset by a repeated initialization', () => {
     const kept = new Kept();
     kept.initialize(2, -1);
     kept.write('acknowledged', 0, 6);
@@ -120,7 +122,7 @@ describe('what is kept of shared partitions', () => {
     expect(kept.image.find(key)?.batches).toHaveLength(1);
   });
 
-  it('is gone when it is deleted, updates too', () => {
+  it('is deleted together with its updates', () => {
     const kept = new Kept();
     kept.initialize(2, 0);
     kept.write('acknowledged', 0, 0);

@@ -1,49 +1,55 @@
 import type { Uuid } from '@milena/model';
 
-/** What a share group has to do with a record: available to members, accepted by one, or given up. */
+/**
+ * The delivery state of a record in a share group: available for delivery, acknowledged (accepted), or archived (never
+ * redelivered).
+ */
 export type DeliveryState = 'available' | 'acknowledged' | 'archived';
 
-/** Records next to each other that have the same state. */
+/** Consecutive records with the same delivery state and delivery count. */
 export interface StateBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly state: DeliveryState;
-  /** How often they have been given to somebody. */
+  /** How many times the records have been delivered. */
   readonly deliveryCount: number;
 }
 
-/** How far a share group has come in a partition. */
+/** A share group's delivery progress in one partition. */
 export interface ShareProgress {
-  /** The first record that is not done with; -1 before the group has begun. */
+  /** The first offset that is neither acknowledged nor archived; -1 until it has been chosen. */
   readonly startOffset: number;
-  /** Records from there on that are done with; -1 when nobody counted them. */
+  /** The number of acknowledged or archived records from the start offset on; -1 if unknown. */
   readonly deliveryCompleteCount: number;
-  /** What is known of records from there on, in order. */
+  /** The state batches from the start offset on, in offset order. */
   readonly batches: readonly StateBatch[];
 }
 
-/** What is kept of a partition that a group shares. */
+/** The persisted state of a share partition. */
 export interface ShareState extends ShareProgress {
-  /** Grows when the group begins anew: what a leader knows of before is worth nothing. */
+  /** Increases when the state is initialized again, which fences leaders that hold the earlier state. */
   readonly stateEpoch: number;
-  /** Of the leader that wrote or read last; older ones are refused. -1 for none. */
+  /** Epoch of the partition leader that last read or wrote the state; -1 for none. Older epochs are fenced. */
   readonly leaderEpoch: number;
-  /** Grows from one snapshot to the next. */
+  /** Increases with each snapshot. */
   readonly snapshotEpoch: number;
   /** Updates since the last snapshot. */
   readonly updates: number;
-  /** Wall clock of the first snapshot, milliseconds. */
+  /** Wall-clock time of the first snapshot, in ms. */
   readonly createdMs: number;
 }
 
-/** Which partition is shared by whom. */
+/** Identifies a share partition: a share group and a topic partition. */
 export interface SharePartitionKey {
   readonly groupId: string;
   readonly topicId: Uuid;
   readonly partition: number;
 }
 
-/** A key as text: what decides where its state is kept, and what clients look for its coordinator by. */
+/**
+ * Formats a share partition key as `groupId:topicId:partition`. It selects the `__share_group_state` partition and is
+ * the FindCoordinator key.
+ */
 export function shareKey({ groupId, topicId, partition }: SharePartitionKey): string {
   return `${groupId}:${topicId}:${partition}`;
 }

@@ -2,13 +2,13 @@ import { Map } from 'immutable';
 import type { ShareStateRecord } from './share-state-record';
 import { shareKey, type SharePartitionKey, type ShareState } from './share-state';
 
-/** A state with what it is about. */
+/** A share partition's key and its persisted state. */
 export interface KeptShareState {
   readonly key: SharePartitionKey;
   readonly state: ShareState;
 }
 
-/** The states of one partition of `__share_group_state`: its records replayed in order. Persistent. */
+/** The share states of one `__share_group_state` partition, built by replaying its records in order. Immutable. */
 export class ShareStatesImage {
   static readonly empty = new ShareStatesImage(Map());
 
@@ -26,7 +26,7 @@ export class ShareStatesImage {
     return this.states.values();
   }
 
-  /** The image with the records taken in. */
+  /** Returns the image with the records applied. */
   replay(records: Iterable<ShareStateRecord>): ShareStatesImage {
     const states = this.states.withMutations((changed) => {
       for (const record of records) replayRecord(changed, record);
@@ -45,7 +45,7 @@ function replayRecord(states: Map<string, KeptShareState>, record: ShareStateRec
     return;
   }
   const state = states.get(name)?.state;
-  // A log whose beginning was deleted, and a store sorted by key, also have updates of snapshots that have been replaced.
+  // A log whose start was deleted, or a store sorted by key, can also yield updates of superseded snapshots.
   if (state === undefined || value?.snapshotEpoch !== state.snapshotEpoch) return;
   states.set(name, { key, state: { ...state, ...value, updates: state.updates + 1 } });
 }

@@ -1,11 +1,11 @@
 import { MalformedInput } from '@milena/bytes';
 import type { DeliveryState, StateBatch } from './share-state';
 
-/** Kafka's numbers of what is kept of records; those that somebody has are kept as available. */
+/** Kafka's numeric codes of the persisted delivery states. Acquired records are persisted as available. */
 const NUMBERS: Readonly<Record<DeliveryState, number>> = { available: 0, acknowledged: 2, archived: 4 };
 const STATES: readonly (DeliveryState | undefined)[] = ['available', undefined, 'acknowledged', undefined, 'archived'];
 
-/** A state batch as Kafka's messages and records have it. */
+/** A state batch as it appears in Kafka's requests and records. */
 export interface WireStateBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
@@ -13,18 +13,20 @@ export interface WireStateBatch {
   readonly deliveryCount: number;
 }
 
-/** State batches as Kafka writes them. */
+/** Converts state batches to the wire format. */
 export function stateBatchesToWire(batches: readonly StateBatch[]): readonly WireStateBatch[] {
   return batches.map(({ state, ...batch }) => ({ ...batch, deliveryState: NUMBERS[state] }));
 }
 
-/** Reads them; MalformedInput for a state that is none, and for offsets that run backwards. */
+/**
+ * Converts state batches from the wire format. Throws MalformedInput for an unknown state or an invalid offset range.
+ */
 export function stateBatchesFromWire(batches: readonly WireStateBatch[]): readonly StateBatch[] {
   return batches.map(({ deliveryState, ...batch }) => {
     const state = STATES[deliveryState];
-    if (state === undefined) throw new MalformedInput(`records in state ${deliveryState}`);
+    if (state === undefined) throw new MalformedInput(`unknown delivery state ${deliveryState}`);
     if (batch.firstOffset < 0 || batch.lastOffset < batch.firstOffset) {
-      throw new MalformedInput(`records from ${batch.firstOffset} to ${batch.lastOffset}`);
+      throw new MalformedInput(`invalid state batch offsets ${batch.firstOffset} to ${batch.lastOffset}`);
     }
     return { ...batch, state };
   });
