@@ -3,13 +3,13 @@ import type { ErrorName } from '@milena/model';
 import { changed, unchanged, type Transaction, type TransactionDecision } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
-/** Partitions that a transaction is about to write to, or has to have. */
+/** The partitions to add to a transaction or to verify (AddPartitionsToTxn). */
 export interface TransactionPartitions extends ProducerIdentity {
   readonly transactionalId: string;
   readonly partitions: readonly TopicPartitions[];
 }
 
-/** Why a producer may write nothing under its transactional id at present. */
+/** Returns the error that prevents a producer from writing under its transactional id now, if any. */
 function refusal(known: Transaction | undefined, producer: ProducerIdentity): ErrorName | undefined {
   if (known?.producerId !== producer.producerId) return 'INVALID_PRODUCER_ID_MAPPING';
   if (known.producerEpoch !== producer.producerEpoch) return 'PRODUCER_FENCED';
@@ -18,8 +18,9 @@ function refusal(known: Transaction | undefined, producer: ProducerIdentity): Er
 }
 
 /**
- * Adds partitions to the open transaction, or begins one with them. Failures: INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED,
- * CONCURRENT_TRANSACTIONS while the one before is still ending.
+ * Handles AddPartitionsToTxn: adds partitions to the open transaction, or starts one. Errors:
+ * INVALID_PRODUCER_ID_MAPPING, PRODUCER_FENCED, and CONCURRENT_TRANSACTIONS while the previous transaction is
+ * completing.
  */
 export function addPartitions(
   image: TransactionsImage,
@@ -42,8 +43,8 @@ export function addPartitions(
 }
 
 /**
- * Whether the open transaction has the partitions, asked on behalf of older clients, which add them beforehand (KIP-890).
- * TRANSACTION_ABORTABLE when one is missing.
+ * Verifies that the open transaction includes the partitions, for older clients that add them explicitly (KIP-890).
+ * Returns TRANSACTION_ABORTABLE if one is missing.
  */
 export function verifyPartitions(image: TransactionsImage, request: TransactionPartitions): ErrorName {
   const known = image.find(request.transactionalId);

@@ -13,15 +13,15 @@ import {
 } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
-/** A producer ends its transaction (EndTxn). */
+/** An EndTxn request, with which a producer commits or aborts its transaction. */
 export interface EndTransactionRequest extends ProducerIdentity {
   readonly transactionalId: string;
   readonly outcome: 'commit' | 'abort';
-  /** `transaction.version` of the client: from 2 on the next transaction has another epoch. */
+  /** The client's `transaction.version`. From 2 on, ending a transaction bumps the producer epoch. */
   readonly version: number;
 }
 
-/** With which id and epoch the producer goes on; both are -1 on error. */
+/** An EndTxn response: the producer id and epoch to use next. Both are -1 on error. */
 export interface EndTransactionResponse extends ProducerIdentity {
   readonly error: ErrorName;
 }
@@ -37,9 +37,9 @@ function accepted({ producerId, producerEpoch }: Transaction): Decision {
 }
 
 /**
- * Decides how a transaction ends. What was decided stays so: the same request again is answered alike, the opposite one with
- * INVALID_TXN_STATE. PRODUCER_FENCED and INVALID_PRODUCER_ID_MAPPING for a producer that is not the present one,
- * CONCURRENT_TRANSACTIONS while the markers are being written.
+ * Handles EndTxn. The outcome is final: a retry gets the same response, and the opposite outcome gets
+ * INVALID_TXN_STATE. Returns PRODUCER_FENCED or INVALID_PRODUCER_ID_MAPPING for a stale producer, and
+ * CONCURRENT_TRANSACTIONS while markers are being written.
  */
 export function endTransaction(
   image: TransactionsImage,
@@ -58,7 +58,7 @@ export function endTransaction(
       return prepare(known, request, moment);
     case 'PrepareCommit':
     case 'PrepareAbort': {
-      // A producer that has its next epoch may end the next transaction already, having written nothing.
+      // A producer that has its new epoch may already be ending its next, empty transaction.
       const isNext = known.version >= EPOCH_PER_TRANSACTION && !isRepeated;
       const isDecided = isNext || status === (isCommit ? 'PrepareCommit' : 'PrepareAbort');
       return refused(isDecided ? 'CONCURRENT_TRANSACTIONS' : 'INVALID_TXN_STATE');
@@ -78,7 +78,7 @@ export function endTransaction(
   }
 }
 
-/** Whether the request has been carried out, and its producer does not know of the epoch that it got for it. */
+/** Whether the request retries an EndTxn that succeeded, from a producer that missed the epoch bump. */
 function isRepetition(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
   if (known.version < EPOCH_PER_TRANSACTION || known.status === 'Ongoing' || known.status === 'Empty') return false;
   if (known.producerId === producerId) return known.producerEpoch === producerEpoch + 1;
@@ -90,7 +90,7 @@ function prepare(known: Transaction, request: EndTransactionRequest, moment: Tra
   return ended(known, request, moment, { status });
 }
 
-/** The client cannot know whether anything was written: it gets its next epoch in any case. */
+/** Aborts an empty transaction. The client cannot know whether anything was written, so its epoch is bumped anyway. */
 function abortNothing(known: Transaction, request: EndTransactionRequest, moment: TransactionMoment): Decision {
   const nothing = { status: 'PrepareAbort', partitions: [], startedMs: moment.wallMs } as const;
   return ended(known, request, moment, nothing);
@@ -119,14 +119,17 @@ function ended(
   return changed(transactionalId, value, { error: 'NONE', producerId: freshProducerId, producerEpoch: 0 });
 }
 
-/** All markers of a decided transaction are written. Changes nothing when the id has moved on since it was decided. */
+/**
+ * Completes a prepared transaction after all markers are written. Does nothing if its state has changed since it was
+ * prepared.
+ */
 export function completeTransaction(
   image: TransactionsImage,
   { transactionalId, decided }: { readonly transactionalId: string; readonly decided: Transaction },
   wallMs: number,
 ): TransactionDecision<void> {
   const known = image.find(transactionalId);
-  // The very same: a later transaction of an older client has the same id and epoch.
+  // Compare by identity: a later transaction of an older client has the same producer id and epoch.
   if (known !== decided) return unchanged(undefined);
   const status = known.status === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort';
   const complete: Transaction = { ...known, status, partitions: [], updatedMs: wallMs };

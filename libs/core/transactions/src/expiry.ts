@@ -2,10 +2,10 @@ import { fenceTransaction } from './fence-transaction';
 import type { TransactionDecision, TransactionRecord } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
-/** Records of one pass, so that requests get their turn; the rest is done by the next one. */
+/** Maximum records per pass, so that requests are served in between. The next pass does the rest. */
 const PASS_RECORDS_MAX = 1_000;
 
-/** Aborts transactions that have been open for longer than their producers said (`transaction.timeout.ms`). */
+/** Aborts transactions that have been open for longer than their `transaction.timeout.ms`. */
 export function abortTimedOut(image: TransactionsImage, wallMs: number): TransactionDecision<void> {
   const records: TransactionRecord[] = [];
   for (const [transactionalId, known] of image.entries()) {
@@ -16,7 +16,7 @@ export function abortTimedOut(image: TransactionsImage, wallMs: number): Transac
   return { records, response: undefined };
 }
 
-/** Forgets transactional ids that have not been used for `expirationMs` (`transactional.id.expiration.ms`). */
+/** Expires transactional ids that have been unused for `expirationMs` (`transactional.id.expiration.ms`). */
 export function forgetUnused(
   image: TransactionsImage,
   { wallMs, expirationMs }: { readonly wallMs: number; readonly expirationMs: number },

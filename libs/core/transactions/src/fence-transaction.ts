@@ -2,8 +2,8 @@ import { NO_EPOCH } from '@milena/model';
 import type { Transaction, TransactionRecord } from './transaction';
 
 /**
- * Aborts the open transaction of a producer that is not asked: another one takes over, or the transaction has lasted too long.
- * The markers have the next epoch, which no client ever gets, so that the producer can write nothing behind them.
+ * Aborts an open transaction and fences its producer, because another producer takes over or the transaction timed out.
+ * The markers carry a bumped epoch that no client ever receives, so the producer cannot write after them.
  */
 export function fenceTransaction(
   transactionalId: string,

@@ -12,18 +12,20 @@ import {
 } from './transaction';
 import type { TransactionsImage } from './transactions-image';
 
-/** Transactional ids that one coordinator keeps; a producer that would need one more is refused. */
+/** Maximum number of transactional ids per coordinator. Requests that would create more are rejected. */
 const TRANSACTIONAL_IDS_MAX = 100_000;
 
-/** A producer begins to work under a transactional id, or goes on after an error (InitProducerId). */
+/** An InitProducerId request, with which a transactional producer starts or recovers from an error. */
 export interface InitProducerRequest {
   readonly transactionalId: string;
   readonly timeoutMs: number;
-  /** What the producer had, when it wants to go on (KIP-360); absent for a new one, which fences all others. */
+  /**
+   * The current id and epoch of a recovering producer (KIP-360). Absent for a new producer, which fences all others.
+   */
   readonly expected?: ProducerIdentity;
 }
 
-/** Who the producer is from now on; id and epoch are -1 on error. */
+/** An InitProducerId response: the producer id and epoch to use. Both are -1 on error. */
 export interface InitProducerResponse extends ProducerIdentity {
   readonly error: ErrorName;
 }
@@ -35,9 +37,9 @@ function refusal(error: ErrorName): InitProducerResponse {
 }
 
 /**
- * Gives a transactional id its next epoch, so that whoever had it before can write nothing any more. While a transaction is
- * open it is aborted first, and the producer told to ask again (CONCURRENT_TRANSACTIONS). PRODUCER_FENCED for one that wants to
- * go on although another has taken over.
+ * Handles InitProducerId: bumps the epoch of a transactional id, which fences its previous producer. An open
+ * transaction is aborted first, and the producer must retry (CONCURRENT_TRANSACTIONS). A recovering producer gets
+ * PRODUCER_FENCED if another has taken over.
  */
 export function initProducerId(
   image: TransactionsImage,
@@ -68,7 +70,7 @@ export function initProducerId(
   }
 }
 
-/** Whether the producer is the last one that was initialized; also when it repeats a request whose answer was lost. */
+/** Whether the producer is the one last initialized, including when it retries after a lost response. */
 function mayGoOn(known: Transaction, { producerId, producerEpoch }: ProducerIdentity): boolean {
   const isRepeated = producerEpoch === known.lastProducerEpoch && known.status !== 'Ongoing';
   if (producerId === known.producerId) return producerEpoch === known.producerEpoch || isRepeated;
@@ -97,7 +99,7 @@ function nextEpoch(known: Transaction, request: InitProducerRequest, moment: Tra
   return changed(transactionalId, value, { error: 'NONE', producerId, producerEpoch: next });
 }
 
-/** Begins with a producer id of its own. */
+/** Initializes the transactional id with a new producer id and epoch 0. */
 function begin(
   { transactionalId, timeoutMs }: InitProducerRequest,
   { wallMs, freshProducerId: producerId }: TransactionMoment,

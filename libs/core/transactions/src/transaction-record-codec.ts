@@ -5,10 +5,10 @@ import { invariant, NO_EPOCH, type ProducerId } from '@milena/model';
 import type { Transaction, TransactionRecord, TransactionStatus } from './transaction';
 
 const KEY_VERSION = 0;
-/** What Kafka writes from transaction.version 1 on. */
+/** The value version that Kafka writes from `transaction.version` 1 on. */
 const VALUE_VERSION = 1;
 
-/** By Kafka's numbers. */
+/** Transaction states, indexed by Kafka's numeric codes. */
 const STATUSES: readonly TransactionStatus[] = [
   'Empty',
   'Ongoing',
@@ -18,15 +18,18 @@ const STATUSES: readonly TransactionStatus[] = [
   'CompleteAbort',
 ];
 
-/** The bytes of a record, laid out as Kafka lays them out. */
+/** Serializes a `__transaction_state` record in Kafka's format. */
 export function encodeTransactionRecord(record: TransactionRecord): KeyedBytes {
-  invariant(record.type === 'Transaction', 'records nobody knows are not written');
+  invariant(record.type === 'Transaction', 'only records of a known type are written');
   const { transactionalId, value } = record;
   const key = transactionLogKey.encode(KEY_VERSION, { transactionalId });
   return { key, value: value === undefined ? null : encodeTransaction(value) };
 }
 
-/** Reads a record; MalformedInput when a key or value of a known kind makes no sense. Nothing of the bytes is kept. */
+/**
+ * Deserializes a `__transaction_state` record. Throws MalformedInput if a key or value of a known type is invalid. The
+ * result does not reference the input buffers.
+ */
 export function decodeTransactionRecord({ key, value }: KeyedBytes): TransactionRecord {
   const keyVersion = new ByteReader(key).int16();
   if (keyVersion !== KEY_VERSION) return { type: 'Unknown', keyVersion };
@@ -54,7 +57,7 @@ function encodeTransaction(transaction: Transaction): Buffer {
 function decodeTransaction(bytes: Buffer): Transaction {
   const value = transactionLogValue.decode(bytes);
   const status = STATUSES[value.transactionStatus];
-  if (status === undefined) throw new MalformedInput(`transaction in state ${value.transactionStatus}`);
+  if (status === undefined) throw new MalformedInput(`unknown transaction status ${value.transactionStatus}`);
   return {
     producerId: value.producerId as ProducerId,
     producerEpoch: value.producerEpoch,

@@ -1,78 +1,84 @@
 import type { TopicPartitions } from '@milena/coordinator';
 import type { ProducerId } from '@milena/model';
 
-/** Where a transactional id stands; the names are Kafka's. */
+/** The state of a transactional id's last transaction, under Kafka's names. */
 export type TransactionStatus =
   | 'Empty'
   | 'Ongoing'
-  /** Decided; markers are being written. */
+  /** The outcome is decided and markers are being written. */
   | 'PrepareCommit'
   | 'PrepareAbort'
   | 'CompleteCommit'
   | 'CompleteAbort';
 
-/** What is kept of a transactional id: its producer, and its last transaction. */
+/** The state of a transactional id: its producer and its last transaction (Kafka's TransactionMetadata). */
 export interface Transaction {
   readonly producerId: ProducerId;
-  /** Of the producer and, while markers are being written, of the markers. */
+  /** The producer epoch, which the markers also carry while they are being written. */
   readonly producerEpoch: number;
-  /** Epoch before the present one, if its producer asked for the change: a repeated request comes from it. -1 for none. Not kept. */
+  /**
+   * The previous epoch, if the producer itself requested the bump; used to recognize retries. -1 for none. Not
+   * persisted.
+   */
   readonly lastProducerEpoch: number;
-  /** The producer id before this one, whose epochs were used up; -1 for none. */
+  /** The previous producer id, whose epochs were exhausted; -1 for none. */
   readonly previousProducerId: ProducerId;
-  /** What the producer goes on with once the markers are written, because its epochs are used up; -1 for none. */
+  /** The producer id to switch to once the markers are written, because the epochs are exhausted; -1 for none. */
   readonly nextProducerId: ProducerId;
   readonly timeoutMs: number;
   readonly status: TransactionStatus;
-  /** Where the transaction has written, by topic; empty when there is none. */
+  /** The partitions in the transaction, by topic; empty if there is no transaction. */
   readonly partitions: readonly TopicPartitions[];
-  /** Wall clock of the last change, milliseconds. */
+  /** Wall-clock time of the last change, in ms. */
   readonly updatedMs: number;
-  /** Wall clock at which the last transaction began; -1 for none. */
+  /** Wall-clock time at which the last transaction started, in ms; -1 for none. */
   readonly startedMs: number;
-  /** `transaction.version` of the client that ended the transaction: from 2 on each has an epoch of its own (KIP-890). */
+  /**
+   * The `transaction.version` of the client that ended the transaction. From 2 on, each transaction has its own epoch
+   * (KIP-890).
+   */
   readonly version: number;
 }
 
-/** What `__transaction_state` holds. Without a value the record removes what it names. */
+/** A record of `__transaction_state`. An undefined value is a tombstone. */
 export type TransactionRecord =
   | { readonly type: 'Transaction'; readonly transactionalId: string; readonly value: Transaction | undefined }
-  /** A kind of record this version knows nothing of. */
+  /** A record type unknown to this version. */
   | { readonly type: 'Unknown'; readonly keyVersion: number };
 
-/** What is to be written of a transactional id, and the answer once that is committed. */
+/** The records that a request writes, and the response to send once they are committed. */
 export interface TransactionDecision<Response> {
   readonly records: readonly TransactionRecord[];
   readonly response: Response;
 }
 
-/** What a decision may need from outside. */
+/** The external inputs of a transaction decision. */
 export interface TransactionMoment {
   readonly wallMs: number;
-  /** A producer id nobody has; only there when a decision has asked for it. */
+  /** An unused producer id. Set only after a decision has returned `NEEDS_PRODUCER_ID`. */
   readonly freshProducerId?: ProducerId;
 }
 
-/** A decision that has to be made again with a fresh producer id. */
+/** A response that means: allocate a producer id and run the decision again. */
 export const NEEDS_PRODUCER_ID = 'needs-producer-id';
 
-/** `transaction.version` from which on every transaction has an epoch of its own. */
+/** The first `transaction.version` in which every transaction has its own epoch (KIP-890). */
 export const EPOCH_PER_TRANSACTION = 2;
 
-/** Clients never get the largest epoch, so that there is always one to fence them with. */
+/** The largest producer epoch. Clients never receive it, so that there is always an epoch to fence them with. */
 export const PRODUCER_EPOCH_MAX = 0x7fff;
 
-/** Whether a producer with this epoch needs another producer id for the next one. */
+/** Whether the epoch cannot be bumped again, so that the producer needs a new producer id. */
 export function isEpochExhausted(epoch: number): boolean {
   return epoch >= PRODUCER_EPOCH_MAX - 1;
 }
 
-/** An answer without a change. */
+/** Builds a decision that writes nothing. */
 export function unchanged<Response>(response: Response): TransactionDecision<Response> {
   return { records: [], response };
 }
 
-/** A change of one transactional id and its answer. */
+/** Builds a decision that writes the state of one transactional id. */
 export function changed<Response>(
   transactionalId: string,
   value: Transaction | undefined,

@@ -1,7 +1,7 @@
 import { Map } from 'immutable';
 import type { Transaction, TransactionRecord } from './transaction';
 
-/** The transactional ids of one partition of `__transaction_state`: its records replayed in order. Persistent. */
+/** The transactional ids of one `__transaction_state` partition, built by replaying its records in order. Immutable. */
 export class TransactionsImage {
   static readonly empty = new TransactionsImage(Map());
 
@@ -19,7 +19,7 @@ export class TransactionsImage {
     return this.transactions.entries();
   }
 
-  /** The image with the records taken in. */
+  /** Returns the image with the records applied. */
   replay(records: Iterable<TransactionRecord>): TransactionsImage {
     const transactions = this.transactions.withMutations((changed) => {
       for (const record of records) {

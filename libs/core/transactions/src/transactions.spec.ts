@@ -11,7 +11,7 @@ import { TransactionsImage } from './transactions-image';
 const transactionalId = 'orders';
 const PARTITIONS = [{ topic: 'events', partitions: [0, 1] }];
 
-/** One transactional id, asked as its coordinator asks; every record goes through its bytes. */
+/** Drives one transactional id as its coordinator does, passing every record through the codec. */
 class Scene {
   image = TransactionsImage.empty;
   wallMs = 1_000_000;
@@ -35,7 +35,7 @@ class Scene {
     return decision.response;
   }
 
-  /** Forgets what is not kept, as a failover does. */
+  /** Drops the state that is not persisted, as a failover does. */
   failOver(): void {
     const records = [...this.image.entries()].map(([id, value]) =>
       decodeTransactionRecord(encodeTransactionRecord({ type: 'Transaction', transactionalId: id, value })),
@@ -75,7 +75,7 @@ function shown(answer: ({ readonly error: ErrorName } & ProducerIdentity) | type
 }
 
 describe('a transactional id', () => {
-  it('has another epoch for every transaction (KIP-890)', () => {
+  it('gets a new epoch for every transaction (KIP-890)', () => {
     const scene = new Scene();
     expect(scene.init()).toBe('100/0');
     expect([scene.add(100, 0), scene.end(100, 0, 'commit'), scene.shown]).toEqual([
@@ -98,7 +98,7 @@ describe('a transactional id', () => {
     expect(scene.complete()).toBe('CompleteAbort 100/2');
   });
 
-  it('gets its next epoch for aborting nothing, and cannot commit nothing', () => {
+  it('gets a new epoch when an empty transaction is aborted, and cannot commit an empty one', () => {
     const scene = new Scene();
     scene.init();
     expect([scene.end(100, 0, 'commit'), scene.end(100, 0, 'abort'), scene.complete()]).toEqual([
@@ -122,7 +122,7 @@ describe('a transactional id', () => {
     expect([scene.end(100, 0, 'commit', 0), scene.end(100, 0, 'abort', 0)]).toEqual(['100/0', 'INVALID_TXN_STATE']);
   });
 
-  it('belongs to the last producer that began, and what the one before left open is aborted', () => {
+  it('fences the previous producer and aborts its open transaction', () => {
     const scene = new Scene();
     scene.init();
     scene.add(100, 0);
@@ -135,7 +135,7 @@ describe('a transactional id', () => {
     expect(scene.init({ producerId: producerId(7), producerEpoch: 2 })).toBe('PRODUCER_FENCED');
   });
 
-  it('lets its producer go on after an error, once, however often it asks (KIP-360)', () => {
+  it('bumps the epoch of a recovering producer once, however often it retries (KIP-360)', () => {
     const scene = new Scene();
     scene.init();
     const before = { producerId: producerId(100), producerEpoch: 0 };
@@ -144,7 +144,7 @@ describe('a transactional id', () => {
     expect([scene.init(before), scene.shown]).toEqual(['PRODUCER_FENCED', 'Ongoing 100/1']);
   });
 
-  it('gets another producer id when its epochs are used up', () => {
+  it('gets a new producer id when its epochs are exhausted', () => {
     const scene = new Scene();
     scene.init();
     const nearlyUsedUp = { ...scene.state, producerEpoch: 0x7ffe };
@@ -161,7 +161,7 @@ describe('a transactional id', () => {
     expect(scene.init({ producerId: producerId(100), producerEpoch: 0x7ffe })).toBe('102/0');
   });
 
-  it('answers repeated requests alike after a failover', () => {
+  it('gives retried requests the same response after a failover', () => {
     const scene = new Scene();
     scene.init();
     scene.add(100, 0);
@@ -174,7 +174,7 @@ describe('a transactional id', () => {
     expect(scene.end(100, 0, 'commit')).toBe('100/1');
   });
 
-  it('has a transaction aborted that lasts too long, and is forgotten when nobody uses it', () => {
+  it('has its transaction aborted on timeout, and expires when unused', () => {
     const scene = new Scene();
     scene.init();
     scene.add(100, 0);
@@ -204,7 +204,7 @@ describe('a transactional id', () => {
     expect(scene.shown).toBe('PrepareAbort 100/1');
   });
 
-  it('tells whether its open transaction has partitions', () => {
+  it('verifies that its open transaction includes the given partitions', () => {
     const scene = new Scene();
     scene.init();
     const verify = (partition: number, epoch = 0) =>
