@@ -6,7 +6,7 @@ describe('groupPartition', () => {
     ['test', 48],
     ['', 0],
     ['polygenelubricants', 0],
-  ])('puts %p where Java puts it', (groupId, partition) => {
+  ])('maps %p to the same partition as Java', (groupId, partition) => {
     expect(groupPartition(groupId, 50)).toBe(partition);
   });
 });

@@ -1,6 +1,6 @@
 import type { ProducerIdentity } from './producer-identity';
 
-/** A transaction that ended: what it committed of offsets counts from now on, or never. */
+/** A transaction marker. On commit, the transaction's pending offsets take effect; on abort, they are discarded. */
 export interface TransactionEnd extends ProducerIdentity {
   readonly type: 'TransactionEnd';
   readonly outcome: 'commit' | 'abort';
@@ -8,12 +8,12 @@ export interface TransactionEnd extends ProducerIdentity {
   readonly coordinatorEpoch: number;
 }
 
-/** A record as it stands in the log. */
+/** The serialized key and value of a coordinator record. */
 export interface KeyedBytes {
   readonly key: Buffer;
-  /** Null removes what the key names. */
+  /** Null for a tombstone. */
   readonly value: Buffer | null;
 }
 
-/** What one record or marker in the log is, or is to be. */
+/** A serialized record or a transaction marker, read from or to be appended to a coordinator's log. */
 export type LogEntry = (KeyedBytes & { readonly transaction?: ProducerIdentity }) | TransactionEnd;

@@ -1,6 +1,6 @@
 import type { ProducerId } from '@milena/model';
 
-/** Who speaks for a transactional id. */
+/** The producer id and epoch of a transactional producer. */
 export interface ProducerIdentity {
   readonly producerId: ProducerId;
   readonly producerEpoch: number;

@@ -1,6 +1,6 @@
 import type { ErrorName } from '@milena/model';
 
-/** What a client is told when a record about its group could not be written: something it knows to retry, where it may. */
+/** Maps a failed append of a group record to the error for the client, a retriable one where a retry is safe. */
 export function groupWriteError(error: ErrorName): ErrorName {
   switch (error) {
     case 'NOT_LEADER_OR_FOLLOWER':
@@ -18,9 +18,12 @@ export function groupWriteError(error: ErrorName): ErrorName {
   }
 }
 
-/** The same for offsets: a commit that is too large is the client's own doing. */
+/**
+ * Maps a failed append of an offset commit to the error for the client. Like `groupWriteError`, except that an
+ * oversized commit is INVALID_COMMIT_OFFSET_SIZE.
+ */
 export function offsetWriteError(error: ErrorName): ErrorName {
-  // Of a transaction: another producer has taken over, or this one does something else.
+  // Transactional commit: the producer was fenced, or its transaction is not in a state that allows the commit.
   if (error === 'INVALID_PRODUCER_EPOCH' || error === 'INVALID_TXN_STATE') return error;
   const tooLarge = error === 'MESSAGE_TOO_LARGE' || error === 'RECORD_LIST_TOO_LARGE';
   return tooLarge ? 'INVALID_COMMIT_OFFSET_SIZE' : groupWriteError(error);
