@@ -3,30 +3,35 @@ import type { Platform } from '@milena/platform';
 import type { Partition } from '@milena/replica-manager';
 import type { LogPosition } from './log-position';
 
-/** A coordinator at work on a partition that this broker leads. */
+/** The active coordinator of an internal topic partition that this broker leads. */
 export interface Coordinator<Image> {
-  /** What can no longer be lost. */
+  /** The state built from committed records only. */
   readonly committed: Image;
-  /** Up to where that is the log; undefined as long as nothing was committed here. */
+  /** The log position that `committed` reflects; undefined until this coordinator has committed a write. */
   readonly committedUpTo: LogPosition | undefined;
-  /** Begins to lead. */
+  /** Starts coordinating in the given leader epoch. */
   start(leaderEpoch: number): void;
-  /** Goes on leading, in a higher epoch: whoever waits notices nothing. */
+  /** Continues in a higher leader epoch without affecting pending requests. */
   continueIn(leaderEpoch: number): void;
-  /** The high watermark moved. */
+  /** Notifies the coordinator that the partition's high watermark has advanced. */
   highWatermarkMoved(): void;
-  /** Ends: whoever waits is told to look for the next coordinator. */
+  /** Stops the coordinator and fails pending requests with NOT_COORDINATOR. */
   close(): void;
 }
 
-/** What is coordinated on the partitions of a topic: how their records make a state, and who works with it. */
+/**
+ * Defines a kind of coordinator: its internal topic, how records are replayed into an image, and how a coordinator is
+ * created.
+ */
 export interface Coordination<Image extends { readonly size: number }, Active extends Coordinator<Image>> {
   readonly platform: Platform;
   readonly topic: string;
-  /** `groups`, `transactional ids`; for logs. */
+  /** What is coordinated, such as `groups` or `transactional ids`, for logs. */
   readonly what: string;
   readonly emptyImage: Image;
   replay(image: Image, entries: readonly LogEntry[]): Image;
-  /** Makes the coordinator of a partition; the image holds everything that was committed before this broker's epoch. */
+  /**
+   * Creates the coordinator of a partition. The image contains everything committed before this broker's leader epoch.
+   */
   createCoordinator(partition: Partition, image: Image): Active;
 }

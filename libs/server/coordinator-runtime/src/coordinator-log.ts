@@ -15,14 +15,14 @@ import { encodeBatch, encodeTransactionMarker } from '@milena/record-batch';
 import type { AppendedRange, CommittedValues, ReplicatedLog } from '@milena/replicated-state';
 import type { LogPosition } from './log-position';
 
-/** What the log is made from. */
+/** The dependencies of a `CoordinatorLog`. */
 export interface CoordinatorLogOptions {
   readonly clock: Clock;
-  /** Appends to the partition if this broker leads it in the epoch. */
+  /** Appends to the partition if this broker leads it in the given epoch. */
   readonly append: (leaderEpoch: number, batches: Buffer) => Result<LogAppend>;
 }
 
-/** A coordinator's partition as the log of a replicated state, and which of its batches are not committed yet. */
+/** Adapts a coordinator's partition to a `ReplicatedLog`, and tracks its uncommitted batches. */
 export class CoordinatorLog implements ReplicatedLog<LogEntry> {
   #uncommitted: (AppendedRange & { readonly epoch: number })[] = [];
 
@@ -30,7 +30,7 @@ export class CoordinatorLog implements ReplicatedLog<LogEntry> {
 
   constructor(private readonly options: CoordinatorLogOptions) {}
 
-  /** Behind the last batch that was taken out as committed; undefined for none. */
+  /** The position after the last batch that `takeCommitted` returned; undefined if there is none. */
   get committedUpTo(): LogPosition | undefined {
     return this.#committedUpTo;
   }
@@ -43,7 +43,10 @@ export class CoordinatorLog implements ReplicatedLog<LogEntry> {
     return success(range);
   }
 
-  /** Takes out the batches that are committed now. Their records need not be read: they were written here. */
+  /**
+   * Removes and returns the batches below the high watermark. Their records are omitted, since this coordinator wrote
+   * them.
+   */
   takeCommitted(highWatermark: Offset): readonly CommittedValues<LogEntry>[] {
     const count = this.#uncommitted.findIndex(({ lastOffset }) => lastOffset >= highWatermark);
     const committed = this.#uncommitted.splice(0, count < 0 ? this.#uncommitted.length : count);
@@ -53,7 +56,7 @@ export class CoordinatorLog implements ReplicatedLog<LogEntry> {
   }
 }
 
-/** One batch: the end of a transaction, or records, all of them of one transaction or of none. */
+/** Encodes one batch: a transaction marker, or records that belong to one transaction or to none. */
 function encodeEntries(entries: readonly LogEntry[], timestamp: TimestampMs): Buffer {
   const records: KeyedBytes[] = [];
   for (const entry of entries) {
@@ -63,7 +66,7 @@ function encodeEntries(entries: readonly LogEntry[], timestamp: TimestampMs): Bu
   const [first] = entries;
   const transaction = first !== undefined && 'transaction' in first ? first.transaction : undefined;
   return encodeBatch({
-    // The leader's log writes the real ones.
+    // Placeholders. The leader's log assigns the real offset and epoch.
     baseOffset: ZERO_OFFSET,
     partitionLeaderEpoch: NO_EPOCH,
     timestamp,

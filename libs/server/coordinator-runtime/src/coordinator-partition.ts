@@ -8,33 +8,36 @@ import { StoreApplier, type StoreApplierOptions } from './store-applier';
 /** Actions that may wait for a coordinator to load; further ones are dropped with a warning. */
 const DEFERRED_ACTIONS_MAX = 10_000;
 
-/** A leadership whose state is being read. */
+/** The state of a new leader that is loading its partition. */
 interface Loading<Image, Active> {
-  /** End of the log when the leadership began: everything below must be known, and committed, before anybody is answered. */
+  /**
+   * The log end offset when leadership began. Everything below must be loaded and committed before any request is
+   * served.
+   */
   readonly upTo: Offset;
   readonly startedMs: number;
   /** Run in order when the coordinator has started, before its first request. */
   readonly deferred: ((coordinator: Active) => void)[];
-  /** Set when everything is read. */
+  /** Set when the log has been read up to `upTo`. */
   read?: ReadImage<Image>;
 }
 
-/** A coordinator at work, and up to where the log was read for it. */
+/** An active coordinator and the log position up to which it was loaded. */
 interface AtWork<Active> {
   readonly coordinator: Active;
   readonly begunAt: LogPosition;
 }
 
 /**
- * This broker's replica of a partition that is coordinated. A follower keeps the state in memory as it is committed, so that as a
- * leader it has only the rest of the log to read; then it coordinates until it leads no more. Leader and followers write
- * the state down for their next start.
+ * This broker's replica of a coordinator partition. A follower replays committed records into a standby image, so that
+ * on election it only has to read the tail of the log. A leader runs the coordinator until it resigns. Both save the
+ * state in the local store for the next start.
  */
 export class CoordinatorPartition<Image extends { readonly size: number }, Active extends Coordinator<Image>> {
   readonly #applier: StoreApplier<Image>;
-  /** While nobody coordinates here. */
+  /** The standby image, maintained while no coordinator is active on this replica. */
   readonly #kept: KeptImage<Image>;
-  /** The epoch in which this broker leads. */
+  /** The leader epoch, while this broker leads the partition. */
   #leaderEpoch: number | undefined;
   #loading: Loading<Image, Active> | undefined;
   #active: AtWork<Active> | undefined;
@@ -50,7 +53,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     this.#kept = new KeptImage({ partition, replay, load: () => this.#applier.load(), timers, logger });
   }
 
-  /** The coordinator, or why there is none to ask. */
+  /** The active coordinator, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   get coordinator(): Active | ErrorName {
     if (this.#active !== undefined) return this.#active.coordinator;
     return this.#loading === undefined ? 'NOT_COORDINATOR' : 'COORDINATOR_LOAD_IN_PROGRESS';
@@ -68,7 +71,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
       });
   }
 
-  /** The leader or its epoch may have changed. */
+  /** Handles a possible change of the partition's leader or leader epoch. */
   roleChanged(): void {
     const { leaderState, leader } = this.partition;
     const before = this.#leaderEpoch;
@@ -77,7 +80,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
       return this.#kept.follow();
     }
     this.#leaderEpoch = leader.leaderEpoch;
-    // A leader elected again has the log it had: what it coordinates or loads is still the same.
+    // A re-elected leader has the same log, so its active or loading coordinator stays valid.
     if (before !== undefined) {
       if (before < leader.leaderEpoch) this.#active?.coordinator.continueIn(leader.leaderEpoch);
       return;
@@ -88,7 +91,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     void this.#load(loading);
   }
 
-  /** The high watermark moved. */
+  /** Handles an advance of the high watermark. */
   committed(): void {
     this.#applier.committed();
     if (this.#leaderEpoch === undefined) this.#kept.follow();
@@ -96,7 +99,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     this.#activateIfReady();
   }
 
-  /** The broker has no replica of it any more. */
+  /** Handles the removal of the replica from this broker, and deletes its stored state. */
   async removed(): Promise<void> {
     this.#unload();
     this.#kept.release();
@@ -118,7 +121,7 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     const { coordinator, begunAt } = active;
     coordinator.close();
     this.#kept.resume({ ...(coordinator.committedUpTo ?? begunAt), image: coordinator.committed });
-    this.#log('elsewhere', { leaderEpoch, count: coordinator.committed.size });
+    this.#log('stopped', { leaderEpoch, count: coordinator.committed.size });
   }
 
   async #load(loading: Loading<Image, Active>): Promise<void> {
@@ -128,7 +131,10 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     this.#activateIfReady();
   }
 
-  /** What was read may be lost as long as it is not committed: nobody must be told of it before. */
+  /**
+   * Starts the coordinator once the loaded records are committed. Until then they could be lost and must not be
+   * exposed.
+   */
   #activateIfReady(): void {
     const loading = this.#loading;
     const leaderEpoch = this.#leaderEpoch;
@@ -142,17 +148,19 @@ export class CoordinatorPartition<Image extends { readonly size: number }, Activ
     coordinator.start(leaderEpoch);
     for (const action of loading.deferred) action(coordinator);
     const tookMs = Math.round(this.coordination.platform.clock.monotonicMs() - loading.startedMs);
-    this.#log('here', { leaderEpoch, count: image.size, readFrom, tookMs });
+    this.#log('started', { leaderEpoch, count: image.size, readFrom, tookMs });
   }
 
-  /** Dozens of partitions move at a time, most of them with nothing to coordinate: nobody needs to be told of those. */
+  /**
+   * Logs a load or unload. Dozens of partitions move at once, mostly empty, so empty ones are logged at debug level.
+   */
   #log(
-    where: 'here' | 'elsewhere',
+    event: 'started' | 'stopped',
     { count, ...facts }: { readonly count: number; readonly [fact: string]: unknown },
   ): void {
     const { platform, what } = this.coordination;
     const line = { partition: this.partition.topicPartition.partition, [what]: count, ...facts };
-    const message = `${what} are coordinated ${where} now`;
+    const message = `${event} coordinating ${what}`;
     if (count > 0) platform.logger.info(message, line);
     else platform.logger.debug(message, line);
   }

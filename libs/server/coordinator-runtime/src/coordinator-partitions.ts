@@ -4,7 +4,7 @@ import type { Coordination, Coordinator } from './coordination';
 import { CoordinatorPartition } from './coordinator-partition';
 import { CoordinatorStore } from './coordinator-store';
 
-/** All partitions of a coordinated topic with a replica on this broker. */
+/** This broker's replicas of one coordinator topic. */
 export class CoordinatorPartitions<
   Image extends { readonly size: number },
   Active extends Coordinator<Image>,
@@ -13,18 +13,18 @@ export class CoordinatorPartitions<
     number,
     { readonly partition: Partition; readonly coordinated: CoordinatorPartition<Image, Active> }
   >();
-  /** Replicas that are leaving the store, by partition. */
+  /** Pending deletions of removed replicas from the store, by partition. */
   readonly #leaving = new Map<number, Promise<void>>();
   #store: CoordinatorStore | undefined;
   #hasLookedForStrays = false;
 
   constructor(
     private readonly coordination: Coordination<Image, Active>,
-    /** Folder of the store; nobody else's. */
+    /** The store's directory, which must not be used for anything else. */
     private readonly storeFolder: string,
   ) {}
 
-  /** Begins. No replica may be here before. */
+  /** Creates the store. Must be called before any replica is added. */
   start(): void {
     this.#store = new CoordinatorStore({ ...this.coordination.platform, folder: this.storeFolder });
   }
@@ -36,12 +36,12 @@ export class CoordinatorPartitions<
     return false;
   }
 
-  /** The coordinator of one partition, or why there is none to ask here. */
+  /** Returns the active coordinator of a partition, or NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS. */
   coordinator(index: number): Active | ErrorName {
     return this.#byIndex.get(index)?.coordinated.coordinator ?? 'NOT_COORDINATOR';
   }
 
-  /** All coordinators at work, in the order in which their partitions came. */
+  /** Iterates over the active coordinators, in the order in which their partitions were added. */
   *active(): Iterable<Active> {
     for (const { coordinated } of this.#byIndex.values()) {
       const { coordinator } = coordinated;
@@ -81,7 +81,7 @@ export class CoordinatorPartitions<
     this.#leave(index, leaving);
   }
 
-  /** Lets the next replica of a partition wait until the former one has left the store. */
+  /** Makes the next replica of a partition wait until the previous one has been deleted from the store. */
   #leave(index: number, leaving: Promise<unknown>): void {
     const left = leaving.then(() => {
       if (this.#leaving.get(index) === left) this.#leaving.delete(index);
@@ -89,7 +89,10 @@ export class CoordinatorPartitions<
     this.#leaving.set(index, left);
   }
 
-  /** Every replica of this broker has been told of: what is kept of others, which left while it was away, goes. */
+  /**
+   * Deletes the stored state of partitions that were moved away while the broker was down. Call after all replicas have
+   * been added.
+   */
   forgetStrays(): void {
     if (this.#hasLookedForStrays) return;
     this.#hasLookedForStrays = true;
@@ -102,7 +105,7 @@ export class CoordinatorPartitions<
     });
   }
 
-  /** Ends; resolves when the store is closed. */
+  /** Stops all coordinators. Resolves when the store is closed. */
   async stop(): Promise<void> {
     const ending = [...this.#byIndex.values()].map(({ coordinated }) => coordinated.close());
     this.#byIndex.clear();

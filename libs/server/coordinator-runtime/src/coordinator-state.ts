@@ -4,14 +4,14 @@ import { noTracer, type Timers } from '@milena/platform';
 import { createReplicatedState, type ReplicatedState } from '@milena/replicated-state';
 import type { CoordinatorLog } from './coordinator-log';
 
-/** Writes of one partition that may wait to be committed. */
+/** Maximum number of uncommitted writes per partition. */
 const WRITES_MAX = 10_000;
 
-/** What the state of a coordinator is made from. */
+/** The options of `createCoordinatorState`. */
 export interface CoordinatorStateOptions<Image, Entry> {
   readonly name: string;
   readonly empty: Image;
-  /** Everything that was committed before this broker's epoch. */
+  /** The state committed before this broker's leader epoch. */
   readonly image: Image;
   readonly replay: (image: Image, records: readonly Entry[]) => Image;
   readonly encode: (record: Entry) => LogEntry;
@@ -20,14 +20,14 @@ export interface CoordinatorStateOptions<Image, Entry> {
   readonly timers: Timers;
 }
 
-/** What a coordinator at work keeps, and decides upon. */
+/** Creates the replicated state on which an active coordinator makes its decisions. */
 export function createCoordinatorState<Image, Entry>(
   options: CoordinatorStateOptions<Image, Entry>,
 ): ReplicatedState<Image, Entry, LogEntry, LogEntry> {
   const { name, empty, image, replay, encode, decode, log, timers } = options;
   const state = createReplicatedState({
     name,
-    // Not the image: it would live as long as the coordinator does.
+    // Not `image`: it would be retained for the lifetime of the coordinator.
     machine: {
       initial: empty,
       replay: (before: Image, { records }) => replay(before, records),
@@ -35,7 +35,7 @@ export function createCoordinatorState<Image, Entry>(
       decode: (entries: readonly LogEntry[]) => entries.map(decode),
     },
     log,
-    // Clients look for the next coordinator and ask again; every request to a coordinator may be made twice.
+    // Clients rediscover the coordinator and retry. Every coordinator request is safe to retry.
     failures: { notLeading: 'NOT_COORDINATOR', outcomeUnknown: 'NOT_COORDINATOR' },
     timers,
     tracer: noTracer,
@@ -45,10 +45,10 @@ export function createCoordinatorState<Image, Entry>(
   return state;
 }
 
-/** Reads the entries of a log that has nothing but records. */
+/** Wraps a record decoder for a log that contains no transaction markers. */
 export function recordsOnly<Entry>(decode: (record: KeyedBytes) => Entry): (entry: LogEntry) => Entry {
   return (entry) => {
-    invariant('key' in entry, 'a coordinator reads what it wrote');
+    invariant('key' in entry, 'this coordinator log contains no transaction markers');
     return decode(entry);
   };
 }

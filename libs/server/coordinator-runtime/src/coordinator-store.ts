@@ -12,19 +12,19 @@ import {
 } from '@milena/platform';
 import type { LogPosition } from './log-position';
 
-/** First byte of a key: which table it belongs to. */
+/** The first byte of a key identifies its table. */
 const RECORDS_TABLE = 1;
 const APPLIED_TABLE = 2;
-/** Between a failure and the next try to open the store. */
+/** Delay before reopening the store after a failure. */
 const REOPEN_MS = 10_000;
 
-/** How far a partition's log is contained in the store. */
+/** The log position up to which a partition has been applied to the store. */
 export interface AppliedUpTo extends LogPosition {
-  /** A topic made anew under the name is another one. */
+  /** Distinguishes a topic that was re-created under the same name. */
   readonly topicId: Uuid;
 }
 
-/** What a broker's store is made from. */
+/** The dependencies of a `CoordinatorStore`. */
 export interface CoordinatorStoreOptions {
   readonly stateStores: StateStores;
   readonly folder: string;
@@ -33,9 +33,10 @@ export interface CoordinatorStoreOptions {
 }
 
 /**
- * What a broker keeps of the partitions of `__consumer_offsets` it has replicas of: the last record of every key, and how
- * far each log is contained. It only saves reading whole logs, so every failure is survived: calls answer undefined or
- * false while there is no store, and it is tried again later. It is opened when it is first needed: the engine takes memory.
+ * A broker's on-disk cache of its replicas of a coordinator topic: the last record of each key, and the applied
+ * position of each log. It only avoids replaying entire logs, so failures are tolerated: calls return undefined or
+ * false while the store is unavailable, and it is reopened later. It is opened lazily, because the storage engine uses
+ * memory.
  */
 export class CoordinatorStore {
   #store: Promise<StateStore | undefined> | undefined;
@@ -44,24 +45,24 @@ export class CoordinatorStore {
 
   constructor(private readonly options: CoordinatorStoreOptions) {}
 
-  /** How far a partition is contained; 'none' when nothing is, undefined when that cannot be known now. */
+  /** Returns a partition's applied position: 'none' if nothing is stored, undefined if the store is unavailable. */
   async applied(partition: number): Promise<AppliedUpTo | 'none' | undefined> {
     const value = await this.#attempt('get', async (store) => ({ bytes: await store.get(appliedKey(partition)) }));
     if (value === undefined) return undefined;
     return value.bytes === undefined ? 'none' : decodeApplied(value.bytes);
   }
 
-  /** Partitions of which something is contained; undefined when that cannot be known now. */
+  /** Returns the partitions that have stored state; undefined if the store is unavailable. */
   async partitions(): Promise<readonly number[] | undefined> {
     const { stateStores, folder } = this.options;
     if (this.#store === undefined && !stateStores.has(folder)) return [];
-    // As many as one page has: a broker holds no more partitions of one topic than that.
+    // One page is enough: a broker never has more partitions of one topic than that.
     const range = { gte: Buffer.of(APPLIED_TABLE), lt: Buffer.of(APPLIED_TABLE + 1) };
     const entries = await this.#attempt('range', (store) => store.range(range));
     return entries?.map(({ key }) => key.readUInt32BE(1));
   }
 
-  /** Takes in records that follow what is contained; false when that failed. */
+  /** Stores the records that follow the applied position, together with the new position. Returns false on failure. */
   async apply(partition: number, records: readonly KeyedBytes[], upTo: AppliedUpTo): Promise<boolean> {
     const changes = records.map(({ key, value }) => ({ key: recordKey(partition, key), value: value ?? undefined }));
     const applied = { key: appliedKey(partition), value: encodeApplied(upTo) };
@@ -72,7 +73,7 @@ export class CoordinatorStore {
     return done ?? false;
   }
 
-  /** Records of a partition behind a key, a page at a time; an empty page is the end, undefined a failure. */
+  /** Reads one page of a partition's records after the given key. An empty page is the end; undefined is a failure. */
   async page(partition: number, after: Buffer | undefined): Promise<readonly KeyedBytes[] | undefined> {
     const gte = after === undefined ? recordKey(partition) : Buffer.concat([recordKey(partition, after), Buffer.of(0)]);
     const lt = recordKey(partition + 1);
@@ -81,9 +82,9 @@ export class CoordinatorStore {
     return entries?.map(({ key, value }) => ({ key: key.subarray(prefix), value }));
   }
 
-  /** Forgets a partition; false when that failed. What is cut short is done again by the next call. */
+  /** Deletes a partition's stored state. Returns false on failure; the next call finishes an interrupted deletion. */
   async forget(partition: number): Promise<boolean> {
-    // Without its mark nothing of the partition counts any more, so the rest may go in pieces.
+    // Without its applied position the partition's records are ignored, so they can be deleted page by page.
     const unmarked = await this.#attempt('write', async (store) => {
       await store.write([{ key: appliedKey(partition), value: undefined }]);
       return true;
@@ -107,7 +108,7 @@ export class CoordinatorStore {
     try {
       await store?.close();
     } catch (error) {
-      this.options.logger.warn('coordinator store not closed', { error });
+      this.options.logger.warn('failed to close coordinator store', { error });
     }
   }
 
@@ -116,7 +117,7 @@ export class CoordinatorStore {
     try {
       return await stateStores.open(folder);
     } catch (error) {
-      logger.warn('coordinator store cannot be opened, logs are read whole', { folder, error });
+      logger.warn('failed to open coordinator store; coordinators will load from the full log', { folder, error });
       this.#reopenLater();
       return undefined;
     }
@@ -140,8 +141,11 @@ export class CoordinatorStore {
     } catch (error) {
       if (!(error instanceof StateStoreError)) throw error;
       if (this.#store !== opened || this.#isClosed) return undefined;
-      this.options.logger.error('coordinator store failed, logs are read whole', { operation, error });
-      // A store that failed a write refuses all others: it has to be opened anew.
+      this.options.logger.error('failed to access coordinator store; coordinators will load from the full log', {
+        operation,
+        error,
+      });
+      // After a failed write the store rejects all further writes, so it must be reopened.
       this.#store = Promise.resolve(undefined);
       store.close().catch(() => undefined);
       this.#reopenLater();

@@ -10,22 +10,22 @@ import {
 } from '@milena/metadata';
 import { failure, NO_NODE, success, type Result } from '@milena/model';
 
-/** Where a group is coordinated. */
+/** The result of a coordinator lookup. */
 export interface CoordinatorLocation {
-  /** Broker that leads the group's partition of `__consumer_offsets`. */
+  /** The broker that leads the key's partition of the coordinator topic. */
   readonly nodeId: number;
 }
 
-/** How long somebody who looks for a coordinator waits for the topic to come into being; what takes longer clients ask for again. */
+/** How long a coordinator lookup waits for the topic to be created. After that, the client retries. */
 const CREATION_WAIT_MS = 5_000;
 
-/** What the topic is found and created with. */
+/** The dependencies of a `CoordinatorTopic`. */
 export interface CoordinatorTopicOptions extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
 }
 
-/** How a coordinated topic is made: Kafka's keys begin alike. */
+/** The name and configuration of a coordinator topic. `keys` is the common prefix of its broker config keys. */
 export interface CoordinatorTopicKind {
   readonly name: typeof OFFSETS_TOPIC | typeof TRANSACTION_TOPIC | typeof SHARE_STATE_TOPIC;
   readonly keys: 'offsets.topic' | 'transaction.state.log' | 'share.coordinator.state.topic';
@@ -35,7 +35,7 @@ export interface CoordinatorTopicKind {
   readonly configs: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** A topic whose partitions are coordinated by their leaders: which one holds a key, who leads it, and its creation on first use. */
+/** A coordinator's internal topic: maps keys to partitions and their leaders, and creates the topic on first use. */
 export class CoordinatorTopic {
   #creation: Promise<void> | undefined;
 
@@ -55,7 +55,10 @@ export class CoordinatorTopic {
     return groupPartition(key, partitions);
   }
 
-  /** Who leads the partition of a group or transactional id; COORDINATOR_NOT_AVAILABLE when nobody does. */
+  /**
+   * Finds the coordinator of a key, such as a group id or transactional id. Returns COORDINATOR_NOT_AVAILABLE if its
+   * partition has no leader.
+   */
   async locate(key: string): Promise<Result<CoordinatorLocation>> {
     const { image } = this.options;
     if (!this.exists) await this.#created();
@@ -67,7 +70,7 @@ export class CoordinatorTopic {
     return failure('COORDINATOR_NOT_AVAILABLE', `'${key}' has no coordinator: ${why}`);
   }
 
-  /** Waits for the creation under way, or begins one. */
+  /** Waits for the topic creation in progress, or starts one. */
   async #created(): Promise<void> {
     this.#creation ??= this.#create().finally(() => (this.#creation = undefined));
     await this.#creation;

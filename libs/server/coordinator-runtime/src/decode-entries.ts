@@ -2,7 +2,7 @@ import { MalformedInput } from '@milena/bytes';
 import type { LogEntry } from '@milena/coordinator';
 import type { Logger } from '@milena/platform';
 
-/** Reads records; one that makes no sense is logged and left out, because everything else must go on. */
+/** Decodes records. A malformed record is logged and skipped, so that the coordinator can still load the rest. */
 export function decodeEntries<Entry extends LogEntry, Decoded>(
   entries: readonly Entry[],
   decode: (entry: Entry) => Decoded,
@@ -15,7 +15,7 @@ export function decodeEntries<Entry extends LogEntry, Decoded>(
       if (!(error instanceof MalformedInput)) throw error;
       const logged: LogEntry = entry;
       const key = 'key' in logged ? logged.key.toString('hex') : undefined;
-      logger.error('record of a coordinator cannot be read', { key, error });
+      logger.error('failed to decode coordinator record; skipping it', { key, error });
       return [];
     }
   });

@@ -2,13 +2,13 @@ import { serverConfigLayers, type BrokerConfig } from '@milena/broker-lifecycle'
 import { layeredServerConfig, type ServerConfig } from '@milena/config-schema';
 import type { MetadataImage } from '@milena/metadata';
 
-/** Keys of groups for which brokers have one that begins with `group.`. */
+/** Group config keys whose broker default is the same key prefixed with `group.`. */
 type GroupKey =
   | `${'consumer' | 'share' | 'streams'}.${'session.timeout' | 'heartbeat.interval' | 'assignment.interval'}.ms`
   | `share.${'record.lock.duration.ms' | 'delivery.count.limit' | 'partition.max.record.locks'}`
   | `streams.${'initial.rebalance.delay.ms' | 'num.standby.replicas' | 'rack.aware.assignment.tags'}`;
 
-/** What is configured for groups, as this broker's metadata has it now. */
+/** Resolves group configs from this broker's current metadata. */
 export class GroupConfigs {
   #server: { readonly image: MetadataImage; readonly config: ServerConfig } | undefined;
 
@@ -21,12 +21,12 @@ export class GroupConfigs {
     return Number(this.text(groupId, key));
   }
 
-  /** The group's own value, else what is set for all brokers, else this broker's. */
+  /** Returns the group's own value, or else the value of the broker config `group.<key>`. */
   text(groupId: string, key: GroupKey): string {
     return this.own(groupId, key) ?? this.#layered().text(`group.${key}`) ?? '';
   }
 
-  /** What was set for the group itself. */
+  /** Returns the value set on the group itself, if any. */
   own(groupId: string, key: string): string | undefined {
     return this.image().configValue({ type: 'GROUP', name: groupId }, key);
   }

@@ -9,7 +9,7 @@ import { LOG_BEGINNING } from './log-position';
 
 const TOPIC_PARTITION = { topic: '__consumer_offsets', partition: 0 };
 const FOLDER = '/data/__consumer_offsets-0';
-/** Large enough that every record is read alone. */
+/** Large enough that each chunk holds one record. */
 const VALUE = Buffer.alloc(300_000);
 
 const EMPTY: ImageAt<string> = { image: '', ...LOG_BEGINNING };
@@ -38,7 +38,7 @@ function append(log: PartitionLog, keys: string, epoch: number): void {
   }
 }
 
-/** A replica whose log is all committed; its state is the keys it has read. */
+/** Creates a standby image of a fully committed log. Its state is the keys that it has read. */
 function followed(time: VirtualTime, log: PartitionLog, load = () => Promise.resolve(EMPTY)): KeptImage<string> {
   const partition = {
     topicPartition: TOPIC_PARTITION,
@@ -53,7 +53,7 @@ function followed(time: VirtualTime, log: PartitionLog, load = () => Promise.res
   return new KeptImage({ partition, replay, load, timers: time.timers, logger: silentLogger });
 }
 
-test('a follower has read what is committed before it leads', async () => {
+test('a follower has replayed the committed records before it becomes leader', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
   const kept = followed(time, log);
@@ -65,20 +65,20 @@ test('a follower has read what is committed before it leads', async () => {
   expect(read).toMatchObject({ image: 'abcd', readFrom: 3, nextOffset: 4 });
 });
 
-test('a log that is cut and written anew while it is read is read from its beginning', async () => {
+test('a log that is truncated and rewritten during a read is read again from the start', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
   const kept = followed(time, log);
   append(log, 'abc', 0);
   kept.follow();
-  await time.advance(55); // it has begun, and pauses
+  await time.advance(55); // the read has started and is paused
   log.truncateTo(ZERO_OFFSET);
   append(log, 'xyz', 1);
   await time.advance(1000);
   expect(await time.resolve(kept.readUpTo(log.logEndOffset))).toMatchObject({ image: 'xyz', readFrom: 3 });
 });
 
-test('a log that remembers other epochs than its batches have is read once, and not for ever', async () => {
+test('a log whose epoch history differs from its batches is read once, not endlessly', async () => {
   const time = createVirtualTime();
   const disk = createMemoryDisk();
   const log = openLog(time, disk);
@@ -92,7 +92,7 @@ test('a log that remembers other epochs than its batches have is read once, and 
   expect(await time.resolve(kept.readUpTo(reopened.logEndOffset))).toMatchObject({ image: 'abc', readFrom: 0 });
 });
 
-test('who begins to lead while the state is loaded does not load it again', async () => {
+test('a replica that becomes leader while loading does not load again', async () => {
   const time = createVirtualTime();
   const log = openLog(time);
   let loads = 0;

@@ -5,45 +5,45 @@ import type { Partition } from '@milena/replica-manager';
 import { isBeginningOf, positionBefore, type LogPosition } from './log-position';
 import { readRecordChunk } from './record-chunk';
 
-/** Committed records are taken in together after this time. */
+/** Delay for batching committed records before they are replayed. */
 const GATHER_MS = 50;
-/** A follower with much to read lets others work in between. */
+/** Pause between chunks, so that a follower that is catching up does not block other work. */
 const FOLLOWER_PAUSE_MS = 10;
 
-/** What an image is kept from. */
+/** The dependencies of a `KeptImage`. */
 export interface KeptImageOptions<Image> {
   readonly partition: Pick<Partition, 'topicPartition' | 'log' | 'highWatermark' | 'readableEnd'>;
   readonly replay: (image: Image, entries: readonly LogEntry[]) => Image;
-  /** Where it begins: the state as it was written down before the broker started. */
+  /** Loads the initial image from the local store. */
   readonly load: () => Promise<ImageAt<Image>>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
 
-/** The state as of a place in the log. */
+/** An image and the log position that it reflects. */
 export interface ImageAt<Image> extends LogPosition {
   readonly image: Image;
 }
 
-/** What a new leader has read, and from where on. */
+/** The image that a new leader has loaded, and the offset from which it had to read the log. */
 export interface ReadImage<Image> extends ImageAt<Image> {
   readonly readFrom: Offset;
 }
 
 /**
- * The state of one partition in the memory of a replica that does not lead it, so that it can lead at any time without reading
- * more than the last moments of the log. Only what is committed is kept: the rest may be cut off again.
+ * A follower's in-memory image of a coordinator partition, so that on election it only has to read the tail of the log.
+ * Retains committed records only, since the rest may be truncated.
  */
 export class KeptImage<Image> {
   #kept: ImageAt<Image> | undefined;
   #loading: Promise<ImageAt<Image>> | undefined;
   #timer: Timer | undefined;
-  /** Whose turn it is to read: whoever comes next goes on from where the former one got to. */
+  /** Identifies the current read. A new read supersedes it and continues from its position. */
   #turn: object | undefined;
 
   constructor(private readonly options: KeptImageOptions<Image>) {}
 
-  /** There may be more that is committed: it is taken in soon. */
+  /** Schedules a replay of newly committed records. */
   follow(): void {
     this.#timer ??= this.options.timers.after(GATHER_MS, () => {
       this.#timer = undefined;
@@ -51,19 +51,22 @@ export class KeptImage<Image> {
     });
   }
 
-  /** Reads on to the place where a leadership begins, committed or not; undefined when that failed or was given up. */
+  /**
+   * Reads up to the start offset of a new leader epoch, including uncommitted records. Returns undefined if it fails or
+   * is cancelled.
+   */
   readUpTo(offset: Offset): Promise<ReadImage<Image> | undefined> {
     this.#cancel();
     return this.#read(() => offset, 0);
   }
 
-  /** Goes on from what a coordinator here knew when it ended. */
+  /** Continues from the committed image of a coordinator that has resigned. */
   resume(image: ImageAt<Image>): void {
     this.#cancel();
     this.#kept = image;
   }
 
-  /** Keeps nothing, because a coordinator here does, or the replica goes. */
+  /** Drops the image, because a coordinator has taken it over or the replica is being removed. */
   release(): void {
     this.#cancel();
     this.#kept = undefined;
@@ -75,10 +78,10 @@ export class KeptImage<Image> {
     this.#timer = undefined;
   }
 
-  /** Where to go on. */
+  /** Returns the image to continue from: the current one if it still matches the log, or else the stored one. */
   #position(): ImageAt<Image> | Promise<ImageAt<Image>> {
     if (this.#kept !== undefined && isBeginningOf(this.options.partition.log, this.#kept)) return this.#kept;
-    // A leadership may begin while a follower still loads.
+    // The broker may be elected while it is still loading as a follower, so share that load.
     this.#loading ??= this.options.load().finally(() => (this.#loading = undefined));
     return this.#loading;
   }
@@ -90,7 +93,7 @@ export class KeptImage<Image> {
     let at: ImageAt<Image> | undefined;
     let readFrom = ZERO_OFFSET;
     while (this.#turn === turn) {
-      // Also when it was cut off during a pause.
+      // The log may also have been truncated during a pause.
       if (at === undefined || !isBeginningOf(partition.log, at)) {
         at = await this.#position();
         readFrom = at.nextOffset;
@@ -100,14 +103,14 @@ export class KeptImage<Image> {
       if (at.nextOffset >= upTo()) return { ...at, readFrom };
       const chunk = readRecordChunk(partition.log, { from: at.nextOffset, upTo: upTo() });
       if (!chunk.ok || chunk.value.nextOffset <= at.nextOffset) {
-        const error = chunk.ok ? 'the log ends early' : chunk.error.message;
-        logger.error('coordinated partition cannot be read', { ...partition.topicPartition, error });
+        const error = chunk.ok ? 'unexpected end of log' : chunk.error.message;
+        logger.error('failed to read coordinator partition', { ...partition.topicPartition, error });
         return undefined;
       }
       const { entries, nextOffset } = chunk.value;
       at = { image: replay(at.image, entries), ...positionBefore(partition.log, nextOffset) };
       if (nextOffset <= partition.highWatermark) this.#kept = at;
-      // A long log must not keep everybody else waiting.
+      // Yield, so that a long log does not block other work.
       if (nextOffset < upTo()) await new Promise<void>((resolve) => timers.after(pauseMs, resolve));
     }
     return undefined;

@@ -1,24 +1,24 @@
 import type { PartitionLog } from '@milena/log-store';
 import { NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 
-/** A place in a log up to which somebody knows its records. */
+/** A position up to which a log has been replayed. */
 export interface LogPosition {
-  /** Everything below is known. */
+  /** The first offset that has not been replayed. */
   readonly nextOffset: Offset;
-  /** Leader epoch of the last record that is known; NO_EPOCH for none. */
+  /** Leader epoch of the last replayed record; NO_EPOCH for none. */
   readonly epoch: number;
 }
 
-/** Nothing is known yet. */
+/** The position before any record has been replayed. */
 export const LOG_BEGINNING: LogPosition = { nextOffset: ZERO_OFFSET, epoch: NO_EPOCH };
 
-/** The place before `nextOffset` in a log as it is now. */
+/** Returns the position just before `nextOffset` in the current log. */
 export function positionBefore(log: PartitionLog, nextOffset: Offset): LogPosition {
-  // What the log says, not its last batch: who compares the two again and again must find them equal.
+  // Use the log's epoch history, not the batch header: `isBeginningOf` compares against it and must find them equal.
   return nextOffset === ZERO_OFFSET ? LOG_BEGINNING : { nextOffset, epoch: log.epochAt((nextOffset - 1) as Offset) };
 }
 
-/** Whether what is known is the beginning of the log as it is now: it may have been cut, or begun anew, since. */
+/** Whether the replayed records are still a prefix of the log, which may have been truncated or re-created since. */
 export function isBeginningOf(log: PartitionLog, { nextOffset, epoch }: LogPosition): boolean {
   if (nextOffset === ZERO_OFFSET) return true;
   return nextOffset <= log.logEndOffset && log.epochAt((nextOffset - 1) as Offset) === epoch;

@@ -15,23 +15,25 @@ import { onDisk } from '@milena/replica-manager';
 /** Bytes read from the log at a time. */
 const CHUNK_BYTES = 256 * 1024;
 
-/** Records of some whole batches, in order. */
+/** The records and markers of some complete batches, in order. */
 export interface RecordChunk {
   readonly entries: readonly LogEntry[];
-  /** Where to go on; where the chunk was to begin when there was nothing. */
+  /** The offset to read next; the start offset if nothing was read. */
   readonly nextOffset: Offset;
 }
 
-/** What to read of a log: up to an offset that is the end of a batch. */
+/** A range of a log to read. `upTo` must be a batch boundary. */
 export interface ChunkRange {
   readonly from: Offset;
   readonly upTo: Offset;
-  /** Leaves out what was aborted, and takes the rest for committed; only for a range below the last stable offset. */
+  /**
+   * Skips markers and aborted records, and treats the rest as committed. Only for ranges below the last stable offset.
+   */
   readonly isStable?: boolean;
 }
 
 /**
- * Reads the next records of a log. Records without a key mean nothing here. Failures: KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE,
+ * Reads the next chunk of a log, skipping records without a key. Errors: KAFKA_STORAGE_ERROR, CORRUPT_MESSAGE,
  * UNSUPPORTED_COMPRESSION_TYPE.
  */
 export function readRecordChunk(log: PartitionLog, range: ChunkRange): Result<RecordChunk> {
@@ -53,7 +55,7 @@ export function readRecordChunk(log: PartitionLog, range: ChunkRange): Result<Re
   });
 }
 
-/** Whether a batch belongs to one of these transactions. */
+/** Whether a batch belongs to one of the aborted transactions. */
 export function isAborted(
   { producerId, isTransactional, baseOffset }: BatchHeader,
   aborted: readonly AbortedTransaction[],

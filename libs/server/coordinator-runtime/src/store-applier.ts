@@ -6,10 +6,10 @@ import type { ImageAt } from './kept-image';
 import { isBeginningOf, LOG_BEGINNING, positionBefore, type LogPosition } from './log-position';
 import { readRecordChunk } from './record-chunk';
 
-/** Committed records are taken in together after this time: what a restart has to read of the log besides is read in no time. */
+/** Delay for batching committed records before they are stored. A restart replays that much of the log very quickly. */
 const GATHER_MS = 1000;
 
-/** What an applier is made from. */
+/** The dependencies of a `StoreApplier`. */
 export interface StoreApplierOptions<Image> {
   readonly emptyImage: Image;
   readonly replay: (image: Image, entries: readonly KeyedBytes[]) => Image;
@@ -17,14 +17,14 @@ export interface StoreApplierOptions<Image> {
   readonly store: CoordinatorStore;
   readonly timers: Timers;
   readonly logger: Logger;
-  /** Settles when a former replica of the same partition has left the store. */
+  /** Resolves when a previous replica of the same partition has been deleted from the store. */
   readonly after: Promise<void>;
 }
 
 /**
- * Takes the records of one partition into the broker's store once they and their transactions are committed, on leader and
- * followers alike, so that a broker that starts again need not read the whole log. One thing at a time; a store that is not
- * there or does not fit the log only costs time.
+ * Copies one partition's records into the broker's store once they and their transactions are committed, on leaders and
+ * followers, so that a restart need not replay the entire log. Operations run one at a time. A store that is
+ * unavailable or does not match the log only makes loading slower.
  */
 export class StoreApplier<Image> {
   #work: Promise<void>;
@@ -36,7 +36,7 @@ export class StoreApplier<Image> {
     this.#work = options.after;
   }
 
-  /** The high watermark moved. */
+  /** Schedules storing the records committed since the last call. */
   committed(): void {
     if (this.#timer !== undefined || this.#isClosed) return;
     this.#timer = this.options.timers.after(GATHER_MS, () => {
@@ -45,7 +45,7 @@ export class StoreApplier<Image> {
     });
   }
 
-  /** The state as the store has it; nothing when it has none, or none that fits the log. */
+  /** Loads the stored image. It is empty if the store has none or it does not match the log. */
   async load(): Promise<ImageAt<Image>> {
     let loaded: ImageAt<Image> = { image: this.options.emptyImage, ...LOG_BEGINNING };
     await this.#inTurn(async () => {
@@ -54,7 +54,7 @@ export class StoreApplier<Image> {
     return loaded;
   }
 
-  /** The broker has no replica of the partition any more. */
+  /** Stops and deletes the partition's stored state, after its replica was removed from this broker. */
   async forget(): Promise<void> {
     this.#stop();
     await this.#inTurn(async () => {
@@ -62,7 +62,7 @@ export class StoreApplier<Image> {
     });
   }
 
-  /** Ends; resolves when nothing is under way any more. */
+  /** Stops the applier. Resolves when the operation in progress has finished. */
   close(): Promise<void> {
     this.#stop();
     return this.#work;
@@ -92,7 +92,7 @@ export class StoreApplier<Image> {
       const chunk = readRecordChunk(partition.log, { from, upTo, isStable: true });
       if (!chunk.ok) {
         const facts = { ...partition.topicPartition, error: chunk.error.message };
-        logger.error('records were not taken into the coordinator store', facts);
+        logger.error('failed to read records for the coordinator store', facts);
         return;
       }
       const { entries, nextOffset } = chunk.value;
@@ -105,7 +105,10 @@ export class StoreApplier<Image> {
     }
   }
 
-  /** Where to go on; undefined while there is no store. What does not fit the log is forgotten. */
+  /**
+   * Returns the position to continue from; undefined if the store is unavailable. Deletes stored state that does not
+   * match the log.
+   */
   async #position(): Promise<LogPosition | undefined> {
     const { partition, store, logger } = this.options;
     const applied = this.#applied ?? (await store.applied(this.#index));
@@ -113,10 +116,13 @@ export class StoreApplier<Image> {
     const isOfThisTopic = applied !== 'none' && applied.topicId === partition.topicId;
     if (isOfThisTopic && isBeginningOf(partition.log, applied)) return applied;
     if (applied !== 'none') {
-      logger.info('what is kept of a partition is not its log any more', { ...partition.topicPartition, ...applied });
+      logger.info('discarding stored coordinator state that does not match the log', {
+        ...partition.topicPartition,
+        ...applied,
+      });
     }
     this.#applied = undefined;
-    // Also without a mark: what a former replica left may not be gone yet, and would be taken for this one's.
+    // Delete even without an applied position: leftovers of a previous replica would be mistaken for this one's.
     return (await store.forget(this.#index)) ? LOG_BEGINNING : undefined;
   }
 

@@ -230,7 +230,7 @@ async function withHistory(): Promise<GroupScene> {
 
 /** Returns the offset from which a broker replayed the log when it last became coordinator. */
 function readFrom(scene: GroupScene, id: number): unknown {
-  const lines = scene.broker(id).logger.lines.filter(({ message }) => message === 'groups are coordinated here now');
+  const lines = scene.broker(id).logger.lines.filter(({ message }) => message === 'started coordinating groups');
   return lines.at(-1)?.facts.readFrom;
 }
 
