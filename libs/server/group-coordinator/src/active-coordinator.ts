@@ -28,14 +28,14 @@ import { refuseMarker, type OfferedMarker } from '@milena/replication';
 import type { ConsumerSurroundings } from './consumer-surroundings';
 import { newMemberId } from './member-id';
 
-/** What the coordinators of a broker have in common. */
+/** The dependencies that all group coordinators of a broker share. */
 export interface CoordinatorParts {
   readonly platform: Platform;
   readonly settings: GroupSettings;
   readonly surroundings: ConsumerSurroundings;
   /** `offsets.commit.timeout.ms` */
   readonly commitTimeoutMs: number;
-  /** Appends to a partition if this broker leads it in the epoch. */
+  /** Appends to a partition if this broker leads it in the given epoch. */
   readonly append: (
     partition: Partition,
     ...appended: Parameters<CoordinatorLogOptions['append']>
@@ -43,10 +43,12 @@ export interface CoordinatorParts {
   readonly count: (event: GroupEvent, amount: number) => void;
 }
 
-/** A way to ask the coordinator something that it may answer later. */
+/** An operation on a group coordinator, which may call `respond` later. */
 export type Ask<Response> = (groups: GroupCoordinator, now: Moment, respond: Respond<Response>) => void;
 
-/** The coordinator of one partition, at work: the groups, what is kept of them, and the timer of their deadlines. */
+/**
+ * The active group coordinator of one partition. Connects a `GroupCoordinator` to its replicated state and its timer.
+ */
 export class ActiveCoordinator implements Coordinator<GroupsImage> {
   readonly groups: GroupCoordinator;
   readonly #log: CoordinatorLog;
@@ -56,7 +58,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
   constructor(
     private readonly parts: CoordinatorParts,
     private readonly partition: Partition,
-    /** Everything that was committed before this broker's epoch. */
+    /** The state committed before this broker's leader epoch. */
     image: GroupsImage,
   ) {
     const { platform, settings, append, count } = parts;
@@ -87,7 +89,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     });
   }
 
-  /** What can no longer be lost. */
+  /** The state built from committed records only. */
   get committed(): GroupsImage {
     return this.#kept.committed;
   }
@@ -96,19 +98,19 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     return this.#log.committedUpTo;
   }
 
-  /** Begins to lead. */
+  /** Starts coordinating in the given leader epoch. */
   start(leaderEpoch: number): void {
     this.#kept.onLeader(leaderEpoch);
     this.groups.load(this.#now());
     this.#timer.schedule();
   }
 
-  /** Goes on leading, in a higher epoch: members and whoever waits notice nothing. */
+  /** Continues in a higher leader epoch without affecting members or pending requests. */
   continueIn(leaderEpoch: number): void {
     this.#kept.onNextEpoch(leaderEpoch);
   }
 
-  /** Asks; the answer may take until the next generation of a group. */
+  /** Runs an operation on the coordinator. The response may take until a group's next generation is formed. */
   ask<Response>(question: Ask<Response>): Promise<Response> {
     return new Promise((resolve) => {
       question(this.groups, this.#now(), resolve);
@@ -116,17 +118,17 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     });
   }
 
-  /** The high watermark moved. */
+  /** Completes the writes below the new high watermark. */
   highWatermarkMoved(): void {
     for (const batch of this.#log.takeCommitted(this.partition.highWatermark)) this.#kept.onCommitted(batch);
   }
 
-  /** What stands between a producer and offsets in a transaction that nobody will end. */
+  /** Returns the guard that keeps a producer from committing offsets in a transaction that would never be ended. */
   guard(producer: ProducerIdentity): TransactionGuard {
     return new TransactionGuard(this.partition, producer);
   }
 
-  /** Ends a transaction in which offsets were committed; answers once its marker is committed. */
+  /** Writes the marker of a transaction that committed offsets. Resolves once the marker is committed. */
   async endTransaction(end: Omit<TransactionEnd, 'type'> & OfferedMarker, timeoutMs: number): Promise<ErrorName> {
     const accepted = refuseMarker(this.partition.log.producer(end.producerId), end);
     if (!accepted.ok) return accepted.error.code;
@@ -144,7 +146,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
     this.#timer.schedule();
   }
 
-  /** Ends: whoever waits is told to look for the next coordinator. */
+  /** Stops the coordinator and fails pending requests with NOT_COORDINATOR. */
   close(): void {
     this.#timer.close();
     this.groups.close(this.#now());
@@ -158,7 +160,7 @@ export class ActiveCoordinator implements Coordinator<GroupsImage> {
       settled(outcome.ok ? undefined : outcome.error.code, this.#now());
       this.#timer.schedule();
     });
-    // Without followers the high watermark has moved inside the append, before the state knew of its batch.
+    // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
   }
 

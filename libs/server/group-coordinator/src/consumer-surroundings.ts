@@ -3,9 +3,9 @@ import { GroupConfigs } from '@milena/coordinator-runtime';
 import type { ConsumerGroupTimes, ShareGroupSettings, StreamsGroupTimes, TopicsView } from '@milena/groups';
 import type { MetadataDelta, MetadataImage } from '@milena/metadata';
 
-/** What groups look at besides themselves, as this broker's metadata has it now. */
+/** Supplies the group coordinator with topics and group configs from this broker's current metadata. */
 export class ConsumerSurroundings {
-  /** What was created before the first question may have been a moment ago. */
+  /** Starts at the version of the first lookup, since a topic may have been created just before it. */
   #lastChangeVersion: number | undefined;
   #topics: { readonly image: MetadataImage; readonly view: TopicsView } | undefined;
   readonly #configs: GroupConfigs;
@@ -29,7 +29,7 @@ export class ConsumerSurroundings {
     return this.#topics.view;
   }
 
-  /** Times of a group of the KIP-848 protocol. */
+  /** Returns the timing configuration of a consumer group (KIP-848). */
   times(groupId: string): ConsumerGroupTimes {
     return {
       sessionTimeoutMs: this.#configs.number(groupId, 'consumer.session.timeout.ms'),
@@ -38,7 +38,7 @@ export class ConsumerSurroundings {
     };
   }
 
-  /** What is configured for a share group. */
+  /** Returns the configuration of a share group. */
   shareSettings(groupId: string): ShareGroupSettings {
     return {
       membersMax: this.config.server.number('group.share.max.size'),
@@ -48,7 +48,7 @@ export class ConsumerSurroundings {
     };
   }
 
-  /** The same of a group of Kafka Streams. */
+  /** Returns the configuration of a streams group. */
   streamsTimes(groupId: string): StreamsGroupTimes {
     const tags = this.#configs.text(groupId, 'streams.rack.aware.assignment.tags');
     return {

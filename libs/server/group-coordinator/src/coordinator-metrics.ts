@@ -3,14 +3,14 @@ import type { TopicPartition } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { ActiveCoordinator } from './active-coordinator';
 
-/** What the gauges look at. */
+/** The data sources of the group coordinator gauges. */
 export interface CoordinatorMetricsSource {
   readonly coordinators: () => Iterable<ActiveCoordinator>;
-  /** What is committed of a partition, as far as a replica on this broker knows; undefined when there is none. */
+  /** Returns the high watermark of this broker's replica of a partition; undefined if it has none. */
   readonly highWatermark: (topicPartition: TopicPartition) => number | undefined;
 }
 
-/** How far a group has read a partition, and how far that is behind the partition's end where a replica is here. */
+/** A group's committed offset for a partition, and its lag if this broker has a replica of the partition. */
 interface Progress {
   readonly consumergroup: string;
   readonly topic: string;
@@ -22,8 +22,8 @@ interface Progress {
 const STATES: readonly GroupState[] = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Dead'];
 
 /**
- * Registers the gauges of a broker's group coordinators under Kafka's names, and those of kafka_exporter for what groups
- * have read. The lag is told of partitions with a replica here, and no sum of it that would lack one. Returns what counts
+ * Registers the group coordinator metrics under Kafka's names, and offset and lag gauges under kafka_exporter's. Lag is
+ * reported only for partitions with a local replica, and incomplete sums are omitted. Returns the function that counts
  * events.
  */
 export function registerCoordinatorMetrics(
@@ -35,7 +35,7 @@ export function registerCoordinatorMetrics(
   const counter = (what: string, help: string) =>
     meter.counter(`kafka_server_group_coordinator_metrics_${what}_count_total`, help);
   const counters = {
-    'completed rebalance': counter('group_completed_rebalance', 'Rebalances that ended with an assignment.'),
+    'completed rebalance': counter('group_completed_rebalance', 'Number of completed group rebalances.'),
     'offset commit': counter('offset_commit', 'Offsets committed.'),
     'offset expiration': counter('offset_expiration', 'Committed offsets that expired.'),
     'offset deletion': counter('offset_deletion', 'Committed offsets deleted.'),
@@ -49,15 +49,23 @@ function registerGroupGauges(meter: Meter, { coordinators }: CoordinatorMetricsS
     [...coordinators()].reduce((total, coordinator) => total + of(coordinator), 0);
   meter.gauge(
     `${prefix}groups`,
-    'Groups coordinated here.',
+    'Number of groups that this broker coordinates.',
     sum(({ committed }) => committed.size),
   );
-  meter.gauge(`${prefix}offsets`, 'Committed offsets kept here.', sum(offsetCount));
+  meter.gauge(
+    `${prefix}offsets`,
+    'Number of committed offsets in the groups that this broker coordinates.',
+    sum(offsetCount),
+  );
   for (const state of STATES) {
     const count = sum(({ groups }) => [...groups.groups].filter((group) => group.state === state).length);
-    meter.gauge(`${prefix}groups${state.toLowerCase()}`, `Groups coordinated here that are ${state}.`, count);
+    meter.gauge(
+      `${prefix}groups${state.toLowerCase()}`,
+      `Number of classic groups in state ${state} that this broker coordinates.`,
+      count,
+    );
   }
-  meter.gauge('kafka_consumergroup_members', 'Members of a group.', () => {
+  meter.gauge('kafka_consumergroup_members', 'Number of members in a group.', () => {
     const samples: MetricSample[] = [];
     for (const { groups, committed } of coordinators()) {
       for (const { groupId, members } of groups.groups) {
@@ -89,8 +97,16 @@ function registerProgress(meter: Meter, source: CoordinatorMetricsSource): void 
   const lag = (line: Progress): number | undefined => line.lag;
   meter.gauge(`${prefix}_current_offset`, 'Offset committed by a group for a partition.', each(offset));
   meter.gauge(`${prefix}_current_offset_sum`, 'Sum of the offsets committed by a group for a topic.', summed(offset));
-  meter.gauge(`${prefix}_lag`, 'Records of a partition with a replica here that a group has not read.', each(lag));
-  meter.gauge(`${prefix}_lag_sum`, 'Records of a topic that a group has not read.', summed(lag));
+  meter.gauge(
+    `${prefix}_lag`,
+    'Consumer lag of a group in records, for partitions with a replica on this broker.',
+    each(lag),
+  );
+  meter.gauge(
+    `${prefix}_lag_sum`,
+    'Total consumer lag of a group for a topic, if this broker has replicas of all its committed partitions.',
+    summed(lag),
+  );
 }
 
 function progress({ coordinators, highWatermark }: CoordinatorMetricsSource): readonly Progress[] {
@@ -115,7 +131,7 @@ function perPartition({ consumergroup, topic, partition }: Progress, value: numb
   return [{ labels: { consumergroup, topic, partition: String(partition) }, value }];
 }
 
-/** By group and topic; nothing of those of which a part is not known. */
+/** Sums values by group and topic, omitting sums with an unknown part. */
 function sums(lines: readonly Progress[], value: (line: Progress) => number | undefined): readonly MetricSample[] {
   const totals = new Map<string, { readonly labels: MetricSample['labels']; value: number }>();
   for (const line of lines) {

@@ -60,25 +60,25 @@ import { registerCoordinatorMetrics } from './coordinator-metrics';
 import type { GroupCoordinators, TransactionOffsetsRequest } from './group-coordinators';
 import { groupSettingsOf } from './group-settings-of';
 
-/** What the coordinators of a broker are made from. */
+/** The dependencies of a broker's group coordinators. */
 export interface GroupCoordinatorsOptions extends CoordinatorTopicOptions {
-  /** The broker's log directory; the store has a folder of its own in it. */
+  /** The broker's log directory. The coordinator store has its own subdirectory in it. */
   readonly logDirectoryPath: string;
-  /** Asked when the first partition is led here, not before. */
+  /** Resolved lazily, when this broker first leads a partition. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'logs'>;
 }
 
-/** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
+/** A broker's group coordinators: the interface for API handlers, plus the lifecycle methods that the broker calls. */
 export interface HostedCoordinators extends GroupCoordinators {
   readonly observer: PartitionObserver;
   start(): void;
-  /** Takes in what changed in the metadata, after the replicas have: offsets of deleted topics go. */
+  /** Applies a metadata delta, after the replicas have applied it. Deletes the offsets of deleted topics. */
   apply(delta: MetadataDelta): void;
-  /** Ends when the replicas have ended; resolves when the store is closed. */
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   stop(): Promise<void>;
 }
 
-/** Makes the group coordinators of a broker. */
+/** Creates the group coordinators of a broker. */
 export function createGroupCoordinators(options: GroupCoordinatorsOptions): HostedCoordinators {
   return new Coordinators(options);
 }
@@ -196,7 +196,7 @@ class Coordinators implements HostedCoordinators {
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse> {
     return this.#ask<SyncGroupResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.syncGroup(request, now, respond),
-      // The rebalance under way is lost: members that join again begin it anew, without looking for a coordinator.
+      // The rebalance in progress is lost. This error makes members rejoin without rediscovering the coordinator.
       refuse: (error) => failedSync(unlessLoading(error, 'REBALANCE_IN_PROGRESS')),
     });
   }
@@ -204,7 +204,7 @@ class Coordinators implements HostedCoordinators {
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
     return this.#ask<HeartbeatResponse>(request.groupId, {
       ask: (groups, now, respond) => groups.heartbeat(request, now, respond),
-      // Every member has a whole session timeout from the end of loading.
+      // Safe, because every member gets a full session timeout once loading ends.
       refuse: (error) => ({ error: unlessLoading(error, 'NONE') }),
     });
   }
@@ -315,7 +315,7 @@ class Coordinators implements HostedCoordinators {
   }
 }
 
-/** What to tell members whose clients do not expect to hear that their coordinator still loads. */
+/** Replaces COORDINATOR_LOAD_IN_PROGRESS for requests whose clients do not expect that error. */
 function unlessLoading(error: ErrorName, whileLoading: ErrorName): ErrorName {
   return error === 'COORDINATOR_LOAD_IN_PROGRESS' ? whileLoading : error;
 }

@@ -32,45 +32,46 @@ import type {
 import type { ErrorName, Result, TopicPartition, Uuid } from '@milena/model';
 import type { OfferedMarker } from '@milena/replication';
 
-/** Offsets that are committed in a transaction. */
+/** A TxnOffsetCommit request. */
 export type TransactionOffsetsRequest = CommitOffsetsRequest & { readonly transaction: ProducerIdentity };
 
 /**
- * The group coordinators of a broker as API handlers see them: one per partition of `__consumer_offsets` led here. Nothing
- * is thrown for what a client sent. Where this broker cannot answer, the error is COORDINATOR_NOT_AVAILABLE (no such
- * partition), NOT_COORDINATOR (another broker leads it, or it was lost before the answer was certain) or
- * COORDINATOR_LOAD_IN_PROGRESS, of which heartbeats (NONE) and syncs (REBALANCE_IN_PROGRESS) hear nothing. Answers that
- * tell of a change leave only after it is committed with acks=all.
+ * A broker's group coordinators, as API handlers use them: one per `__consumer_offsets` partition that it leads.
+ *
+ * Invalid client input never throws. If this broker cannot serve a request, the error is COORDINATOR_NOT_AVAILABLE (the
+ * topic does not exist), NOT_COORDINATOR (another broker leads, or leadership was lost before the outcome was known) or
+ * COORDINATOR_LOAD_IN_PROGRESS, which Heartbeat reports as NONE and SyncGroup as REBALANCE_IN_PROGRESS. A response that
+ * reflects a change is sent only after the change is committed with acks=all.
  */
 export interface GroupCoordinators {
-  /** Partition of `__consumer_offsets` that holds the group; by `offsets.topic.num.partitions` while the topic does not exist. */
+  /** Returns a group's `__consumer_offsets` partition. Uses `offsets.topic.num.partitions` until the topic exists. */
   partitionFor(groupId: string): number;
   /**
-   * Who coordinates the group. Has the controller create `__consumer_offsets` when it does not exist yet, and fails with
-   * COORDINATOR_NOT_AVAILABLE until its partition has a leader.
+   * Finds a group's coordinator, creating `__consumer_offsets` if needed. Fails with COORDINATOR_NOT_AVAILABLE until
+   * the group's partition has a leader.
    */
   locate(groupId: string): Promise<Result<CoordinatorLocation>>;
-  /** A member of the KIP-848 protocol joins, is alive or leaves; answers once what it is told is committed. */
+  /** Handles ConsumerGroupHeartbeat (KIP-848). Resolves once the state in the response is committed. */
   consumerHeartbeat(request: ConsumerHeartbeatRequest): Promise<ConsumerHeartbeatResponse>;
-  /** A member of a share group joins, is alive or leaves; likewise. */
+  /** Handles ShareGroupHeartbeat (KIP-932). Resolves once the state in the response is committed. */
   shareHeartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse>;
   describeShareGroup(groupId: string): Promise<ShareGroupDescription>;
-  /** The share coordinator keeps what becomes of the records of these partitions: the group may read them. */
+  /** Records that the share state of these partitions is initialized, so that they can be assigned. */
   shareStatesKept(groupId: string, partitions: Partitions): Promise<ErrorName>;
-  /** The share coordinator has forgotten what it kept of these topics. */
+  /** Records that the share state of these topics is deleted. */
   shareTopicsForgotten(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName>;
-  /** The same of a member of a Kafka Streams application (KIP-1071). */
+  /** Handles StreamsGroupHeartbeat (KIP-1071). Resolves once the state in the response is committed. */
   streamsHeartbeat(request: StreamsHeartbeatRequest): Promise<StreamsHeartbeatResponse>;
-  /** Answers once the group's next generation has formed, which may take as long as the longest rebalance timeout. */
+  /** Handles JoinGroup. Resolves once the next generation has formed, which can take the longest rebalance timeout. */
   joinGroup(request: JoinGroupRequest): Promise<JoinGroupResponse>;
-  /** Answers once the leader has brought the assignments. */
+  /** Handles SyncGroup. Resolves once the leader's assignment is persisted. */
   syncGroup(request: SyncGroupRequest): Promise<SyncGroupResponse>;
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse>;
   leaveGroup(request: LeaveGroupRequest): Promise<LeaveGroupResponse>;
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse>;
   /**
-   * Keeps offsets that count once a transaction is committed. Unless the transaction has offsets in the same partition already,
-   * `admit` has its coordinator agree first.
+   * Handles TxnOffsetCommit. Unless the transaction is already open in the group's partition, `admit` first has the
+   * transaction coordinator add or verify that partition.
    */
   commitTransactionOffsets(
     request: TransactionOffsetsRequest,
@@ -78,16 +79,16 @@ export interface GroupCoordinators {
   ): Promise<CommitOffsetsResponse>;
   fetchOffsets(request: FetchOffsetsRequest): Promise<FetchOffsetsResponse>;
   describeGroup(groupId: string): Promise<GroupDescription>;
-  /** A group of the KIP-848 protocol. */
+  /** Handles ConsumerGroupDescribe (KIP-848) for one group. */
   describeConsumerGroup(groupId: string): Promise<ConsumerGroupDescription>;
-  /** A group of Kafka Streams. */
+  /** Handles StreamsGroupDescribe (KIP-1071) for one group. */
   describeStreamsGroup(groupId: string): Promise<StreamsGroupDescription>;
-  /** Groups of all partitions led here. */
+  /** Lists the groups of all partitions that this broker leads. */
   listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse>;
-  /** Outcomes in the order of `groupIds`. */
+  /** Deletes groups. The results are in the order of `groupIds`. */
   deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]>;
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse>;
-  /** Ends a transaction in a partition of `__consumer_offsets`; answers once its marker is committed. */
+  /** Writes a transaction marker to a `__consumer_offsets` partition. Resolves once the marker is committed. */
   endTransaction(
     partition: number,
     end: Omit<TransactionEnd, 'type'> & OfferedMarker,

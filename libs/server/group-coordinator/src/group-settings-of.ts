@@ -3,7 +3,7 @@ import type { AssignorName, GroupSettings } from '@milena/groups';
 
 const MINUTE_MS = 60_000;
 
-/** What a broker's configuration says about groups. */
+/** Reads the group coordinator settings from the broker configuration. */
 export function groupSettingsOf(server: ServerConfig): GroupSettings {
   const migration = server.string('group.consumer.migration.policy');
   return {
@@ -16,7 +16,7 @@ export function groupSettingsOf(server: ServerConfig): GroupSettings {
     retentionCheckMs: server.number('offsets.retention.check.interval.ms'),
     consumerGroups: {
       membersMax: server.number('group.consumer.max.size'),
-      // The table of keys lets no others through.
+      // Config validation accepts no other assignor names.
       assignors: server.list('group.consumer.assignors') as readonly AssignorName[],
       canUpgrade: migration === 'upgrade' || migration === 'bidirectional',
       canDowngrade: migration === 'downgrade' || migration === 'bidirectional',
