@@ -25,49 +25,58 @@ import {
   type TransactionRecord,
 } from '@milena/transactions';
 
-/** How long the answer to a write may take; clients ask again after it. */
+/** Timeout for a write to be committed. After it, clients retry. */
 const WRITE_TIMEOUT_MS = 30_000;
-/** Between two tries to note that a transaction is complete. */
+/** Backoff between attempts to write a transaction's completion. */
 const WRITE_RETRY_MS = 100;
 
-/** A transaction that is decided: markers have to be written. */
+/** A transaction in PrepareCommit or PrepareAbort, whose markers must be written. */
 export interface DecidedTransaction {
   readonly transactionalId: string;
   readonly transaction: Transaction;
-  /** Of the coordinator that writes the markers. */
+  /** The epoch of the coordinator that writes the markers. */
   readonly coordinatorEpoch: number;
-  /** Grows from one decision of this coordinator to the next. */
+  /** A sequence number that increases with each transaction that this coordinator ends. */
   readonly decision: number;
 }
 
-/** What the coordinators of a broker have in common. */
+/** The dependencies that all transaction coordinators of a broker share. */
 export interface TransactionParts {
   readonly platform: Platform;
   /** `transactional.id.expiration.ms` */
   readonly expirationMs: number;
-  /** Appends to a partition if this broker leads it in the epoch. */
+  /** Appends to a partition if this broker leads it in the given epoch. */
   readonly append: (
     partition: Partition,
     ...appended: Parameters<CoordinatorLogOptions['append']>
   ) => ReturnType<CoordinatorLogOptions['append']>;
   readonly newProducerId: () => Promise<Result<ProducerId>>;
-  /** Has markers written everywhere; resolves to whether that is done. False when `isOver` says that another coordinator takes over. */
+  /**
+   * Writes the markers to all partitions. Resolves to true when done, or false once another coordinator takes over (see
+   * `isOver`).
+   */
   readonly finish: (decided: DecidedTransaction, isOver: () => boolean) => Promise<boolean>;
 }
 
-/** A decision about transactional ids, made on what is kept of them. */
+/** A function that decides a transaction request on the given image. */
 export type Decide<Response> = (
   image: TransactionsImage,
   moment: TransactionMoment,
 ) => TransactionDecision<Response | typeof NEEDS_PRODUCER_ID>;
 
-/** The coordinator of the transactional ids of one partition, at work: what is kept, and transactions that are being ended. */
+/**
+ * The active transaction coordinator of one `__transaction_state` partition. Decides requests and completes prepared
+ * transactions.
+ */
 export class ActiveTransactions implements Coordinator<TransactionsImage> {
   readonly #log: CoordinatorLog;
   readonly #kept: ReplicatedState<TransactionsImage, TransactionRecord, LogEntry, LogEntry>;
-  /** Ids whose transactions were decided here, until their markers are under way. */
+  /** Transactional ids that were written recently and may need markers once the write is committed. */
   readonly #decided = new Set<string>();
-  /** Those under way: a completion that is refused leaves its transaction decided, and must not have it ended once more. */
+  /**
+   * Transactions being completed. A failed completion write leaves one prepared, and must not trigger its markers
+   * again.
+   */
   readonly #finishing = new Set<Transaction>();
   #decisions = 0;
   #isClosed = false;
@@ -115,7 +124,10 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     this.#kept.onResigned();
   }
 
-  /** Decides at once and answers when that is committed, having got a fresh producer id first where one is needed. */
+  /**
+   * Runs a decision and resolves once its records are committed. Allocates a producer id first if the decision needs
+   * one.
+   */
   async decide<Response>(operation: string, decide: Decide<Response>): Promise<Result<Response>> {
     const first = await this.#submit(operation, decide);
     if (!first.ok) return first;
@@ -124,16 +136,17 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     if (!fresh.ok) return fresh;
     const second = await this.#submit(operation, decide, fresh.value);
     if (!second.ok) return second;
-    if (second.value === NEEDS_PRODUCER_ID) return failure('UNKNOWN_SERVER_ERROR', 'one producer id is enough');
+    if (second.value === NEEDS_PRODUCER_ID)
+      return failure('UNKNOWN_SERVER_ERROR', 'The transaction coordinator unexpectedly needed a second producer id.');
     return { ok: true, value: second.value };
   }
 
-  /** Aborts what has been open for too long. */
+  /** Aborts the transactions that have timed out. */
   abortTimedOut(): void {
     void this.#cleanUp('transaction timeout', (image, { wallMs }) => abortTimedOut(image, wallMs));
   }
 
-  /** Forgets ids that nobody uses. */
+  /** Expires unused transactional ids. */
   forgetUnused(): void {
     const { expirationMs } = this.parts;
     void this.#cleanUp('transactional id expiration', (image, { wallMs }) =>
@@ -141,11 +154,11 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
     );
   }
 
-  /** What does not succeed is done with the next cleanup. */
+  /** Runs a cleanup. If it fails, the next periodic run does the work. */
   async #cleanUp(operation: string, decide: Decide<void>): Promise<void> {
     const done = await this.#submit(operation, decide);
     if (done.ok || this.#isClosed) return;
-    this.parts.platform.logger.warn('transactions were not cleaned up', { operation, error: done.error.message });
+    this.parts.platform.logger.warn('failed to clean up transactions', { operation, error: done.error.message });
   }
 
   #submit<Response>(
@@ -165,12 +178,14 @@ export class ActiveTransactions implements Coordinator<TransactionsImage> {
       { operation, timeoutMs: WRITE_TIMEOUT_MS },
     );
     for (const record of written) if (record.type === 'Transaction') this.#decided.add(record.transactionalId);
-    // Without followers the high watermark has moved inside the append, before the state knew of its batch.
+    // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
     return outcome;
   }
 
-  /** Whoever asked may have given up waiting: what is committed decides. */
+  /**
+   * Starts writing markers for prepared transactions. Driven by committed state, since the request may have timed out.
+   */
   #finishDecided(): void {
     for (const transactionalId of this.#decided) {
       const transaction = this.committed.find(transactionalId);

@@ -2,7 +2,10 @@ import type { ErrorName } from '@milena/model';
 import type { TransactionBeginning } from '@milena/replica-manager';
 import type { TransactionCoordinators } from './transaction-coordinators';
 
-/** Has a transaction's coordinator agree before a leader takes its first records. */
+/**
+ * Has the transaction coordinator add or verify partitions before their leader accepts a transaction's first records
+ * (KIP-890).
+ */
 export async function askCoordinator(
   transactions: Pick<TransactionCoordinators, 'admit'>,
   { partitions, addsPartitions, ...producer }: TransactionBeginning,

@@ -31,31 +31,34 @@ import type { ListedTransactions, TransactionCoordinators } from './transaction-
 import { writeTransactionEnds, type OffsetsMarkerWriter } from './write-transaction-ends';
 import { WrittenDecisions } from './written-decisions';
 
-/** How long a coordinator on another broker may take. */
+/** Timeout for a request to a transaction coordinator on another broker. */
 const ASK_TIMEOUT_MS = 3_000;
 
-/** What the coordinators of a broker are made from. */
+/** The dependencies of a broker's transaction coordinators. */
 export interface TransactionCoordinatorsOptions extends CoordinatorTopicOptions {
   readonly connector: Connector;
-  /** The broker's log directory; the store has a folder of its own in it. */
+  /** The broker's log directory. The coordinator store has its own subdirectory in it. */
   readonly logDirectoryPath: string;
-  /** Asked when the first partition is led here, not before. */
+  /** Resolved lazily, when this broker first leads a partition. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker' | 'writeMarkers'>;
   readonly groups: OffsetsMarkerWriter;
   readonly producerIds: ProducerIds;
 }
 
-/** The coordinators of a broker: what API handlers see, and what the broker itself drives. */
+/**
+ * A broker's transaction coordinators: the interface for API handlers, plus the lifecycle methods that the broker
+ * calls.
+ */
 export interface HostedTransactions extends TransactionCoordinators {
   readonly observer: PartitionObserver;
   start(): void;
-  /** Every replica of this broker has been told of. */
+  /** Called once all of this broker's replicas have been added. Deletes the stored state of other partitions. */
   replicasKnown(): void;
-  /** Ends when the replicas have ended; resolves when the store is closed. */
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   stop(): Promise<void>;
 }
 
-/** Makes the transaction coordinators of a broker. */
+/** Creates the transaction coordinators of a broker. */
 export function createTransactionCoordinators(options: TransactionCoordinatorsOptions): HostedTransactions {
   return new Transactions(options);
 }
@@ -170,7 +173,10 @@ class Transactions implements HostedTransactions {
     return decided.ok ? decided.value : decided.error.code;
   }
 
-  /** A partition that this broker has not heard of yet it would take for a deleted one, and never end the transaction there. */
+  /**
+   * Whether this broker's metadata has all the partitions. It would mistake an unknown one for deleted and never write
+   * its marker.
+   */
   #knows({ partitions }: AddTransactionPartitions): boolean {
     const image = this.options.image();
     return partitions.every(({ topic, partitions: indexes }) => {
@@ -188,10 +194,11 @@ class Transactions implements HostedTransactions {
 
   describe(transactionalId: string): Result<Transaction> {
     const coordinator = this.#coordinator(transactionalId);
-    if (typeof coordinator === 'string') return failure(coordinator, 'coordinated elsewhere');
+    if (typeof coordinator === 'string')
+      return failure(coordinator, 'This broker is not the active coordinator for the transactional id.');
     const transaction = coordinator.committed.find(transactionalId);
     if (transaction !== undefined) return success(transaction);
-    return failure('TRANSACTIONAL_ID_NOT_FOUND', `nothing is known of transactional id '${transactionalId}'`);
+    return failure('TRANSACTIONAL_ID_NOT_FOUND', `Transactional id '${transactionalId}' not found.`);
   }
 
   list(): ListedTransactions {
@@ -235,7 +242,8 @@ class Transactions implements HostedTransactions {
     decide: Decide<Response>,
   ): Promise<Result<Response>> {
     const coordinator = this.#coordinator(transactionalId);
-    if (typeof coordinator === 'string') return failure(coordinator, 'coordinated elsewhere');
+    if (typeof coordinator === 'string')
+      return failure(coordinator, 'This broker is not the active coordinator for the transactional id.');
     const decided = await coordinator.decide(operation, decide);
     return decided.ok ? decided : failure(groupWriteError(decided.error.code), decided.error.message);
   }

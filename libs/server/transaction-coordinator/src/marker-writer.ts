@@ -5,13 +5,13 @@ import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
 import type { Logger, Timers } from '@milena/platform';
 import type { DecidedTransaction } from './active-transactions';
 
-/** Between two tries to write what could not be written. */
+/** Backoff between attempts to write a marker. */
 const RETRY_MS = 50;
-/** How long a leader may take for the markers of one request. */
+/** Timeout for one marker request to a partition leader. */
 const TIMEOUT_MS = 3_000;
 const MARKERS_PER_REQUEST_MAX = 1_000;
 
-/** What markers are written with. */
+/** The dependencies of a `MarkerWriter`. */
 export interface MarkerWriterOptions {
   readonly nodeId: number;
   readonly image: () => MetadataImage;
@@ -28,7 +28,9 @@ interface Waiting {
   readonly settle: (error: ErrorName) => void;
 }
 
-/** Markers for one broker: one request at a time, which takes along all that has gathered during the one before. */
+/**
+ * The marker queue for one broker. One request is in flight at a time; the next batches all markers queued meanwhile.
+ */
 class Outgoing {
   #waiting: Waiting[] = [];
   #isSending = false;
@@ -53,13 +55,15 @@ class Outgoing {
   }
 }
 
-/** Ends decided transactions: writes their markers to every partition, however often the leaders change. */
+/** Writes the markers of prepared transactions to all their partitions, retrying across leader changes. */
 export class MarkerWriter {
   readonly #outgoing = new Map<number, Outgoing>();
 
   constructor(private readonly options: MarkerWriterOptions) {}
 
-  /** Resolves to true when all markers are committed, to false once `isOver` says that another coordinator does it. */
+  /**
+   * Resolves to true when all markers are committed, or to false once another coordinator takes over (see `isOver`).
+   */
   async finish(decided: DecidedTransaction, isOver: () => boolean): Promise<boolean> {
     const { partitions } = decided.transaction;
     const each = partitions.flatMap(({ topic, partitions: indexes }) =>
@@ -73,15 +77,23 @@ export class MarkerWriter {
     const end = endOf(decided, place);
     while (!isOver()) {
       const state = this.options.image().topicByName(place.topic)?.partition(place.partition);
-      // The topic is gone, and its transactions with it.
+      // The partition was deleted and needs no marker.
       if (state === undefined) return true;
       const error = state.leader === NO_NODE ? 'LEADER_NOT_AVAILABLE' : await this.#to(state.leader).write(end);
       if (error === 'NONE') return true;
       if (isFenced(error)) {
-        this.options.logger.warn('transaction was ended by somebody else', { ...place, ...end, error });
+        this.options.logger.warn('transaction marker was fenced by a newer producer or coordinator epoch', {
+          ...place,
+          ...end,
+          error,
+        });
         return error === 'INVALID_PRODUCER_EPOCH';
       }
-      this.options.logger.debug('marker is written again', { ...place, leader: state.leader, error });
+      this.options.logger.debug('failed to write transaction marker; retrying', {
+        ...place,
+        leader: state.leader,
+        error,
+      });
       await new Promise<void>((resolve) => this.options.timers.after(RETRY_MS, resolve));
     }
     return false;
@@ -101,7 +113,7 @@ export class MarkerWriter {
   }
 }
 
-/** Whether no other try can help: the producer has a newer epoch there already, or the coordinator has a successor. */
+/** Whether a marker error is final: the partition has seen a newer producer epoch or coordinator epoch. */
 function isFenced(error: ErrorName): boolean {
   return error === 'INVALID_PRODUCER_EPOCH' || error === 'TRANSACTION_COORDINATOR_FENCED';
 }

@@ -3,7 +3,7 @@ import { success } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { TransactionCoordinators } from './transaction-coordinators';
 
-/** How long the markers of one request may take to be committed: a little less than who asks waits. */
+/** Commit timeout for the markers of one request: slightly less than the requesting broker waits. */
 const TIMEOUT_MS = 2_500;
 
 /** Serves other brokers: `TransactionService` on the peer listener. Call before the host starts to listen. */

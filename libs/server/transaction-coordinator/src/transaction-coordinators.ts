@@ -9,38 +9,42 @@ import type {
   Transaction,
 } from '@milena/transactions';
 
-/** A transactional id and what is kept of it. */
+/** A transactional id and its state. */
 export interface NamedTransaction {
   readonly transactionalId: string;
   readonly transaction: Transaction;
 }
 
-/** Transactional ids of all partitions of `__transaction_state` led here. */
+/** The transactional ids of all `__transaction_state` partitions that this broker leads. */
 export interface ListedTransactions {
-  /** COORDINATOR_LOAD_IN_PROGRESS while some are missing. */
+  /** COORDINATOR_LOAD_IN_PROGRESS if the list is incomplete because a partition is still loading. */
   readonly error: ErrorName;
   readonly transactions: readonly NamedTransaction[];
 }
 
 /**
- * The transaction coordinators of a broker as API handlers see them: one per partition of `__transaction_state` led here.
- * Where this broker cannot answer, the error is COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or COORDINATOR_LOAD_IN_PROGRESS.
- * Answers that tell of a change leave only after it is committed with acks=all.
+ * A broker's transaction coordinators, as API handlers use them: one per `__transaction_state` partition that it leads.
+ * If this broker cannot serve a request, the error is COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR or
+ * COORDINATOR_LOAD_IN_PROGRESS. A response that reflects a change is sent only after the change is committed with
+ * acks=all.
  */
 export interface TransactionCoordinators {
-  /** Who coordinates a transactional id; creates `__transaction_state` when it does not exist yet. */
+  /** Finds the coordinator of a transactional id. Creates `__transaction_state` if needed. */
   locate(transactionalId: string): Promise<Result<CoordinatorLocation>>;
   initProducerId(request: InitProducerRequest): Promise<InitProducerResponse>;
   addPartitions(request: AddTransactionPartitions): Promise<ErrorName>;
   endTransaction(request: EndTransactionRequest): Promise<EndTransactionResponse>;
-  /** Fails with TRANSACTIONAL_ID_NOT_FOUND for an id that nobody has used, or not lately. */
+  /**
+   * Returns the committed state of a transactional id. Fails with TRANSACTIONAL_ID_NOT_FOUND if it is unknown or
+   * expired.
+   */
   describe(transactionalId: string): Result<Transaction>;
   list(): ListedTransactions;
   /**
-   * Has the coordinator, wherever it is, add partitions to a transaction or confirm that it has them. While the producer's last
-   * transaction is still ending it is asked again for a moment.
+   * Has the transaction coordinator, on any broker, add partitions to a transaction or verify them. An add is retried
+   * briefly while the producer's previous transaction is completing.
    */
   admit(request: AddTransactionPartitions): Promise<ErrorName>;
-  /** Ends transactions in partitions that this broker leads; one error per partition, in the order of the request. */
+  /** Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. */
   writeEnds(ends: readonly TransactionEnd[], timeoutMs: number): Promise<readonly ErrorName[]>;
 }

@@ -10,21 +10,21 @@ export interface OffsetsMarkerWriter {
   endTransaction(partition: number, marker: MarkerEntry['marker'], timeoutMs: number): Promise<ErrorName>;
 }
 
-/** Where markers are written. */
+/** The destinations of transaction markers on this broker. */
 export interface TransactionEndsTarget {
   readonly replicas: Pick<ReplicaManager, 'writeMarkers'>;
   readonly groups: OffsetsMarkerWriter;
   readonly written: WrittenDecisions;
 }
 
-/** The end of a transaction in one partition. */
+/** A transaction marker for one partition. */
 interface PartitionEnd extends MarkerEntry {
   readonly decision: number;
 }
 
 /**
- * Ends transactions in partitions that this broker leads; one error per partition, in the order of the request. Offsets are
- * committed by their groups' coordinators, which learn of it by the same marker.
+ * Writes markers to partitions that this broker leads. Returns one error code per partition, in request order. Markers
+ * for `__consumer_offsets` go through the group coordinator, which applies the pending offsets.
  */
 export async function writeTransactionEnds(
   target: TransactionEndsTarget,

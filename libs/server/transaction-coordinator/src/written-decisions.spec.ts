@@ -4,15 +4,15 @@ import { WrittenDecisions } from './written-decisions';
 const place = { topic: 'events', partition: 0 };
 const of = (decision: number, coordinatorEpoch = 1) => ({ producerId: producerId(7), coordinatorEpoch, decision });
 
-describe('decisions that were carried out', () => {
-  it('are known when they are asked for again, however late', () => {
+describe('written decisions', () => {
+  it('are recognized when their marker is sent again, however late', () => {
     const written = new WrittenDecisions();
     expect(written.has(place, of(1))).toBe(false);
     written.add(place, of(2));
     expect([1, 2, 3].map((decision) => written.has(place, of(decision)))).toEqual([true, true, false]);
   });
 
-  it('say nothing of other partitions, coordinators and administrators', () => {
+  it('do not suppress markers for other partitions, from other coordinators or from admin clients', () => {
     const written = new WrittenDecisions();
     written.add(place, of(2));
     written.add(place, of(0));

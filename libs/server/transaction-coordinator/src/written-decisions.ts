@@ -1,32 +1,31 @@
 import { topicPartitionName, type ProducerId, type TopicPartition } from '@milena/model';
 
-/** Producers remembered, over all partitions. */
+/** Maximum number of producer entries remembered, across all partitions. */
 const PRODUCERS_MAX = 100_000;
 
-/** A decision of a coordinator about a producer's transaction. */
+/** Identifies a coordinator's decision to end one transaction of a producer. */
 export interface Decision {
   readonly producerId: ProducerId;
   readonly coordinatorEpoch: number;
-  /** Grows in an epoch; 0 for none. */
+  /** A sequence number that increases within a coordinator epoch; 0 for none. */
   readonly decision: number;
 }
 
 /**
- * The decisions whose markers this broker has written. A request that was sent again because its answer did not come may itself
- * arrive after the producer has begun its next transaction. With older clients that one has the same epoch, and would be ended
- * by it.
+ * Deduplicates the markers that this broker has written. A retried marker request can arrive after the producer has
+ * begun its next transaction. With older clients that transaction has the same epoch, so the duplicate would end it.
  */
 export class WrittenDecisions {
-  /** By partition and producer, the one that was written longest ago first. */
+  /** The last decision by partition and producer, least recently written first. */
   readonly #last = new Map<string, Decision>();
 
-  /** Whether this decision, or a later one, has been carried out in the partition. */
+  /** Whether the marker of this decision, or of a later one, has been written to the partition. */
   has(place: TopicPartition, { producerId, coordinatorEpoch, decision }: Decision): boolean {
     const last = this.#last.get(keyOf(place, producerId));
     return decision > 0 && last?.coordinatorEpoch === coordinatorEpoch && last.decision >= decision;
   }
 
-  /** The decision's marker is committed. */
+  /** Records that the decision's marker is committed. */
   add(place: TopicPartition, { producerId, coordinatorEpoch, decision }: Decision): void {
     if (decision === 0) return;
     const key = keyOf(place, producerId);
