@@ -22,25 +22,25 @@ import {
   type ShareStateRecord,
 } from '@milena/share-partitions';
 
-/** Records of one batch, so that none grows beyond what a broker takes. */
+/** Maximum records per batch, to stay below the broker's batch size limit. */
 const BATCH_RECORDS_MAX = 500;
-/** Below this many records a log is not worth shortening. */
+/** A log with no more records than this is not pruned. */
 const LOG_RECORDS_MIN = 10_000;
 
-/** What the coordinators of a broker have in common. */
+/** The dependencies that all share coordinators of a broker have in common. */
 export interface ShareStateParts {
   readonly platform: Platform;
   readonly updatesPerSnapshot: number;
   /** `share.coordinator.write.timeout.ms` */
   readonly writeTimeoutMs: number;
-  /** Appends to a partition if this broker leads it in the epoch. */
+  /** Appends to a partition if this broker leads it in the given epoch. */
   readonly append: (
     partition: Partition,
     ...appended: Parameters<CoordinatorLogOptions['append']>
   ) => ReturnType<CoordinatorLogOptions['append']>;
 }
 
-/** The coordinator of one partition of `__share_group_state`, at work. */
+/** The active share coordinator of one `__share_group_state` partition. */
 export class ActiveShareStates implements Coordinator<ShareStatesImage> {
   readonly #log: CoordinatorLog;
   readonly #kept: ReplicatedState<ShareStatesImage, ShareStateRecord, LogEntry, LogEntry>;
@@ -85,7 +85,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
     this.#kept.onResigned();
   }
 
-  /** Decides at once and answers when that is committed. */
+  /** Runs a decision on the latest image, and resolves with its response once its records are committed. */
   decide<Response>(
     operation: string,
     decide: (image: ShareStatesImage, moment: ShareStateMoment) => ShareStateDecision<Response>,
@@ -99,12 +99,12 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
       },
       { operation, timeoutMs: writeTimeoutMs },
     );
-    // Without followers the high watermark has moved inside the append, before the state knew of its batch.
+    // Without followers, the high watermark advanced inside the append, before the state had registered the batch.
     this.highWatermarkMoved();
     return outcome;
   }
 
-  /** Topics are gone, and what became of their records with them. */
+  /** Deletes the share states of deleted topics. */
   async topicsDeleted(topicIds: ReadonlySet<Uuid>): Promise<void> {
     const gone = [...this.committed.all()].filter(({ key }) => topicIds.has(key.topicId));
     await this.#writeAll(
@@ -113,7 +113,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
     );
   }
 
-  /** Writes everything anew and deletes what was written before, once the log is much longer than what it tells. */
+  /** Once the log is much longer than the state it holds, snapshots every state and deletes the earlier records. */
   async prune(): Promise<void> {
     const { log } = this.partition;
     const recordsMax = Math.max(LOG_RECORDS_MIN, 2 * this.committed.size);
@@ -124,7 +124,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
     this.#isPruning = false;
     if (!isWritten || this.partition.leaderState === undefined) return;
     const pruned = this.partition.deleteRecordsBefore(end);
-    if (!pruned.ok) this.#warn('the log was not shortened', pruned.error.message);
+    if (!pruned.ok) this.#warn('failed to prune share state log', pruned.error.message);
   }
 
   async #writeAll(operation: string, records: readonly ShareStateRecord[]): Promise<boolean> {
@@ -134,7 +134,7 @@ export class ActiveShareStates implements Coordinator<ShareStatesImage> {
       writes.push(this.decide(operation, () => ({ records: batch, response: undefined })));
     }
     const failed = (await Promise.all(writes)).find(({ ok }) => !ok);
-    if (failed?.ok === false) this.#warn(`${operation} were not written`, failed.error.message);
+    if (failed?.ok === false) this.#warn(`failed to write ${operation}`, failed.error.message);
     return failed === undefined;
   }
 

@@ -3,12 +3,12 @@ import type { ShareGroupService } from './share-group-service';
 import type { ShareMembers } from './share-members';
 import type { ShareStates } from './share-states';
 
-/** Share groups (KIP-932) as API handlers see them. */
+/** A broker's share group services (KIP-932), as API handlers use them. */
 export interface BrokerShares {
-  /** Groups that this broker coordinates. */
+  /** Handles requests for the share groups that this broker coordinates. */
   readonly groups: Pick<ShareGroupService, 'heartbeat' | 'deleteGroups'>;
   readonly offsets: Pick<ShareGroupOffsets, 'describe' | 'alter' | 'forget'>;
-  /** Whoever reads partitions that this broker leads. */
+  /** Handles ShareFetch and ShareAcknowledge for the partitions that this broker leads. */
   readonly members: Pick<ShareMembers, 'fetch' | 'acknowledge'>;
   readonly states: ShareStates;
 }

@@ -14,23 +14,25 @@ import { ShareMembers } from './share-members';
 import { ShareSessions, type ShareSession } from './share-sessions';
 import { SharedPartitions } from './shared-partitions';
 
-/** What share groups are made from. */
+/** The dependencies of a broker's share group services. */
 export interface BrokerSharesOptions extends Omit<ShareStatesOptions, 'replicas'> {
   readonly groups: ShareGroupCoordinator;
   readonly replicas: () => Pick<BrokerReplicas, 'append' | 'appendForBroker' | 'listOffsets'>;
 }
 
-/** Share groups as API handlers see them, and as the broker itself drives them. */
+/**
+ * A broker's share group services: the interface for API handlers, plus the lifecycle methods that the broker calls.
+ */
 export interface HostedShares extends BrokerShares {
   readonly observer: PartitionObserver;
   start(): void;
-  /** Takes in what changed in the metadata, after the replicas have. */
+  /** Applies a metadata delta, after the replicas have applied it. */
   apply(delta: MetadataDelta): void;
-  /** Ends when the replicas have ended. */
+  /** Stops the services. Call after the replicas have stopped. */
   stop(): Promise<void>;
 }
 
-/** Makes all that a broker has to do with share groups. */
+/** Creates the share group services of a broker. */
 export function createBrokerShares(options: BrokerSharesOptions): HostedShares {
   const { platform, config, image, groups } = options;
   const states = createShareStates(options);

@@ -16,29 +16,29 @@ import { KeptAnywhere } from './kept-anywhere';
 import { KeptHere } from './kept-here';
 import type { ShareStateKeeper, ShareStates } from './share-states';
 
-/** How often logs are looked at that may have become long. */
+/** Interval between checks whether share state logs need pruning. */
 const PRUNE_EVERY_MS = 300_000;
 
-/** What the coordinators of a broker are made from. */
+/** The dependencies of a broker's share coordinators. */
 export interface ShareStatesOptions extends CoordinatorTopicOptions {
   readonly connector: Connector;
-  /** The broker's log directory; the store has a folder of its own in it. */
+  /** The broker's log directory. The coordinator store has its own subdirectory in it. */
   readonly logDirectoryPath: string;
-  /** Asked when the first partition is led here, not before. */
+  /** Resolved lazily, when this broker first leads a partition. */
   readonly replicas: () => Pick<BrokerReplicas, 'appendForBroker'>;
 }
 
-/** The share coordinators of a broker: what the rest of it sees, and what the broker itself drives. */
+/** A broker's share coordinators: the interface for other modules, plus the lifecycle methods that the broker calls. */
 export interface HostedShareStates extends ShareStates {
   readonly observer: PartitionObserver;
   start(): void;
-  /** Takes in what changed in the metadata, after the replicas have: states of deleted topics go. */
+  /** Applies a metadata delta, after the replicas have applied it. Deletes the share states of deleted topics. */
   apply(delta: MetadataDelta): void;
-  /** Ends when the replicas have ended; resolves when the store is closed. */
+  /** Stops the coordinators. Call after the replicas have stopped; resolves when the store is closed. */
   stop(): Promise<void>;
 }
 
-/** Makes the share coordinators of a broker. */
+/** Creates the share coordinators of a broker. */
 export function createShareStates(options: ShareStatesOptions): HostedShareStates {
   return new Coordinators(options);
 }

@@ -13,22 +13,25 @@ import type { Clock, Timers } from '@milena/platform';
 import { shareKey } from '@milena/share-partitions';
 import type { ShareStateKeeper, ShareStates } from './share-states';
 
-/** Between two tries to reach whoever keeps a state. */
+/** Backoff between attempts to reach a share coordinator. */
 const RETRY_MS = 100;
 
-/** What states on other brokers are reached with. */
+/** The dependencies of `KeptAnywhere`. */
 export interface KeptAnywhereOptions {
   readonly nodeId: number;
   readonly locate: ShareStates['locate'];
   readonly here: ShareStateKeeper;
   readonly peers: Pick<BrokerPeers, 'ask'>;
-  /** How long to go on asking. */
+  /** How long to keep retrying. */
   readonly timeoutMs: number;
   readonly clock: Clock;
   readonly timers: Timers;
 }
 
-/** What any broker of the cluster keeps. Every request may be made twice: each says what is to be in the end. */
+/**
+ * Routes share state requests to the share coordinator of their key, local or remote, with retries. All requests are
+ * idempotent.
+ */
 export class KeptAnywhere implements ShareStateKeeper {
   constructor(private readonly options: KeptAnywhereOptions) {}
 
@@ -96,7 +99,7 @@ export class KeptAnywhere implements ShareStateKeeper {
   }
 }
 
-/** Whether a state is only out of reach for a moment. */
+/** Whether an error means that the share coordinator is temporarily unavailable. */
 function isMoving(error: ErrorName): boolean {
   return (
     error === 'NOT_COORDINATOR' ||

@@ -18,7 +18,7 @@ import type { ShareStateKeeper } from './share-states';
 
 type Decide<T> = (image: ShareStatesImage, moment: ShareStateMoment) => ShareStateDecision<Result<T>>;
 
-/** What this broker's coordinators keep. */
+/** Serves share state requests from this broker's own share coordinators. */
 export class KeptHere implements ShareStateKeeper {
   constructor(private readonly coordinator: (key: SharedPartition) => ActiveShareStates | ErrorName) {}
 
@@ -34,7 +34,7 @@ export class KeptHere implements ShareStateKeeper {
     const state = await this.#decide<ShareState>(key, 'share state is read', (image, moment) => {
       if (leaderEpoch >= 0) return readShareState(image, key, { leaderEpoch }, moment);
       const found = image.find(key);
-      const missing = failure('INVALID_REQUEST', 'the group does not share this partition');
+      const missing = failure('INVALID_REQUEST', 'The share partition is not initialized.');
       return { records: [], response: found === undefined ? missing : success(found) };
     });
     return state.ok ? success({ ...state.value, batches: stateBatchesToWire(state.value.batches) }) : state;
@@ -55,7 +55,8 @@ export class KeptHere implements ShareStateKeeper {
 
   async #decide<T>(key: SharedPartition, operation: string, decide: Decide<T>): Promise<Result<T>> {
     const coordinator = this.coordinator(key);
-    if (typeof coordinator === 'string') return failure(coordinator, 'kept elsewhere');
+    if (typeof coordinator === 'string')
+      return failure(coordinator, 'This broker is not the active share coordinator for the share partition.');
     const decided = await coordinator.decide(operation, decide);
     return decided.ok ? decided.value : failure(refusal(decided.error.code), decided.error.message);
   }
@@ -71,7 +72,7 @@ function parseBatches(batches: Parameters<typeof stateBatchesFromWire>[0]) {
   }
 }
 
-/** What whoever asks is to ask again. */
+/** Maps a failed write to a retriable coordinator error. */
 function refusal(error: ErrorName): ErrorName {
   return error === 'NOT_COORDINATOR' || error === 'NOT_LEADER_OR_FOLLOWER'
     ? 'NOT_COORDINATOR'

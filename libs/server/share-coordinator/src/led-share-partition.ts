@@ -14,24 +14,26 @@ import { readToShare, recordsBetween, type ReadToShare } from './read-to-share';
 import type { ShareRecordSettings } from './share-record-settings';
 import type { ShareStateKeeper } from './share-states';
 
-/** What a shared partition works with. */
+/** The dependencies of a `LedSharePartition`. */
 export interface LedSharePartitionOptions {
   readonly platform: Pick<Platform, 'clock' | 'timers' | 'logger'>;
   readonly key: SharedPartition;
   readonly partition: Partition;
   readonly states: ShareStateKeeper;
-  /** Nobody gets these records any more; that is kept once this is done. */
+  /** Called with rejected and exhausted records. They are persisted as archived after it resolves. */
   readonly onGivenUp: (givenUp: readonly GivenUpRecords[]) => Promise<void>;
   readonly settings: () => ShareRecordSettings;
-  /** Where a group begins that has not read the partition before. */
+  /** Resolves `share.auto.offset.reset` to the start offset for a group that is new to the partition. */
   readonly firstOffset: (partition: Partition, beginsAt: ShareRecordSettings['beginsAt']) => Promise<Result<number>>;
-  /** Somebody may be given records again. */
+  /** Called when records may have become available to acquire. */
   readonly onFree: () => void;
-  /** Another one is to take its place: the group has begun anew, or the partition has another leader. */
+  /**
+   * Called when this instance must be replaced, because the share state was reset or the partition has a newer leader.
+   */
   readonly onOutdated: () => void;
 }
 
-/** What a member asks for. */
+/** A member's limits for acquiring records. */
 export interface SharedRecordsWanted {
   readonly memberId: string;
   readonly recordsMax: number;
@@ -39,13 +41,15 @@ export interface SharedRecordsWanted {
   readonly isStrict: boolean;
 }
 
-/** Records that a member was given, among others that it was not. */
+/** Record batches for a member, and the ranges in them that it acquired. The batches may contain other records too. */
 export interface GivenRecords {
   readonly records: Buffer;
   readonly acquired: readonly AcquiredRange[];
 }
 
-/** A partition that a group shares, at its leader: what becomes of the records, and that it is kept. */
+/**
+ * A share partition at its leader: loads the delivery state, acquires and acknowledges records, and persists changes.
+ */
 export class LedSharePartition {
   readonly #timer: DeadlineTimer;
   #shared: SharePartition | undefined;
@@ -66,7 +70,7 @@ export class LedSharePartition {
     });
   }
 
-  /** Reads what is kept. Whoever comes before that is done is given nothing yet. */
+  /** Loads the persisted share state. No records can be acquired until that is done. */
   async load(): Promise<ErrorName> {
     const { states, key, partition, settings, firstOffset } = this.options;
     const kept = await states.read({ key, leaderEpoch: this.#leaderEpoch });
@@ -82,7 +86,7 @@ export class LedSharePartition {
       deliveryCompleteCount,
       batches: stateBatchesFromWire(batches),
     });
-    // Where a group begins is decided once: the next leader would find the end of the log elsewhere.
+    // Persist the initial start offset now: the next leader would resolve `latest` to a different offset.
     const error = isNew ? await this.#write(shared) : 'NONE';
     if (error !== 'NONE') return error;
     return this.#serve(shared);
@@ -99,7 +103,7 @@ export class LedSharePartition {
     return true;
   }
 
-  /** Reads what somebody may be given next; undefined when there is nothing. */
+  /** Reads the next batches that can be acquired; undefined if there are none. */
   read(bytes: number): ReadToShare | ErrorName | undefined {
     const { partition, settings } = this.options;
     const shared = this.#shared;
@@ -114,7 +118,7 @@ export class LedSharePartition {
     return read.value.batches.length === 0 ? undefined : read.value;
   }
 
-  /** Gives a member what nobody has of what was read a moment ago. */
+  /** Acquires the available records of a preceding `read` for a member. */
   acquire(read: ReadToShare, wanted: SharedRecordsWanted): GivenRecords | undefined {
     const shared = this.#shared;
     if (shared === undefined) return undefined;
@@ -129,10 +133,10 @@ export class LedSharePartition {
     return { records: recordsBetween(read, first.firstOffset, last.lastOffset), acquired };
   }
 
-  /** Takes in what a member says of its records; answers once that is kept. */
+  /** Applies a member's acknowledgements. Resolves once they are persisted. */
   async acknowledge(memberId: string, acknowledgements: readonly Acknowledgement[]): Promise<ErrorName> {
     const shared = this.#shared;
-    // What a former leader gave is given again.
+    // The records were acquired from a previous leader and will be redelivered.
     if (shared === undefined) return 'INVALID_RECORD_STATE';
     const { lockMs, ...limits } = this.options.settings();
     const member = { memberId, untilMs: this.#nowMs() + lockMs };
@@ -142,7 +146,7 @@ export class LedSharePartition {
     return taken.value ? this.#keep() : 'NONE';
   }
 
-  /** A member is gone: others get what it had. */
+  /** Releases the records that a member has acquired. */
   release(memberId: string): void {
     if (this.#shared?.release(memberId, this.options.settings()) !== true) return;
     void this.#keep();
@@ -155,7 +159,7 @@ export class LedSharePartition {
     this.#shared = undefined;
   }
 
-  /** Resolves when nothing is being written any more. */
+  /** Resolves when no write is in flight. */
   async settled(): Promise<void> {
     while (this.#writing !== undefined) await this.#writing;
   }
@@ -170,12 +174,12 @@ export class LedSharePartition {
   #endLocks(): void {
     const { settings, onFree, key, platform } = this.options;
     if (this.#shared?.expire(this.#nowMs(), settings()) !== true) return;
-    platform.logger.debug('locks of shared records ended', { ...key });
+    platform.logger.debug('acquisition locks expired', { ...key });
     void this.#keep();
     onFree();
   }
 
-  /** Has everything kept that is known now. One write at a time; the next takes all that was said meanwhile. */
+  /** Persists the current state. One write is in flight at a time; the next one covers all changes made meanwhile. */
   #keep(): Promise<ErrorName> {
     const before = this.#writing;
     if (before === undefined) {

@@ -4,16 +4,18 @@ import { batchesOf } from '@milena/record-batch';
 import { onDisk, readRecords, type Isolation, type Partition } from '@milena/replica-manager';
 import type { ReadBatch } from '@milena/share-partitions';
 
-/** Bytes read at a time; members are given few records at a time. */
+/** Bytes read at a time. Members acquire only a few records per fetch. */
 const READ_BYTES = 256 * 1024;
 
-/** Whole batches from an offset on. */
+/** Complete record batches read for a share fetch, with their offset ranges and sizes. */
 export interface ReadToShare {
   readonly records: Buffer;
   readonly batches: readonly (ReadBatch & { readonly bytes: number })[];
 }
 
-/** Reads what members of a share group may be given next. Markers and what was aborted are for nobody. */
+/**
+ * Reads the next batches for a share fetch. Flags control batches and, under `read_committed`, aborted ones as skipped.
+ */
 export function readToShare(
   partition: Partition,
   { from, isolation, bytes }: { readonly from: number; readonly isolation: Isolation; readonly bytes: number },
@@ -36,7 +38,7 @@ export function readToShare(
   return success({ records: read.value, batches });
 }
 
-/** The bytes of the batches that have any of the offsets, and of those between them. */
+/** Returns the bytes of the batches that overlap an offset range. */
 export function recordsBetween({ records, batches }: ReadToShare, first: number, last: number): Buffer {
   let [start, end, position] = [0, 0, 0];
   for (const { firstOffset, lastOffset, bytes } of batches) {

@@ -5,7 +5,7 @@ import type { SharedHere, SharedPartitions } from './shared-partitions';
 import type { SessionPartition } from './share-sessions';
 import type { ReadToShare } from './read-to-share';
 
-/** What a member of a share group asks for. */
+/** The parameters of a share fetch. */
 export interface ShareFetch {
   readonly groupId: string;
   readonly memberId: string;
@@ -15,13 +15,13 @@ export interface ShareFetch {
   readonly maxBytes: number;
   readonly recordsMax: number;
   readonly batchSize: number;
-  /** Whether not even the rest of a batch may be given beyond `recordsMax`. */
+  /** Whether `recordsMax` is a hard limit that may split a batch. */
   readonly isStrict: boolean;
-  /** Aborted when nobody will take an answer any more. */
+  /** Aborted when the client's connection closes. */
   readonly closed: AbortSignal;
 }
 
-/** What a member gets of a partition; only partitions with records or an error are told of. */
+/** The result of a share fetch for one partition. Only partitions with records or an error are included. */
 export interface SharedRecordsFetched extends SessionPartition {
   readonly error: ErrorName;
   readonly records: Buffer;
@@ -35,7 +35,7 @@ interface Found extends SessionPartition {
 
 const NOTHING = { records: Buffer.alloc(0), acquired: [] };
 
-/** Gives members of share groups records, or lets them wait for some. */
+/** Acquires records for share fetches, waiting for records if there are none. */
 export class ShareFetches {
   #requests = 0;
 
@@ -44,12 +44,12 @@ export class ShareFetches {
     private readonly partitions: SharedPartitions,
   ) {}
 
-  /** Answers when there are `minBytes` or an error, or the time is over. */
+  /** Resolves when `minBytes` are available, a partition has an error, or `maxWaitMs` has passed. */
   async fetch(fetch: ShareFetch): Promise<readonly SharedRecordsFetched[]> {
     const { clock } = this.platform;
     // MaxBytes 0 acquires nothing, so it must not wait: it would take the wake-up of a member that wants records.
     const untilMs = clock.monotonicMs() + (fetch.maxBytes > 0 ? fetch.maxWaitMs : 0);
-    // Whoever is asked first gives the most: another one each time.
+    // The first partition contributes the most records, so rotate the order.
     const first = (this.#requests += 1) % Math.max(1, fetch.partitions.length);
     const partitions = [...fetch.partitions.slice(first), ...fetch.partitions.slice(0, first)];
     for (;;) {
@@ -60,7 +60,7 @@ export class ShareFetches {
         const given = giveOut(fetch, found);
         if (failed.length + given.length > 0 || leftMs <= 0) return [...failed, ...given];
       }
-      // What was read was for nobody: there may be more behind it.
+      // If enough was read but none of it could be acquired, retry at once: more may follow it.
       const isAgain = bytes >= Math.max(1, fetch.minBytes);
       await this.#wait(found, isAgain ? 0 : leftMs);
     }
@@ -81,7 +81,7 @@ export class ShareFetches {
     return { found, failed, bytes };
   }
 
-  /** Until somebody may be given records of one of the partitions. */
+  /** Waits until records may be available in one of the partitions, or the time is up. */
   #wait(found: readonly Found[], leftMs: number): Promise<void> {
     return new Promise((resolve) => {
       const wake = (): void => {
@@ -101,7 +101,7 @@ function giveOut(fetch: ShareFetch, found: readonly Found[]): SharedRecordsFetch
   for (const { topicId, partition, shared, read } of found) {
     if (read === undefined || left <= 0) continue;
     const records = shared.led.acquire(read, { ...fetch, recordsMax: left });
-    // There may be more for the next one.
+    // There may be records left for the next waiting member.
     shared.waiting.wakeNext();
     if (records === undefined) continue;
     given.push({ topicId, partition, error: 'NONE', ...records });

@@ -5,21 +5,21 @@ import { failure, type ErrorName, type Offset, type Result, type Uuid } from '@m
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { ShareStateKeeper } from './share-states';
 
-/** How long the leader of a partition may take to tell where it ends. */
+/** Timeout for fetching a partition's end offset from its leader. */
 const END_TIMEOUT_MS = 2_000;
-/** Nobody knows it. */
+/** The sentinel for an unknown lag or epoch. */
 const UNKNOWN = -1;
 
-/** Where a share group is in a partition. */
+/** A share group's offset and lag in one partition. */
 export interface ShareGroupOffset {
-  /** The first record that is not done with; -1 when the group has not begun. */
+  /** The first offset that is neither acknowledged nor archived; -1 if the group has not started consuming. */
   readonly startOffset: number;
   readonly leaderEpoch: number;
-  /** Records that are not done with; -1 when that is not known. */
+  /** The number of records that are neither acknowledged nor archived; -1 if unknown. */
   readonly lag: number;
 }
 
-/** What offsets are found out with. */
+/** The dependencies of `ShareGroupOffsets`. */
 export interface ShareGroupOffsetsOptions {
   readonly nodeId: number;
   readonly clusterId: Uuid;
@@ -29,11 +29,11 @@ export interface ShareGroupOffsetsOptions {
   readonly peers: Pick<BrokerPeers, 'ask'>;
 }
 
-/** Offsets of share groups, for administrators (KIP-932). */
+/** Handles the admin requests that describe, alter and delete share group offsets (KIP-932). */
 export class ShareGroupOffsets {
   constructor(private readonly options: ShareGroupOffsetsOptions) {}
 
-  /** Where a group is in a partition that it has read. */
+  /** Returns a share group's start offset and lag in an initialized partition. */
   async describe(key: SharedPartition): Promise<Result<ShareGroupOffset>> {
     const state = await this.options.states.read({ key, leaderEpoch: UNKNOWN });
     if (!state.ok) return state;
@@ -41,7 +41,7 @@ export class ShareGroupOffsets {
     return { ok: true, value: { startOffset, leaderEpoch, lag: await this.#lag(key, state.value) } };
   }
 
-  /** Has a group without members begin elsewhere; also one that did not exist. NON_EMPTY_GROUP otherwise. */
+  /** Sets a share group's start offsets, creating the group if needed. Returns NON_EMPTY_GROUP if it has members. */
   async alter(groupId: string, offsets: readonly (SharedPartition & { startOffset: number })[]): Promise<ErrorName> {
     const { groups, states } = this.options;
     const { error, members, epoch } = await groups.describeShareGroup(groupId);
@@ -58,7 +58,7 @@ export class ShareGroupOffsets {
     return partitions.size === 0 ? 'NONE' : groups.shareStatesKept(groupId, partitions);
   }
 
-  /** Has a group without members forget topics. NON_EMPTY_GROUP otherwise, GROUP_ID_NOT_FOUND when there is none. */
+  /** Deletes a share group's offsets for the topics. Errors: NON_EMPTY_GROUP, GROUP_ID_NOT_FOUND. */
   async forget(groupId: string, topicIds: ReadonlySet<Uuid>): Promise<ErrorName> {
     const { groups, states } = this.options;
     const group = await groups.describeShareGroup(groupId);
@@ -79,11 +79,11 @@ export class ShareGroupOffsets {
     return end.ok ? Math.max(0, end.value - startOffset - deliveryCompleteCount) : UNKNOWN;
   }
 
-  /** Where a partition ends, as its leader has it. */
+  /** Fetches a partition's end offset from its leader. */
   async #endOffset({ topicId, partition }: SharedPartition): Promise<Result<number>> {
     const { image, nodeId, clusterId, peers } = this.options;
     const known = image().topicById(topicId)?.partition(partition);
-    if (known === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'the partition is gone');
+    if (known === undefined) return failure('UNKNOWN_TOPIC_OR_PARTITION', 'The partition does not exist.');
     const { leader, leaderEpoch } = known;
     const queries = [{ topicId, partition, currentLeaderEpoch: UNKNOWN, leaderEpoch }];
     const brokerEpoch = (image().broker(nodeId)?.epoch ?? 0) as Offset;
@@ -91,7 +91,11 @@ export class ShareGroupOffsets {
     const answered = await peers.ask(leader, offsetForLeaderEpochRpc, request, END_TIMEOUT_MS);
     if (!answered.ok) return answered;
     const [answer] = answered.value.answers;
-    if (answer?.error !== 'NONE') return failure(answer?.error ?? 'UNKNOWN_SERVER_ERROR', 'no end is known');
+    if (answer?.error !== 'NONE')
+      return failure(
+        answer?.error ?? 'UNKNOWN_SERVER_ERROR',
+        'Failed to fetch the end offset from the partition leader.',
+      );
     return { ok: true, value: answer.endOffset };
   }
 }

@@ -10,15 +10,15 @@ import type { ErrorName, Uuid } from '@milena/model';
 import type { ShareGroupCoordinator } from './share-group-coordinator';
 import type { ShareStateKeeper } from './share-states';
 
-/** States that are begun or forgotten at a time. */
+/** Maximum number of share states initialized or deleted concurrently. */
 const STATES_AT_A_TIME = 50;
-/** The leader of the partition decides where the group begins. */
+/** The start offset that lets the partition leader apply `share.auto.offset.reset`. */
 const BY_LEADER = -1;
 
-/** What becomes of a group's partitions in the state that is kept of them. */
+/** An operation on the persisted state of one share partition. */
 export type ChangeState = (key: SharedPartition) => Promise<ErrorName>;
 
-/** Share groups whose coordinator is here, together with what the share coordinator keeps for them. */
+/** Handles the share group requests that involve both the group coordinator and the share coordinator. */
 export class ShareGroupService {
   readonly #beginning = new Map<string, Promise<boolean>>();
 
@@ -28,8 +28,8 @@ export class ShareGroupService {
   ) {}
 
   /**
-   * A member joins, is alive or leaves. When the group wants to read what it never read, its state is begun first, and the
-   * member gets its partitions at once, not with its next heartbeat.
+   * Handles ShareGroupHeartbeat. If the group subscribes to new partitions, their share state is initialized first, so
+   * that the member gets them in this response and not the next.
    */
   async heartbeat(request: ShareHeartbeatRequest): Promise<ConsumerHeartbeatResponse> {
     const first = await this.groups.shareHeartbeat(request);
@@ -39,7 +39,7 @@ export class ShareGroupService {
     return { ...(first.assigned === undefined ? {} : { assigned: first.assigned }), ...second };
   }
 
-  /** Deletes groups, and what is kept of the partitions that share groups among them have read. */
+  /** Deletes groups of any type. For empty share groups, deletes their share state first. */
   async deleteGroups(groupIds: readonly string[]): Promise<readonly DeletedGroup[]> {
     await Promise.all(
       groupIds.map(async (groupId) => {
@@ -53,7 +53,7 @@ export class ShareGroupService {
     return this.groups.deleteGroups(groupIds);
   }
 
-  /** Whether states were begun that the group had to wait for. */
+  /** Initializes a group's pending share states. Resolves to whether any were initialized. */
   #beginStates(groupId: string): Promise<boolean> {
     const before = this.#beginning.get(groupId);
     if (before !== undefined) return before;
@@ -72,7 +72,7 @@ export class ShareGroupService {
   }
 }
 
-/** Has something done to the states of partitions, some at a time; those for which it was. */
+/** Applies an operation to share partitions with bounded concurrency. Returns those for which it succeeded. */
 export async function changeStates(
   groupId: string,
   partitions: NamedPartitions,

@@ -6,46 +6,49 @@ import { shareRecordSettings } from './share-record-settings';
 import { BEGINS, ENDS, type SessionPartition, type ShareSession, type ShareSessions } from './share-sessions';
 import type { SharedPartitions } from './shared-partitions';
 
-/** What a member says of records of one partition. */
+/** A member's acknowledgement batches for one partition. */
 export interface SaidOfPartition extends SessionPartition {
   readonly batches: readonly AcknowledgementBatch[];
 }
 
-/** What a member of a share group says with any request. */
+/** The fields that ShareFetch and ShareAcknowledge requests have in common. */
 export interface SharerRequest {
   readonly groupId: string;
   readonly memberId: string;
-  /** Of its session with this broker. */
+  /** The share session epoch. */
   readonly epoch: number;
-  /** Aborted when its connection is closed: others get what it had. */
+  /** Aborted when the member's connection closes, which releases its acquired records. */
   readonly closed: AbortSignal;
   readonly said: readonly SaidOfPartition[];
-  /** Whether it asks for more time with records. */
+  /** Whether the request renews acquisition locks. */
   readonly isRenewal: boolean;
 }
 
-/** A request for records. */
+/** A ShareFetch request. */
 export interface SharerFetch extends SharerRequest, Omit<ShareFetch, 'partitions'> {
   readonly added: readonly SessionPartition[];
   readonly removed: readonly SessionPartition[];
-  /** Asked for every partition of its session, which may have been forbidden since it was added. */
+  /**
+   * Authorizes a partition. Called for all of the session's partitions, since ACLs may have changed after they were
+   * added.
+   */
   readonly mayRead: (place: SessionPartition) => boolean;
 }
 
-/** What became of what a member said of one partition. */
+/** The result of the acknowledgements for one partition. */
 export interface SaidOutcome extends SessionPartition {
   readonly error: ErrorName;
 }
 
-/** What a member is answered. */
+/** A ShareFetch or ShareAcknowledge response. */
 export interface SharerAnswer {
-  /** How long it has the records it is given. */
+  /** The acquisition lock timeout. */
   readonly lockMs: number;
   readonly outcomes: readonly SaidOutcome[];
   readonly fetched: readonly SharedRecordsFetched[];
 }
 
-/** What the members of share groups are served with. */
+/** The dependencies of `ShareMembers`. */
 export interface ShareMembersParts {
   readonly configs: GroupConfigs;
   readonly sessions: ShareSessions;
@@ -53,15 +56,18 @@ export interface ShareMembersParts {
   readonly fetches: ShareFetches;
 }
 
-/** Serves members of share groups that have a session with this broker (KIP-932). */
+/** Handles ShareFetch and ShareAcknowledge for the members that have a share session with this broker (KIP-932). */
 export class ShareMembers {
   constructor(private readonly parts: ShareMembersParts) {}
 
-  /** Takes in what a member says, then gives it records. Errors are those of its session, and INVALID_REQUEST. */
+  /**
+   * Handles ShareFetch: applies the acknowledgements, then acquires records. Fails with a share session error or
+   * INVALID_REQUEST.
+   */
   async fetch(request: SharerFetch): Promise<Result<SharerAnswer>> {
     const { sessions, fetches } = this.parts;
     if (request.epoch === BEGINS && request.said.length > 0) {
-      return failure('INVALID_REQUEST', 'a session begins without a word about records');
+      return failure('INVALID_REQUEST', 'A request that opens a share session must not contain acknowledgements.');
     }
     if (request.epoch === ENDS) return this.#end(request);
     const session = sessions.next(request, request);
@@ -76,16 +82,20 @@ export class ShareMembers {
     return success({ lockMs: this.#lockMs(request), outcomes, fetched });
   }
 
-  /** Takes in what a member says. The same errors. */
+  /** Handles ShareAcknowledge. Fails with a share session error. */
   async acknowledge(request: SharerRequest): Promise<Result<SharerAnswer>> {
     if (request.epoch === ENDS) return this.#end(request);
-    if (request.epoch === BEGINS) return failure('INVALID_SHARE_SESSION_EPOCH', 'sessions begin with a fetch');
+    if (request.epoch === BEGINS)
+      return failure(
+        'INVALID_SHARE_SESSION_EPOCH',
+        'ShareAcknowledge cannot open a share session. Send ShareFetch first.',
+      );
     const session = this.parts.sessions.next(request, { added: [], removed: [] });
     if (!session.ok) return session;
     return success({ lockMs: this.#lockMs(request), outcomes: await this.#takeIn(request), fetched: [] });
   }
 
-  /** A session is over: others get what the member has, and the group's partitions go with its last member. */
+  /** Releases the records of a closed session. After the group's last session, unloads its share partitions. */
   release({ groupId, memberId, partitions }: ShareSession): void {
     for (const place of partitions.values()) {
       const shared = this.parts.partitions.find({ groupId, ...place });

@@ -2,7 +2,7 @@ import type { GroupConfigs } from '@milena/coordinator-runtime';
 import type { Isolation } from '@milena/replica-manager';
 import type { SharePartitionLimits } from '@milena/share-partitions';
 
-/** What is configured for the records of a share group. */
+/** The record delivery configuration of a share group. */
 export interface ShareRecordSettings extends SharePartitionLimits {
   /** `share.record.lock.duration.ms` */
   readonly lockMs: number;
@@ -10,11 +10,11 @@ export interface ShareRecordSettings extends SharePartitionLimits {
   readonly isolation: Isolation;
   /** `share.renew.acknowledge.enable` */
   readonly canRenew: boolean;
-  /** `share.auto.offset.reset`; a number of milliseconds before now. */
+  /** `share.auto.offset.reset`. A number is a `by_duration` value in ms before now. */
   readonly beginsAt: 'earliest' | 'latest' | number;
 }
 
-/** The settings of a group as they are now. */
+/** Reads the current record delivery configuration of a share group. */
 export function shareRecordSettings(configs: GroupConfigs, groupId: string): ShareRecordSettings {
   return {
     deliveriesMax: configs.number(groupId, 'share.delivery.count.limit'),

@@ -1,22 +1,22 @@
 import { failure, KeyCounts, success, type Result, type Uuid } from '@milena/model';
 import type { Clock } from '@milena/platform';
 
-/** Session epoch of a request that begins a session. */
+/** The share session epoch that opens a session. */
 export const BEGINS = 0;
-/** Session epoch of a request that ends one. */
+/** The share session epoch that closes a session. */
 export const ENDS = -1;
-/** Epochs begin anew after the highest one. */
+/** The largest session epoch. The next one is 1. */
 const EPOCH_MAX = 2 ** 31 - 1;
-/** A member that asked for nothing for so long is gone, if its place is needed. */
+/** A session that is idle for this long can be evicted when the session limit is reached. */
 const IDLE_MS = 300_000;
 
-/** A partition as sessions name it. */
+/** A partition in a share session. */
 export interface SessionPartition {
   readonly topicId: Uuid;
   readonly partition: number;
 }
 
-/** What a request says of its session. */
+/** The share session fields of a request. */
 export interface SessionStep {
   readonly groupId: string;
   readonly memberId: string;
@@ -25,7 +25,7 @@ export interface SessionStep {
   readonly closed: AbortSignal;
 }
 
-/** The partitions that a member fetches from this broker, so that it need not name them each time. */
+/** A share session: the partitions that a member fetches from this broker, so that requests need not list them. */
 export interface ShareSession extends SessionStep {
   readonly partitions: ReadonlyMap<string, SessionPartition>;
 }
@@ -37,27 +37,27 @@ interface Known extends SessionStep {
   readonly onClosed: () => void;
 }
 
-/** The sessions of members of share groups with this broker (KIP-932). */
+/** The cache of this broker's share sessions (KIP-932). */
 export class ShareSessions {
-  /** Used last at the end. */
+  /** Sessions in order of use, least recent first. */
   readonly #sessions = new Map<string, Known>();
   readonly #members = new KeyCounts<string>();
 
   constructor(
     private readonly clock: Clock,
     private readonly sessionsMax: number,
-    /** Somebody's session is over without its saying so. */
+    /** Called when a session ends through disconnection or eviction, not at the member's request. */
     private readonly onLost: (session: ShareSession) => void,
   ) {}
 
-  /** Whether any member of a group fetches from here. */
+  /** Whether any member of a group has a session with this broker. */
   hasGroup(groupId: string): boolean {
     return this.#members.has(groupId);
   }
 
   /**
-   * Takes the next step of a session, or begins one. SHARE_SESSION_NOT_FOUND, INVALID_SHARE_SESSION_EPOCH, and
-   * SHARE_SESSION_LIMIT_REACHED when there is no place for another one.
+   * Opens a session or advances its epoch, and updates its partitions. Errors: SHARE_SESSION_NOT_FOUND,
+   * INVALID_SHARE_SESSION_EPOCH, SHARE_SESSION_LIMIT_REACHED.
    */
   next(
     step: SessionStep,
@@ -71,7 +71,7 @@ export class ShareSessions {
     return session;
   }
 
-  /** Ends a session. */
+  /** Closes a session. */
   end(step: SessionStep): Result<ShareSession> {
     const name = sessionName(step);
     const session = this.#sessions.get(name);
@@ -86,7 +86,10 @@ export class ShareSessions {
     if (before !== undefined) this.#drop(name, before);
     if (this.#sessions.size >= this.sessionsMax) this.#dropIdle();
     if (this.#sessions.size >= this.sessionsMax) {
-      return failure('SHARE_SESSION_LIMIT_REACHED', `${this.sessionsMax} members fetch from this broker already`);
+      return failure(
+        'SHARE_SESSION_LIMIT_REACHED',
+        `This broker has reached its limit of ${this.sessionsMax} share sessions (group.share.max.share.sessions).`,
+      );
     }
     if (step.closed.aborted) return notFound();
     const { groupId, memberId, closed } = step;
@@ -104,7 +107,10 @@ export class ShareSessions {
     const session = this.#sessions.get(name);
     if (session === undefined) return notFound();
     if (session.epoch !== step.epoch) {
-      return failure('INVALID_SHARE_SESSION_EPOCH', `the session is in epoch ${session.epoch}, not ${step.epoch}`);
+      return failure(
+        'INVALID_SHARE_SESSION_EPOCH',
+        `Expected share session epoch ${session.epoch}, but got ${step.epoch}.`,
+      );
     }
     session.epoch = session.epoch === EPOCH_MAX ? 1 : session.epoch + 1;
     session.usedMs = this.clock.monotonicMs();
@@ -113,7 +119,9 @@ export class ShareSessions {
     return success(session);
   }
 
-  /** Clients on machines that died did not close their connections. */
+  /**
+   * Evicts the least recently used session if it is idle. A client on a crashed machine never closes its connection.
+   */
   #dropIdle(): void {
     const [oldest] = this.#sessions;
     if (oldest === undefined || this.clock.monotonicMs() - oldest[1].usedMs < IDLE_MS) return;
@@ -141,5 +149,5 @@ function nameOf({ topicId, partition }: SessionPartition): string {
 }
 
 function notFound(): Result<never> {
-  return failure('SHARE_SESSION_NOT_FOUND', 'the member has no session with this broker');
+  return failure('SHARE_SESSION_NOT_FOUND', 'The member has no share session with this broker.');
 }

@@ -8,23 +8,29 @@ import type {
 import type { CoordinatorLocation } from '@milena/coordinator-runtime';
 import type { ErrorName, Result } from '@milena/model';
 
-/** Keeps what becomes of the records that groups share (KIP-932). Answers once everything it tells is committed. */
+/**
+ * Persists the delivery state of share partitions (KIP-932). Each call resolves once the state that it reflects is
+ * committed.
+ */
 export interface ShareStateKeeper {
-  /** A group begins to share a partition, or begins anew. FENCED_STATE_EPOCH when it has done so since. */
+  /** Creates or resets the state of a share partition. Returns FENCED_STATE_EPOCH for an older state epoch. */
   initialize(request: InitializeShareState): Promise<ErrorName>;
-  /** What is kept. INVALID_REQUEST when the group does not share the partition, FENCED_LEADER_EPOCH for a former leader. */
+  /**
+   * Reads the state of a share partition. Errors: INVALID_REQUEST if it is not initialized, FENCED_LEADER_EPOCH for a
+   * former leader.
+   */
   read(request: ReadShareState): Promise<Result<SharedState>>;
-  /** Keeps what the partition's leader has to keep; the same errors, and FENCED_STATE_EPOCH. */
+  /** Writes the state of a share partition for its leader. Errors: those of `read`, and FENCED_STATE_EPOCH. */
   write(request: WriteShareState): Promise<ErrorName>;
   delete(key: SharedPartition): Promise<ErrorName>;
 }
 
-/** The states of share groups as a broker reaches them. */
+/** A broker's access to the share coordinators. */
 export interface ShareStates {
-  /** Who keeps the state of a key, `GROUP:TOPIC-ID:PARTITION`; creates `__share_group_state` when it does not exist yet. */
+  /** Finds the share coordinator of a key, `GROUP:TOPIC-ID:PARTITION`. Creates `__share_group_state` if needed. */
   locate(key: string): Promise<Result<CoordinatorLocation>>;
-  /** This broker's part: NOT_COORDINATOR for what others keep. */
+  /** Serves only keys that this broker coordinates; NOT_COORDINATOR for others. */
   readonly here: ShareStateKeeper;
-  /** Wherever it is kept; goes on asking for a while when that moves. */
+  /** Routes to the key's coordinator on any broker, retrying for a while during a failover. */
   readonly anywhere: ShareStateKeeper;
 }

@@ -10,44 +10,53 @@ import { shareRecordSettings, type ShareRecordSettings } from './share-record-se
 import type { ShareStateKeeper } from './share-states';
 import { WaitingMembers } from './waiting-members';
 
-/** Backoff after a failed load. A waiting ShareFetch starts the next load as soon as the share partition is forgotten. */
+/**
+ * Backoff after a failed load. A waiting ShareFetch starts the next load as soon as the share partition is unloaded.
+ */
 const LOAD_RETRY_MS = 100;
 
-/** What the shared partitions of a broker work with. */
+/** The dependencies of `SharedPartitions`. */
 export interface SharedPartitionsOptions {
   readonly platform: Platform;
   readonly image: () => MetadataImage;
   readonly configs: GroupConfigs;
   readonly states: ShareStateKeeper;
-  /** Nobody of a group gets these records any more; that is kept once this is done. */
+  /** Called with a group's rejected and exhausted records. They are persisted as archived after it resolves. */
   readonly onGivenUp: (groupId: string, partition: Partition, givenUp: readonly GivenUpRecords[]) => Promise<void>;
   readonly replicas: () => Pick<ReplicaManager, 'listOffsets'>;
 }
 
-/** A partition in a share group, and who waits for its records. */
+/** A share partition that this broker leads, and the fetches waiting for its records. */
 export interface SharedHere {
   readonly partition: Partition;
   readonly led: LedSharePartition;
   readonly waiting: WaitingMembers;
 }
 
-/** The partitions led here that groups share: each is loaded when its first member asks, and forgotten with its last one. */
+/**
+ * The share partitions that this broker leads. Each is loaded on first use and unloaded after its group's last session.
+ */
 export class SharedPartitions implements PartitionObserver {
   readonly #led = new Map<string, Partition>();
   readonly #shared = new Map<Partition, Map<string, SharedHere>>();
 
   constructor(private readonly options: SharedPartitionsOptions) {}
 
-  /** The partition in a group. UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION or NOT_LEADER_OR_FOLLOWER when it is not to be had here. */
+  /**
+   * Returns a share partition, starting to load it if needed. Errors: UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION,
+   * NOT_LEADER_OR_FOLLOWER.
+   */
   find(key: SharedPartition): Result<SharedHere> {
     const partition = this.#led.get(`${key.topicId}:${key.partition}`);
-    if (partition === undefined) return failure(this.#absence(key), 'this broker does not lead the partition');
+    if (partition === undefined) return failure(this.#absence(key), 'This broker does not lead the partition.');
     const groups = this.#shared.get(partition) ?? new Map<string, SharedHere>();
     this.#shared.set(partition, groups);
     return success(groups.get(key.groupId) ?? this.#share(key, partition, groups));
   }
 
-  /** Nobody of a group fetches from here any more: the next one is told what is kept then, unless it comes before that is kept. */
+  /**
+   * Unloads a group's share partitions once their writes have finished, unless a member has opened a session by then.
+   */
   forgetGroup(groupId: string, isUnused: () => boolean): void {
     for (const [partition, groups] of this.#shared) {
       const shared = groups.get(groupId);
@@ -95,7 +104,7 @@ export class SharedPartitions implements PartitionObserver {
     groups.set(key.groupId, shared);
     void led.load().then((error) => {
       if (error === 'NONE') return;
-      platform.logger.warn('what a group has read of a partition is not known yet', { ...key, error });
+      platform.logger.warn('failed to load share partition state', { ...key, error });
       platform.timers.after(LOAD_RETRY_MS, forget);
     });
     return shared;
@@ -124,10 +133,16 @@ export class SharedPartitions implements PartitionObserver {
           { ...query, spec: 'latest' },
         ],
         ([found, latest]) => {
-          // Nothing is as young as that: the group begins with what comes next.
+          // No record is that recent, so start at the end of the log.
           const answer = found?.error === 'NONE' && found.offset < 0 ? latest : found;
           if (answer?.error === 'NONE') resolve(success(answer.offset));
-          else resolve(failure(answer?.error ?? 'UNKNOWN_SERVER_ERROR', 'the beginning is not known yet'));
+          else
+            resolve(
+              failure(
+                answer?.error ?? 'UNKNOWN_SERVER_ERROR',
+                'Failed to resolve the start offset for share.auto.offset.reset.',
+              ),
+            );
         },
       );
     });

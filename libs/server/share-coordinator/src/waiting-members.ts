@@ -1,4 +1,4 @@
-/** Members that wait for records, longest first. One is woken at a time, so that a hundred of them do not all look for one record. */
+/** A FIFO queue of fetches waiting for records. They are woken one at a time, to avoid a thundering herd. */
 export class WaitingMembers {
   readonly #wakes = new Set<() => void>();
 

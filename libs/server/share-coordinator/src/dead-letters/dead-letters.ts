@@ -15,15 +15,17 @@ import type { Partition } from '@milena/replica-manager';
 import type { GivenUpRecords } from '@milena/share-partitions';
 import { letterRecords, type LetterSource } from './letter-records';
 
-/** The level of share.version from which on there are dead letters. */
+/** The `share.version` feature level that introduces dead-letter queues. */
 const LETTERS_SINCE = 2;
-/** How long letters are tried to be written: as long, what the group says of other records is not kept. */
+/**
+ * How long a dead-letter write is retried. The share partition's other acknowledgements wait to be persisted meanwhile.
+ */
 const WRITE_MS = 5_000;
 const RETRY_MS = 100;
-/** A topic says with it that it takes dead letters. */
+/** The topic config that allows a topic to be used as a dead-letter queue. */
 const TAKES_LETTERS = 'errors.deadletterqueue.group.enable';
 
-/** What letters are written with. */
+/** The dependencies of `DeadLetters`. */
 export interface DeadLettersOptions extends ControllerCaller {
   readonly config: BrokerConfig;
   readonly image: () => MetadataImage;
@@ -34,9 +36,9 @@ export interface DeadLettersOptions extends ControllerCaller {
 }
 
 /**
- * Writes what a share group gives up to the topic that is configured for it (KIP-1191). That comes before it is kept that nobody
- * gets a record any more, so that a leader that dies in between leaves one letter too many and none too few. What cannot be
- * written is given up all the same, as by Kafka.
+ * Writes a share group's rejected and exhausted records to its dead-letter topic (KIP-1191). This happens before they
+ * are persisted as archived, so a leader crash in between causes a duplicate, never a loss. As in Kafka, records are
+ * archived even if the write fails.
  */
 export class DeadLetters {
   constructor(private readonly options: DeadLettersOptions) {}
@@ -51,7 +53,11 @@ export class DeadLetters {
     const place = { topic, index: partition.topicPartition.partition, untilMs };
     const problem = (await this.#problemOf(topic)) ?? (await this.#writeAll(place, source, givenUp));
     if (problem !== undefined)
-      platform.logger.warn('records were given up without a dead letter', { groupId, topic, problem });
+      platform.logger.warn('failed to write dead-letter records; archiving the records anyway', {
+        groupId,
+        topic,
+        problem,
+      });
   }
 
   async #writeAll(
@@ -67,20 +73,21 @@ export class DeadLetters {
     return undefined;
   }
 
-  /** Why a topic cannot be written to; one that is missing is made where that is allowed. */
+  /** Returns why a topic cannot be used as a dead-letter queue, if so. Creates a missing topic if that is enabled. */
   async #problemOf(topic: string): Promise<string | undefined> {
     const { config, image } = this.options;
     const server = layeredServerConfig(serverConfigLayers(image(), config));
     const prefix = server.text('errors.deadletterqueue.topic.name.prefix') ?? '';
     if (topic.startsWith('__') || !topic.startsWith(prefix))
-      return `names of such topics begin with '${prefix}', and never with '__'`;
+      return `dead-letter topic names must start with '${prefix}' and must not start with '__'`;
     if (image().topicByName(topic) === undefined) {
-      if (!server.boolean('errors.deadletterqueue.auto.create.topics.enable')) return 'there is no such topic';
+      if (!server.boolean('errors.deadletterqueue.auto.create.topics.enable'))
+        return 'the topic does not exist and errors.deadletterqueue.auto.create.topics.enable is false';
       const error = await this.#create(topic);
       if (error !== undefined) return error;
     }
     const takesLetters = image().configValue({ type: 'TOPIC', name: topic }, TAKES_LETTERS) === 'true';
-    return takesLetters ? undefined : `${TAKES_LETTERS} is not set for it`;
+    return takesLetters ? undefined : `${TAKES_LETTERS} is not true for the topic`;
   }
 
   async #create(name: string): Promise<string | undefined> {
@@ -95,7 +102,9 @@ export class DeadLetters {
       : result.error.message;
   }
 
-  /** Letters that are too much for one batch go in several, and one that is too large by itself goes without its contents. */
+  /**
+   * Sends dead-letter records, splitting an oversized batch. A single oversized record is sent without key and value.
+   */
   async #send(place: LetterPlace, letters: readonly NewRecord[]): Promise<ErrorName | undefined> {
     const error = await this.#append(place, letters);
     if (error !== 'MESSAGE_TOO_LARGE') return error === 'NONE' ? undefined : error;
@@ -125,7 +134,7 @@ export class DeadLetters {
     const { image, config, peers, writeHere } = this.options;
     const topic = image().topicByName(name);
     if (topic === undefined) return 'UNKNOWN_TOPIC_OR_PARTITION';
-    // A group's letters about one partition stay in order.
+    // Use a fixed partition, so that a group's dead letters from one source partition stay in order.
     const partition = index % topic.partitionCount;
     const leader = topic.partition(partition)?.leader ?? NO_NODE;
     if (leader === NO_NODE) return 'LEADER_NOT_AVAILABLE';
@@ -138,12 +147,12 @@ export class DeadLetters {
 
 interface LetterPlace {
   readonly topic: string;
-  /** Partition that the records are from. */
+  /** The source partition of the records. */
   readonly index: number;
   readonly untilMs: number;
 }
 
-/** Whether another try may help: somebody else leads, or too few replicas are there. */
+/** Whether a write error is retriable, such as a leader change or too few in-sync replicas. */
 function isPassing(error: ErrorName): boolean {
   return (
     error === 'NOT_LEADER_OR_FOLLOWER' ||

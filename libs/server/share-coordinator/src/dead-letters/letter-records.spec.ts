@@ -6,7 +6,7 @@ import { letterRecords, type LetterSource } from './letter-records';
 test.each([
   ['a batch that is noise', (batch: Buffer) => batch.fill(0xff)],
   ['records that are noise', (batch: Buffer) => batch.fill(0xff, 61)],
-])('of %s the letter has no contents', async (_what, damage) => {
+])('the dead-letter record for %s has no key or value', async (_what, damage) => {
   const timestamp = timestampMs(1);
   const batch = { baseOffset: ZERO_OFFSET, partitionLeaderEpoch: 0, timestamp, records: [{ value: Buffer.from('a') }] };
   const records = damage(encodeBatch(batch));

@@ -5,16 +5,16 @@ import { batchesOf, decodeRecords, replaceRecords, type NewRecord } from '@milen
 import { onDisk, openRecords, type Partition } from '@milena/replica-manager';
 import type { GivenUpRecords } from '@milena/share-partitions';
 
-/** Letters without contents in one batch. */
+/** Maximum dead-letter records per batch when keys and values are not copied. */
 const LETTERS_MAX = 1_000;
-/** Bytes of the log that are read at a time, for letters with contents; one batch is read however large it is. */
+/** Bytes read from the log at a time to copy keys and values. At least one batch is always read. */
 const READ_BYTES = 256 * 1024;
 
-/** What letters are made of. */
+/** The group and partition that dead-letter records come from. */
 export interface LetterSource {
   readonly groupId: string;
   readonly partition: Partition;
-  /** Whether letters have the key and the value of their records; their headers tell where those are, in any case. */
+  /** Whether to copy the original key and value. The headers always identify the original record. */
   readonly copies: boolean;
   readonly compressor: Compressor;
 }
@@ -23,7 +23,7 @@ type Contents = Pick<NewRecord, 'key' | 'value'>;
 
 const NOTHING: Contents = { key: null, value: null };
 
-/** The letters about some records, a bounded number at a time; as Kafka writes them. */
+/** Yields the dead-letter records for an offset range in bounded batches, in Kafka's format. */
 export async function* letterRecords(
   source: LetterSource,
   givenUp: GivenUpRecords,
@@ -57,11 +57,11 @@ function headers({ groupId, partition }: LetterSource, { deliveryCount, isReject
 
 interface ReadContents {
   readonly contents?: ReadonlyMap<number, Contents>;
-  /** Behind the last offset that was looked at. */
+  /** The offset after the last one read. */
   readonly upTo: number;
 }
 
-/** Keys and values from an offset on; undefined when they are not wanted, or the log cannot be read there. */
+/** Reads keys and values from an offset on. Returns undefined if copying is disabled or the log is unreadable there. */
 async function readContents(source: LetterSource, from: number): Promise<ReadContents | undefined> {
   if (!source.copies) return undefined;
   try {

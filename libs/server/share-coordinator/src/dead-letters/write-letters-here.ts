@@ -3,10 +3,13 @@ import { success, type ErrorName } from '@milena/model';
 import type { ServiceHost } from '@milena/platform';
 import type { ReplicaManager } from '@milena/replica-manager';
 
-/** How long a letter of another broker may take to be committed: a little less than that one waits. */
+/** Commit timeout for dead-letter records from another broker: slightly less than that broker waits. */
 const TIMEOUT_MS = 4_000;
 
-/** Writes letters to a partition that this broker leads; resolves when they are committed, or cannot be. */
+/**
+ * Appends dead-letter records to a partition that this broker leads. Resolves when they are committed or the append
+ * fails.
+ */
 export function writeLettersHere(
   replicas: Pick<ReplicaManager, 'append'>,
   { topic, partition, topicId, batch }: LetterBatch,
