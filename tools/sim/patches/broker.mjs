@@ -8,7 +8,7 @@ export const BROKER_BUGS = [
     patches: [{ file: 'partition.ts', find: 'this.#acknowledged.settled()', replace: 'undefined' }],
   },
   {
-    bug: '6 who is being added to the in-sync set is not waited for',
+    bug: '6 a replica being added to the ISR is not waited for',
     profile: 'cluster',
     patches: [
       {

@@ -5,25 +5,26 @@ import type { DurabilityPromise } from './durability-promise';
 import type { BrokerNode } from './nodes/broker-node';
 import type { World } from './world';
 
-/** Longest time after the others came back until every partition has a leader among them. */
+/** Time limit, from the restart of the other brokers, for every partition to have a leader among them. */
 const LED_WITHIN_MS = 6_000;
 const LOOK_EVERY_MS = 50;
 const DOWN_MS_MAX = 1_500;
 
-/** What an outage needs. */
+/** Options of `playBrokerOutage`. */
 export interface BrokerOutageOptions {
   readonly world: World;
   readonly brokers: readonly BrokerNode[];
   readonly promise: DurabilityPromise;
   readonly partitions: readonly TopicPartition[];
   readonly random: SeededRandom;
-  /** Newest committed metadata of the cluster. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
 }
 
 /**
- * Every broker goes down at once, in a way that the topics' configuration bears, and one stays away. Those that come back
- * have every acknowledged record between them, where two replicas at least must have had it: they must find out who leads.
+ * Crashes all brokers at once, in a mode that the topic configuration tolerates, and restarts all but one. If
+ * `min.insync.replicas` is at least 2, the restarted brokers together hold every acknowledged record, so every
+ * partition must get a leader (L2).
  */
 export async function playBrokerOutage(
   { world, brokers, promise, partitions, random, image }: BrokerOutageOptions,
@@ -43,18 +44,18 @@ export async function playBrokerOutage(
   const isLed = ({ topic, partition }: TopicPartition): boolean => {
     const state = image().topicByName(topic)?.partition(partition);
     const leader = state?.leader ?? NO_NODE;
-    // A replica that is being added may have nothing yet, and one that was taken away may have been the second to have a record:
-    // then those that are there prove less than usual.
+    // During a reassignment an added replica may still be empty, and a removed one may have held the second copy of a
+    // record. The running replicas then cannot prove that they are complete.
     if (state !== undefined && state.replicas.length - state.addingReplicas.length < brokers.length) return true;
-    // Nor does one without records beside others prove anything: its disk may be another one.
+    // An empty replica next to non-empty ones proves nothing: its disk may have been replaced.
     const haveRecords = new Set(others.map((node) => (node.log({ topic, partition }) ?? []).length > 0));
     if (haveRecords.size > 1) return true;
-    // Nor do replicas that have been out of sync, and empty, since the partition was made (decision 35).
+    // Replicas that have been empty and out of sync since the partition was created prove nothing (decision 35).
     const known = [state?.isr, state?.elr, state?.lastKnownElr].flat();
     if (haveRecords.has(false) && others.every(({ nodeId }) => !known.includes(nodeId))) return true;
-    // Nor can one that had no room to note its life show that its machine stayed up with what was not synced (decision 34).
+    // A broker that had no free space for its boot marker cannot prove that it kept its unsynced data (decision 34).
     if (promise.name !== 'synced' && others.some(({ machine }) => machine.hasStartedFull)) return true;
-    // The missing one may be back: a fault that came before brings it.
+    // The leader may be the broker that was to stay down: an earlier fault may have restarted it.
     return brokers.some(({ nodeId, machine }) => nodeId === leader && machine.isRunning);
   };
   const untilMs = world.time.nowMs() + LED_WITHIN_MS;
@@ -64,7 +65,7 @@ export async function playBrokerOutage(
     const state = JSON.stringify(image().topicByName(unled.topic)?.partition(unled.partition));
     world.violated(
       'L2 leaders after an outage',
-      `${topicPartitionName(unled)} is not led in time (${promise.name}): ${state}`,
+      `${topicPartitionName(unled)} has no leader in time (${promise.name}): ${state}`,
     );
   }
   for (const { machine } of brokers) machine.start();

@@ -1,13 +1,13 @@
 import type { MetadataImage } from '@milena/metadata';
 
-/** What is set for a key of a topic: its own value, else the cluster's. */
+/** Returns a topic's value of a config key, or else the cluster-wide default. */
 export function configured(image: MetadataImage, topicName: string, key: string): string | undefined {
   return (
     image.configValue({ type: 'TOPIC', name: topicName }, key) ?? image.configValue({ type: 'BROKER', name: '' }, key)
   );
 }
 
-/** What is set of `min.insync.replicas` for a topic; one, Kafka's default, where nothing is. */
+/** Returns a topic's `min.insync.replicas`; 1, Kafka's default, if it is not set. */
 export function configuredMinIsr(image: MetadataImage, topicName: string): number {
   return Number(configured(image, topicName, 'min.insync.replicas') ?? 1);
 }

@@ -4,7 +4,7 @@ import type { LogLine } from './world-log';
 
 const scenario = (name: string) => CRASH_SCENARIOS.find((each) => each.name === name)!;
 
-it.each(CRASH_SCENARIOS)('keeps every promise without a crash: $name', async (each) => {
+it.each(CRASH_SCENARIOS)('violates no invariant without a crash: $name', async (each) => {
   const { effects, violation } = await countEffects(each);
   expect(violation).toBeUndefined();
   expect(effects).toBeGreaterThan(10);
@@ -18,7 +18,7 @@ it.each<[name: string, state: RareState]>([
   ['the leader is removed from the voters', 'a leader removed itself from the voters'],
   ['replicas move', 'a reassignment took the leader away'],
   ['a broker stops in good order', 'a broker stopped in good order'],
-])('comes through what it is about: %s', async (name, state) => {
+])('reaches the state that it is meant to test: %s', async (name, state) => {
   const { marks } = await countEffects(scenario(name));
   expect(marks).toContain(state);
 });

@@ -10,7 +10,7 @@ import type { WorldOptions } from './world';
 
 export type { CrashReport, CrashScenario };
 
-/** The scenarios; each is deterministic, so that the same effect is met again in every run. */
+/** All crash-point scenarios. Each is deterministic, so an effect has the same number in every run. */
 export const CRASH_SCENARIOS: readonly CrashScenario[] = [
   ...ELECTION_SCENARIOS,
   ...LOG_SCENARIOS,
@@ -19,12 +19,12 @@ export const CRASH_SCENARIOS: readonly CrashScenario[] = [
   ...REPLICA_SCENARIOS,
 ];
 
-/** Plays a scenario without a crash: how many effects there are. */
+/** Runs a scenario without a crash, to count its effects. */
 export function countEffects(scenario: CrashScenario, options?: Pick<WorldOptions, 'onLog'>): Promise<CrashReport> {
   return playScenario(scenario, undefined, options);
 }
 
-/** Plays a scenario with a crash at its effect number `at`, from 1; the effect itself is left out. */
+/** Runs a scenario with a crash just before effect number `at`, counted from 1. */
 export function playCrash(
   scenario: CrashScenario,
   at: number,

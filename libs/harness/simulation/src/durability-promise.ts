@@ -2,20 +2,21 @@ import type { CrashMode, SeededRandom } from '@milena/platform/testing';
 import type { Choices } from './choices/choices';
 
 /**
- * What a topic's configuration promises, and so which crashes of brokers an acknowledged record must survive.
+ * The durability guarantee of the topic configuration: which broker crashes an acknowledged record must survive.
  *
- * `page cache`: Kafka's default. The kernel keeps what was written: any number of brokers may be killed at once.
- * `synced`: flush.messages=1. Every acknowledged record is on the disks of the in-sync replicas: any crash, of any number.
- * `one power cut`: Kafka's default under power cuts. One broker at a time may lose its page cache, and only while another one
- * that is in sync runs ("last replica standing" is a loss that Kafka permits).
+ * - `page cache`: Kafka's default. The kernel retains written data, so any number of brokers may be killed at once.
+ * - `synced`: `flush.messages=1`. Acknowledged records are on the disks of the ISR: any crash, of any number of
+ * brokers.
+ * - `one power cut`: Kafka's default under power loss. One broker at a time may lose its page cache, and only while
+ * another ISR member runs ("last replica standing" is a loss that Kafka permits).
  */
 export interface DurabilityPromise {
   readonly name: 'page cache' | 'synced' | 'one power cut';
   readonly minInsyncReplicas: number;
   readonly topicConfig: Readonly<Record<string, string>>;
-  /** Crashes that brokers may suffer at any time and in any number. */
+  /** Crash modes that may hit any number of brokers at any time. */
   readonly brokersBear: readonly CrashMode[];
-  /** Crashes that all of them may suffer at once, and some stay away. */
+  /** Crash modes that may hit all brokers at once, even if some then stay down. */
   readonly allBear: readonly CrashMode[];
 }
 
@@ -23,7 +24,7 @@ const NAMES = ['page cache', 'page cache', 'synced', 'synced', 'one power cut'] 
 
 const MIN_ISR = [1, 1, 2, 2, 2, 2, 3] as const;
 
-/** Draws one of the promises. */
+/** Chooses the durability guarantee of a run at random. */
 export function drawDurabilityPromise(random: SeededRandom, choices: Choices): DurabilityPromise {
   const minInsyncReplicas = choices.setting('min in-sync replicas', MIN_ISR[random.below(MIN_ISR.length)] ?? 2, []);
   const base = { 'min.insync.replicas': `${minInsyncReplicas}` };
@@ -43,7 +44,7 @@ export function drawDurabilityPromise(random: SeededRandom, choices: Choices): D
         minInsyncReplicas: 2,
         topicConfig: { 'min.insync.replicas': '2' },
         brokersBear: ['keep'],
-        // Whoever stays away may be the only one that has everything.
+        // The broker that stays down may be the only one with all records.
         allBear: [],
       };
   }

@@ -1,20 +1,20 @@
 import { crc32c } from '@milena/bytes';
 
 /**
- * Rolling hash over everything that happened in a run. Two runs of one seed must end with the same value, in one process
- * or in two; a difference means that something outside the seed took part.
+ * A rolling hash over all events of a run. Two runs of one seed must end with the same value, also in different
+ * processes; a difference means that the run is not deterministic.
  */
 export class EventHash {
   #high = 0x811c9dc5;
   #low = 0x01000193;
   #events = 0;
 
-  /** Events taken in so far. */
+  /** Number of events hashed so far. */
   get events(): number {
     return this.#events;
   }
 
-  /** Takes in one event: when it happened, a word for what it was, and its bytes. */
+  /** Hashes one event: its time, its kind and its bytes. */
   add(timeMs: number, kind: string, bytes: Uint8Array): void {
     this.#events += 1;
     this.#mix(Math.round(timeMs * 1000) | 0);

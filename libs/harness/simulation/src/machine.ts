@@ -20,39 +20,39 @@ import { ViolationFound } from './violation';
 import { withMethods } from './with-methods';
 import type { World } from './world';
 
-/** Files that a process has open at a time, those it opens for a moment aside. */
+/** Maximum number of files that a process keeps open, not counting those that it opens briefly. */
 const OPEN_FILES_MAX = 3;
 
-/** One life of a process on a machine: what it may touch, and nothing that outlives it but the disk. */
+/** The platform and network of one incarnation of a process. Only the disk outlives the incarnation. */
 export interface ProcessLife {
   readonly platform: Platform;
   readonly network: NetworkProcess;
-  /** False once the process is gone. */
+  /** False once the process has exited. */
   isAlive(): boolean;
 }
 
-/** What a machine is. */
+/** Options of `Machine`. */
 export interface MachineOptions {
   readonly world: World;
   readonly host: string;
-  /** Bounds of the time one sync takes, milliseconds. */
+  /** Bounds of the latency of one sync, in milliseconds. */
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
   readonly logger: Logger;
-  /** How its clocks are off; right unless said otherwise. */
+  /** Offset and drift of the machine's clocks. Default: none. */
   readonly clockError?: ClockError;
-  /** Starts the machine's service in a new life. */
+  /** Starts a new incarnation of the machine's service. */
   start(life: ProcessLife): void;
-  /** A file is about to get another name than `path`. */
+  /** Called just before the file at `path` is renamed. */
   onRename?(path: string): void;
-  /** Something of its disk is about to decay. */
+  /** Called just before the disk is corrupted. */
   onDecay?(): void;
 }
 
-/** A machine with a disk that survives and a process that may crash, be stopped for a while, and be started again. */
+/** A simulated machine: a persistent disk and one process that can crash, pause and restart. */
 export class Machine {
   readonly disk: MemoryDisk;
   readonly stateStores: MemoryStateStores;
-  /** What of its disk is not what was written. */
+  /** Injects and tracks corruption of the disk. */
   readonly decay: DiskDecay;
   readonly host: string;
   readonly #pausable: PausableTimers;
@@ -97,37 +97,39 @@ export class Machine {
     return this.#life !== undefined;
   }
 
-  /** Whether it is running and not stopped. */
+  /** Whether the process is running and not paused. */
   get isAwake(): boolean {
     return this.#life !== undefined && !this.#pausable.isPaused;
   }
 
-  /** When it was last woken, virtual milliseconds; 0 when it never was. */
+  /** When the process was last resumed, in virtual milliseconds; 0 if it was never paused. */
   get wokenAtMs(): number {
     return this.#pausedUntil;
   }
 
-  /** Since when it is awake and its disk ends syncs, virtual milliseconds: now when it does not. */
+  /** Virtual time in milliseconds at which the last pause or disk stall ended; the current time during a stall. */
   get worksSinceMs(): number {
     return Math.max(this.#pausedUntil, this.#trouble.syncsSinceMs);
   }
 
-  /** Whether a sync of the present process has failed. */
+  /** Whether a sync has failed in the current process. */
   get hasFailedSync(): boolean {
     return this.#trouble.hasFailedSync;
   }
 
-  /** Whether a process has ever begun while its disk had no space. */
+  /** Whether a process has ever started while the disk was full. */
   get hasStartedFull(): boolean {
     return this.#trouble.hasStartedFull;
   }
 
-  /** Sees each change of the disk and each message before it is made. A crash made here leaves the effect out. */
+  /**
+   * Sets an observer that is called before each disk change and each sent message. A crash in it prevents that effect.
+   */
   watchEffects(observer: ((effect: string) => void) | undefined): void {
     this.#onEffect = observer;
   }
 
-  /** Starts the service; nothing happens when it runs. */
+  /** Starts the service. Does nothing if it is running, or if the disk is being repaired or needs replacement. */
   start(): void {
     if (this.#life !== undefined || this.#isInRepair || this.decay.isRefused) return;
     const { world, host, logger } = this.options;
@@ -147,7 +149,10 @@ export class Machine {
     this.options.start({ platform, network: life.network, isAlive: () => life.alive });
   }
 
-  /** The disk as one process sees it: descriptors are so few that files lose theirs all the time, and end with the process. */
+  /**
+   * Returns the disk as one process sees it. Its descriptor limit is so low that files are reopened constantly, and it
+   * opens no file after the process has exited.
+   */
   #diskOf(life: { readonly alive: boolean }): Disk {
     const seen = this.#trouble.seenByProcess(this.disk);
     const open: Disk['open'] = (path, options) => {
@@ -157,7 +162,7 @@ export class Machine {
     return limitOpenFiles(withMethods(seen, { open }), OPEN_FILES_MAX);
   }
 
-  /** kill -9 (`keep`), or a power cut (the other modes); nothing happens when the machine is down. */
+  /** Simulates kill -9 (`keep`) or a power loss (the other modes). Does nothing if the machine is down. */
   crash(mode: CrashMode): void {
     const life = this.#life;
     if (life === undefined) return;
@@ -173,7 +178,7 @@ export class Machine {
     this.decay.ended();
   }
 
-  /** Somebody works on the machine: it is down until `work` is done, and then starts. Nothing happens while one does. */
+  /** Powers the machine off, runs `work` and restarts it. Does nothing if a repair is already in progress. */
   async repair(work: () => Promise<void>): Promise<void> {
     if (this.#isInRepair) return;
     this.crash('lose-unsynced');
@@ -183,7 +188,7 @@ export class Machine {
     this.start();
   }
 
-  /** Stops the process without telling anybody (SIGSTOP): its connections stay, and nothing of it runs. */
+  /** Pauses the process (SIGSTOP): its connections stay open, and none of its code runs. */
   pause(): void {
     if (this.#life === undefined || this.#pausable.isPaused) return;
     this.options.world.note(`pause ${this.host}`);
@@ -191,7 +196,7 @@ export class Machine {
     this.options.world.network.pause(this.host);
   }
 
-  /** Wakes the process (SIGCONT). */
+  /** Resumes the process (SIGCONT). */
   resume(): void {
     if (!this.#pausable.isPaused) return;
     this.options.world.note(`resume ${this.host}`);
@@ -200,36 +205,36 @@ export class Machine {
     this.options.world.network.resume(this.host);
   }
 
-  /** Somebody sets the wall clock of the machine. */
+  /** Moves the machine's wall clock by `byMs`. */
   jumpClock(byMs: number): void {
     this.options.world.note(`jump the clock of ${this.host}`);
     this.#jumpedMs += byMs;
     this.#life?.time.jump(byMs);
   }
 
-  /** The next sync of such a file fails: the process must stop, unless it can do without the file. */
+  /** Fails the next sync of a matching file. The process must exit unless it can do without the file. */
   failNextSync(file: SyncedFile): void {
     if (this.#life !== undefined) this.#trouble.failNextSync(file);
   }
 
-  /** The next read of such a file fails: the process must stop, unless it can do without what it wanted to read. */
+  /** Fails the next read of a matching file. The process must exit unless it can do without the data. */
   failNextRead(file: SyncedFile): void {
     if (this.#life !== undefined) this.#trouble.failNextRead(file);
   }
 
-  /** The disk hangs: no sync ends for so long. */
+  /** Stalls the disk: no sync completes for `forMs`. */
   stallDisk(forMs: number): void {
     if (this.#life !== undefined) this.#trouble.stall(forMs);
   }
 
-  /** The disk takes only so many bytes more: the process may stop only when its metadata log needs more than that. */
+  /** Leaves only `freeBytes` of free space. The process may exit only if its metadata log needs more than that. */
   fillDisk(freeBytes: number): void {
     if (this.#life !== undefined) this.#trouble.fill(freeBytes);
   }
 
   /**
-   * A process says that it cannot go on. Where the trouble of its disk asks for that it is gone, and started again when the
-   * trouble is over; nothing else that the faults do may end one.
+   * Handles a fatal error of the process. If an injected disk fault explains it, the machine restarts later. Any other
+   * fatal error violates S4.
    */
   ends({ isAlive }: Pick<ProcessLife, 'isAlive'>, error: unknown): void {
     if (!isAlive() || error instanceof ViolationFound || this.#trouble.explains(error)) return;
@@ -237,7 +242,7 @@ export class Machine {
     this.options.world.report('S4 no fatal error', `${this.host}: ${what}`);
   }
 
-  /** Ends pauses and troubles of the disk; what is damaged stays so. */
+  /** Ends pauses and disk errors. Corruption remains. */
   heal(): void {
     this.resume();
     this.#trouble.heal();

@@ -6,7 +6,7 @@ import type { ProfileName } from './profile-name';
 /** The faulty port that the simulation gives to the servers in order to plant a bug. */
 export interface Plant {
   readonly port?: PortBug;
-  /** As that, of the brokers. */
+  /** A bug in a port of the brokers; `port` applies to the controllers. */
   readonly brokerPort?: PortBug;
   readonly shim?: ShimBug;
   readonly zookeeperMode?: ZookeeperModeBug;
@@ -14,7 +14,7 @@ export interface Plant {
 
 /** A planted bug with the profile whose checkers must catch it. */
 export interface PlantedBug {
-  /** Begins with its number in the catalogue (docs/internals/testing.md) where it has one. */
+  /** The bug's name. It starts with its number in the catalogue (docs/internals/testing.md), if it has one. */
   readonly bug: string;
   readonly profile: ProfileName;
   readonly plant: Plant;
@@ -43,14 +43,14 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   inShim('own writes not seen', 'writes are answered before the tree has them'),
   inShim('syncs wait for nothing', 'nothing was committed before a sync'),
   inShim('clients served whose sessions end', 'renewals count when they are sent'),
-  inShim('writes carried out twice', 'slow calls are made anew'),
+  inShim('writes carried out twice', 'slow calls are sent again'),
   inZookeeperMode('controller epoch unchecked', 'the epoch is not checked'),
   inZookeeperMode('znodes written without a condition', 'writes have no condition'),
   inZookeeperMode('lost watches', 'watches are not told'),
   inZookeeperMode('LeaderAndIsr out of order', 'the former leader comes last'),
   inZookeeperMode('StopReplica of a topic made again', 'replicas are stopped by name'),
   inBrokerPort('a follower keeps its divergent tail', 'logs are cut at their own end'),
-  inPort('cluster', '12 a former life joins the in-sync set', 'epochs of proposed members are not compared'),
+  inPort('cluster', '12 a previous incarnation joins the ISR', 'epochs of proposed members are not compared'),
   inPort('cluster', '13 every restart counts as orderly', 'restarts count as orderly'),
   inBrokerPort('16 duplicates are looked for in one batch', 'one batch of a producer is remembered'),
   inBrokerPort('followers do not learn of producers', 'followers forget producers'),

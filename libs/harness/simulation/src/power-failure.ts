@@ -5,11 +5,11 @@ import type { World } from './world';
 const DOWN_MS_MAX = 4_000;
 const LOSSES = ['lose-unsynced', 'tear', 'prefix'] as const;
 
-/** What a power failure needs. */
+/** Options of `playPowerFailure`. */
 export interface PowerFailureOptions {
   readonly world: World;
   readonly brokers: readonly BrokerNode[];
-  /** Newest committed metadata of the cluster. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
 }
 

@@ -1,2 +1,2 @@
-/** Name of a kind of cluster that seeds are played of. */
+/** The name of a simulation profile. */
 export type ProfileName = 'quorum' | 'controller' | 'zookeeper' | 'cluster' | 'zookeeper-mode';

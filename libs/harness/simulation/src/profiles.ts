@@ -10,13 +10,13 @@ import { runZookeeperModeSeed } from './profiles/zookeeper-mode-profile';
 import { runZookeeperSeed } from './profiles/zookeeper-profile';
 import type { SeedReport } from './seed-report';
 
-/** Settings of one seed's run besides the seed. */
+/** The options of a run, apart from its seed. */
 export interface RunOptions {
   /** Name of one of `PLANTED_BUGS`. */
   readonly plantedBug?: PlantedBug['bug'];
-  /** Sees what the nodes log. */
+  /** Receives the log output of the nodes. */
   readonly onLog?: LogSink;
-  /** Decisions to take over; the seed draws them all unless given. */
+  /** A script to replay. Without one, all settings and actions are generated from the seed. */
   readonly script?: Script;
 }
 

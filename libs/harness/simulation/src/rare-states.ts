@@ -1,7 +1,7 @@
 import type { FaultAction } from './faults/fault-action';
 import type { ProfileName } from './profile-name';
 
-/** Of whoever keeps a log. */
+/** Rare states of any node that stores a log. */
 const OF_DISKS = [
   'a process ended for failed sync',
   'a process ended for no space',
@@ -10,7 +10,7 @@ const OF_DISKS = [
   'a sector of a log was lost',
 ] as const;
 
-/** Of raft and the metadata log. */
+/** Rare states of Raft and the metadata log. */
 const OF_QUORUM = [
   'a leader was elected while nothing was committed',
   'a leader was woken after another was elected',
@@ -37,15 +37,15 @@ const OF_QUORUM = [
   'a leader could not tell a reader in time that it leads',
 ] as const;
 
-/** Of partitions, with or without records in them. */
+/** Rare states of partition leadership, which need no records. */
 const OF_ELECTIONS = [
-  'an in-sync set shrank to one replica',
+  'an ISR shrank to one replica',
   'a leader was elected from the ELR',
   'a partition was left without a leader',
   'a broker stopped in good order',
 ] as const;
 
-/** Of what brokers and operators ask of the controller. */
+/** Rare states of the requests that brokers and operators send to the controller. */
 const OF_CONTROLLER = [
   'a broker took over its own registration',
   'a broker was unregistered',
@@ -55,20 +55,20 @@ const OF_CONTROLLER = [
   'a level was refused because some node did not know it',
 ] as const;
 
-/** Of brokers that elect their controller. */
+/** Rare states of ZooKeeper mode. */
 const OF_ZOOKEEPER_MODE = [
   'two brokers took themselves for the controller',
   'a broker came back before its session ended',
 ] as const;
 
-/** Of replicas, and of the coordinators that live in them. */
+/** Rare states of replicas and of the coordinators that store their state in them. */
 const OF_REPLICAS = [
   'a leader was found by comparing logs',
   'all brokers lost power and one kept its log',
   'a replica cut off what its leader does not have',
   'a machine took records with it that it had not synced',
-  'a replica came back into the in-sync set',
-  'an in-sync set was too small to acknowledge anything',
+  'a replica rejoined the ISR',
+  'an ISR was too small to acknowledge anything',
   'an epoch began on replicas of different length',
   'a topic was made again under its name',
   'a late proposal was accepted',
@@ -83,10 +83,10 @@ const OF_REPLICAS = [
   'the end of a transaction came again, late',
 ] as const;
 
-/** Of share groups. */
+/** Rare states of share groups. */
 const OF_SHARE_GROUPS = ['a share consumer died holding records', 'a record reached the delivery count limit'] as const;
 
-/** A fault that was brought about. */
+/** The mark that records that a kind of fault was injected. */
 type Storm = `storm: ${FaultAction['do']}`;
 
 const STORMS: readonly Storm[] = [
@@ -106,9 +106,8 @@ const STORMS_OF_MACHINES: readonly Storm[] = [
 ];
 
 /**
- * States that are easy to write a bug for and seldom reached, by the profile that is to reach them. Each run reports those it
- * came through; `npm run sim` names what too few seeds reach, because what is never reached is never checked ("sometimes"
- * assertions).
+ * Error-prone states that are rarely reached, by the profile that must reach them. Each run reports the ones it
+ * reached, and `npm run sim` lists those that too few seeds reach, because they go unchecked ("sometimes" assertions).
  */
 export const RARE_STATES = {
   quorum: [...STORMS, ...STORMS_OF_MACHINES, ...OF_DISKS, ...OF_QUORUM],
@@ -118,5 +117,5 @@ export const RARE_STATES = {
   'zookeeper-mode': [...STORMS, ...OF_ZOOKEEPER_MODE],
 } as const satisfies Record<ProfileName, readonly string[]>;
 
-/** One of them. */
+/** The name of a state in `RARE_STATES`. */
 export type RareState = (typeof RARE_STATES)[ProfileName][number];

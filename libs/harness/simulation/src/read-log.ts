@@ -11,7 +11,7 @@ export interface BatchMark {
   readonly crc: number;
 }
 
-/** Every whole batch in a partition's folder, in order, as a process that reads the files sees it. */
+/** Returns every complete batch in a partition directory, in order, as a process would read them. */
 export function readLog(disk: Disk, folder: string): readonly BatchMark[] {
   const marks: BatchMark[] = [];
   for (const name of disk.list(folder)) {
@@ -22,8 +22,8 @@ export function readLog(disk: Disk, folder: string): readonly BatchMark[] {
 }
 
 /**
- * As that, while nobody looks after the files: what follows a damaged batch in one of them does not count. `durable`: what a
- * power cut would leave now.
+ * Returns the batches in a partition directory that may not have been recovered, reading each segment up to its first
+ * corrupt batch. `durable`: only what would survive a power loss now.
  */
 export function readSoundLog(disk: MemoryDisk, folder: string, what: 'written' | 'durable'): readonly BatchMark[] {
   const isDurable = what === 'durable';
@@ -34,7 +34,7 @@ export function readSoundLog(disk: MemoryDisk, folder: string, what: 'written' |
   });
 }
 
-/** All that a file holds. */
+/** Returns the entire content of a file. */
 export function contentOf(disk: Disk, path: string): Buffer {
   const file = disk.open(path, { readOnly: true });
   const bytes = Buffer.allocUnsafe(file.size());
@@ -43,7 +43,7 @@ export function contentOf(disk: Disk, path: string): Buffer {
   return bytes;
 }
 
-/** The batches before the first that is damaged. */
+/** Returns the headers of the batches before the first corrupt one. */
 export function soundBatches(bytes: Buffer): readonly BatchHeader[] {
   const headers: BatchHeader[] = [];
   try {

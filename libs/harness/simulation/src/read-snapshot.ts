@@ -1,18 +1,18 @@
 import { MalformedInput } from '@milena/bytes';
 import { batchesOf, decodeControlRecord, decodeRecords, verifyCrc, type VoterEntry } from '@milena/record-batch';
 
-/** What a snapshot file says by its name. */
+/** The fields of a snapshot file name. */
 export interface SnapshotName {
   readonly endOffset: number;
   readonly epoch: number;
-  /** How a file that is not complete came about; undefined for one that counts. */
+  /** Whether a partial snapshot is generated locally (`made`) or fetched (`received`); undefined for a complete one. */
   readonly origin: 'made' | 'received' | undefined;
   readonly isComplete: boolean;
 }
 
-/** What a snapshot file holds. */
+/** The decoded contents of a snapshot file. */
 export interface StoredSnapshot {
-  /** When the last record it stands for was appended. */
+  /** The append time of the last record that the snapshot covers. */
   readonly timestamp: number;
   /** Undefined when the log held no voter set before the snapshot's end. */
   readonly voters: readonly VoterEntry[] | undefined;
@@ -22,7 +22,7 @@ export interface StoredSnapshot {
 
 const NAME = /(\d{20})-(\d{10})(?:-(\d)\.checkpoint\.part|\.checkpoint)$/;
 
-/** What the name of a file says; undefined for what is no snapshot. */
+/** Parses a snapshot file name; undefined if the file is not a snapshot. */
 export function snapshotNamed(path: string): SnapshotName | undefined {
   const match = NAME.exec(path);
   if (match === null) return undefined;
@@ -30,7 +30,7 @@ export function snapshotNamed(path: string): SnapshotName | undefined {
   return { endOffset: Number(match[1]), epoch: Number(match[2]), origin, isComplete: origin === undefined };
 }
 
-/** Reads a whole snapshot, by other code than the servers'. Throws MalformedInput. */
+/** Decodes a complete snapshot, independently of the servers' reader. Throws `MalformedInput`. */
 export function readSnapshot(content: Buffer): StoredSnapshot {
   const values: Buffer[] = [];
   const control = [];

@@ -1,7 +1,7 @@
 import { PROFILES, type Profile, type RunOptions } from './profiles';
 import type { SeedReport } from './seed-report';
 
-/** Which seeds of which profile. */
+/** A range of seeds of one profile. */
 export interface SeedRange {
   readonly profile: Profile['name'];
   readonly from: number;
@@ -16,7 +16,7 @@ export function runSeed(name: Profile['name'], seed: number, options: RunOptions
   return profile.run(seed, options);
 }
 
-/** Runs the seeds one after the other and yields what each showed. */
+/** Runs the seeds in sequence and yields the report of each. */
 export async function* runSeeds(
   { profile, from, count }: SeedRange,
   options: RunOptions = {},

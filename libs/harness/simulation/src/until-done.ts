@@ -1,13 +1,13 @@
 import type { World } from './world';
 
-/** What is demanded once everything is healed. */
+/** A liveness requirement that applies after healing. */
 export interface Demand {
   readonly withinMs: number;
-  /** What is wrong when it takes longer. */
+  /** The violation message for a missed deadline. */
   readonly complaint: string;
 }
 
-/** L1: lets time pass until `done` has resolved; a violation when it has not in time. */
+/** Checks L1: advances time until `done` resolves, and reports a violation if that takes longer than `withinMs`. */
 export async function untilDone(
   world: World,
   run: (forMs: number) => Promise<void>,

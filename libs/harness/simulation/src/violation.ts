@@ -1,6 +1,6 @@
-/** A broken promise: which invariant (the README lists them), what was seen, and when. */
+/** An invariant violation: the invariant (listed in the README), what was observed, and when. */
 export interface Violation {
-  /** e.g. `R1 election safety`. */
+  /** The invariant's id and name, e.g. `R1 election safety`. */
   readonly invariant: string;
   readonly message: string;
   /** Virtual milliseconds since the start of the run. */

@@ -4,28 +4,28 @@ import { readBootstrapCheckpoint } from '@milena/raft-driver';
 import { batchesOf, decodeControlRecord, decodeRecords, type VoterEntry } from '@milena/record-batch';
 import { readSnapshot, snapshotNamed } from './read-snapshot';
 
-/** A voter set as a log has it. */
+/** A voter set found in a metadata log. */
 export interface LoggedVoters {
-  /** Where its record stands; for an inherited one the last offset of the snapshot it is from, -1 for checkpoint 0-0. */
+  /** Offset of the set's record. For an inherited set, the last offset of its snapshot, or -1 for checkpoint 0-0. */
   readonly offset: number;
-  /** Whether it is what ruled before the first record that the log still holds. */
+  /** Whether the set predates the log start: it comes from a snapshot or from the static configuration. */
   readonly isInherited: boolean;
   readonly voters: readonly VoterEntry[];
 }
 
-/** A node's metadata log, and who votes before it says anything itself: static voters. */
+/** A node's metadata log, and the static voters that apply until the log has a voter set. */
 export interface VotingLog {
   readonly disk: Disk;
   readonly folder: string;
   readonly staticVoters?: (() => readonly VoterEntry[]) | undefined;
 }
 
-/** Identity of a voter: a node with another disk is another voter. */
+/** Returns the identity of a voter: node id and directory id. A node with a new disk is a different voter. */
 export function voterName({ voterId, directoryId }: Pick<VoterEntry, 'voterId' | 'directoryId'>): string {
   return `${voterId} ${directoryId}`;
 }
 
-/** Voters that are in one of the sets only. */
+/** Returns the voters that are in exactly one of the two sets. */
 export function changedVoters(left: readonly VoterEntry[], right: readonly VoterEntry[]): readonly VoterEntry[] {
   const [leftNames, rightNames] = [left, right].map((voters) => new Set(voters.map(voterName)));
   return [
@@ -35,33 +35,35 @@ export function changedVoters(left: readonly VoterEntry[], right: readonly Voter
 }
 
 /**
- * The voter sets of one node's log, read from its files as it grows: what rules there, whatever the node itself believes.
- * The last one rules (KIP-853).
+ * Reads the voter sets from a node's log files incrementally, independently of the node's own state. The last set is
+ * the one in effect (KIP-853).
  */
 export class VotersInLog {
   #sets: readonly LoggedVoters[] = [];
   #logEnd = -1;
   #file = '';
   #position = 0;
-  /** Offset behind the last batch that was read. */
+  /** End offset (exclusive) of the last batch that was read. */
   #readEnd = 0;
 
   constructor(private readonly log: VotingLog) {}
 
-  /** The sets, oldest first, of a log that ends at `logEnd` now; the same array as long as there is no other set. */
+  /**
+   * Returns the sets of the log that now ends at `logEnd`, oldest first. Returns the same array until the sets change.
+   */
   upTo(logEnd: number): readonly LoggedVoters[] {
     if (logEnd === this.#logEnd) return this.#sets;
     if (logEnd < this.#logEnd || this.#logEnd < 0 || !this.#isFileThere()) return this.#readAgain(logEnd);
     this.#logEnd = logEnd;
     const found: LoggedVoters[] = [];
     this.#readFile(this.#file, found);
-    // Which files there are matters only once the log goes on in another one.
+    // List the directory only when the log continues in another segment.
     if (this.#readEnd < logEnd) this.#readOn(this.#listFiles(), found);
     if (found.length > 0) this.#sets = [...this.#sets, ...found];
     return this.#sets;
   }
 
-  /** The log is another one than a moment ago. */
+  /** Discards the read position, so that the next call reads the log from its start. */
   forget(): void {
     this.#logEnd = -1;
   }
@@ -112,7 +114,9 @@ function inherited({ disk, folder, staticVoters }: VotingLog, files: readonly st
   return voters === undefined ? [] : [{ offset, voters, isInherited: true }];
 }
 
-/** Those of the newest snapshot that can be read: one that a power cut has torn is for R8 and the servers to judge. */
+/**
+ * Returns the voters of the latest readable snapshot. A snapshot torn by a power loss is left to R8 and the servers.
+ */
 function votersOfSnapshot(disk: Disk, folder: string): [offset: number, voters: readonly VoterEntry[] | undefined] {
   for (const name of disk.list(folder).toReversed()) {
     const named = snapshotNamed(name);
@@ -126,7 +130,7 @@ function votersOfSnapshot(disk: Disk, folder: string): [offset: number, voters: 
   return [-1, undefined];
 }
 
-/** Takes in whole batches and returns how many bytes they are and where they end; a torn tail is no one's truth. */
+/** Collects the voter sets of complete batches, ignoring a torn tail. Returns the bytes read and their end offset. */
 function readVoters(content: Buffer, found: LoggedVoters[]): { readonly bytes: number; readonly end?: number } {
   let read: { readonly bytes: number; readonly end?: number } = { bytes: 0 };
   try {

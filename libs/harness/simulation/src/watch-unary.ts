@@ -1,14 +1,14 @@
 import type { ServiceHost } from '@milena/platform';
 
-/** What is seen of the calls of a method. */
+/** Callbacks that observe the calls of one RPC method. */
 export interface UnaryWatch {
-  /** Every request, before it is handled. */
+  /** Called for every request, before it is handled. */
   asked?(request: Uint8Array): void;
-  /** Every answer that leaves, with its request. */
+  /** Called for every successful response, with its request. */
   answered(request: Uint8Array, response: Uint8Array): void;
 }
 
-/** The same service host with an eye on the calls of `method`. */
+/** Wraps a service host so that `watch` observes the calls of `method`. */
 export function watchUnary(host: ServiceHost, method: string, watch: UnaryWatch): ServiceHost {
   return {
     stream: (each, accept) => host.stream(each, accept),

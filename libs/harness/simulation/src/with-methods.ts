@@ -1,6 +1,6 @@
 import type { Disk, DiskFile } from '@milena/platform';
 
-/** The same object with some of its methods replaced; works for classes with private fields. */
+/** Returns a proxy of `target` with some methods replaced. Works for classes with private fields. */
 export function withMethods<T extends object>(target: T, changes: Partial<T>): T {
   return new Proxy(target, {
     get(object, key) {

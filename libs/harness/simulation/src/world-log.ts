@@ -9,7 +9,7 @@ export interface LogLine {
   readonly facts: Readonly<Record<string, unknown>>;
 }
 
-/** Takes the lines of all nodes, in the order they were logged. */
+/** Receives the log lines of all nodes, in the order in which they were logged. */
 export type LogSink = (line: LogLine) => void;
 
 /** A logger whose lines carry virtual time; silent without a sink. */

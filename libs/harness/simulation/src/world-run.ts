@@ -6,15 +6,15 @@ import type { World } from './world';
 export interface WorldRun {
   readonly name: string;
   readonly world: World;
-  /** Checks cheap enough to make after every event. */
+  /** Runs the checks that are cheap enough for every event. */
   checkAfterEvent(): void;
-  /** Everything, with faults, then healing and the demand of progress. Uses `run` to let time pass. */
+  /** Runs the profile: faults, healing and the liveness checks. `run` advances virtual time. */
   play(run: (forMs: number) => Promise<void>): Promise<void>;
-  /** Writes that were acknowledged so far. */
+  /** Returns the number of acknowledged writes so far. */
   acknowledged(): number;
 }
 
-/** Plays a run to its end or to its first violation. */
+/** Runs a profile to its end or to its first violation. */
 export async function playWorld(
   seed: number,
   { name, world, checkAfterEvent, play, acknowledged }: WorldRun,
@@ -46,12 +46,12 @@ export async function playWorld(
   };
 }
 
-/** Leaves a run whose script wants no more of it. */
+/** Thrown to end a run when its script's `untilMs` is reached. */
 class ScriptEnds extends Error {
   override readonly name = 'ScriptEnds';
 }
 
-/** A violation is kept by the world; the exception only left the checker. */
+/** Runs a check and swallows `ViolationFound`: the world has already recorded the violation. */
 function guarded(check: () => void): void {
   try {
     check();

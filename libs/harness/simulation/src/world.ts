@@ -19,42 +19,42 @@ import { createWorldLogger, type LogSink } from './world-log';
 export interface World {
   readonly time: VirtualTime;
   readonly random: SeededRandom;
-  /** What was decided, by name: everything a reader would call a decision goes through it. */
+  /** Records the run's settings and actions. Every decision that a script should control goes through it. */
   readonly choices: Choices;
   readonly network: MemoryNetwork;
   readonly hash: EventHash;
   /** Logger of all nodes; its lines carry virtual time. */
   readonly logger: Logger;
-  /** Connector of the outside: clients that never crash. */
+  /** The connector of the `outside` host, for clients that never crash. */
   readonly outside: Connector;
-  /** Called for every message as it is delivered. */
+  /** Registers an observer that is called for every delivered message. */
   onDelivery(observer: (delivery: Delivery) => void): void;
-  /** Called with the host of whoever is about to send. */
+  /** Registers an observer that is called with the sending host before every message is sent. */
   onSend(observer: (from: string) => void): void;
-  /** Notes that a rare state was reached; `marks` holds the names. */
+  /** Records that a rare state was reached; `marks` holds the names. */
   mark(name: RareState): void;
   readonly marks: ReadonlySet<RareState>;
-  /** The first broken promise; the run ends at the event after which it is set. */
+  /** The first violation. The run ends after the event that set it. */
   readonly violation: Violation | undefined;
-  /** Reports a broken promise; the run ends after this event. */
+  /** Reports a violation. The run ends after this event. */
   report(invariant: string, message: string): void;
-  /** Reports a broken promise and leaves the code under test by an exception. */
+  /** Reports a violation and throws `ViolationFound`. */
   violated(invariant: string, message: string): never;
-  /** Takes an event into the hash that is not a message, e.g. a crash. */
+  /** Hashes and logs an event that is not a message, e.g. a crash. */
   note(kind: string): void;
 }
 
 const NO_BYTES = new Uint8Array(0);
 
-/** Settings of a world besides its seed. */
+/** The options of a world, apart from its seed. */
 export interface WorldOptions {
-  /** Sees what the nodes log. */
+  /** Receives the log output of the nodes. */
   readonly onLog?: LogSink;
-  /** Decisions to take over; the seed draws them all unless given. */
+  /** A script to replay. Without one, all settings and actions are generated from the seed. */
   readonly script?: Script;
 }
 
-/** A world that its seed, and the script if there is one, decide entirely. */
+/** Creates a world that is fully determined by its seed and optional script. */
 export function createWorld(seed: number, { onLog, script }: WorldOptions = {}): World {
   const time = createVirtualTime();
   const random = createSeededRandom(seed);
@@ -98,7 +98,7 @@ export function createWorld(seed: number, { onLog, script }: WorldOptions = {}):
       violation ??= { invariant, message, atMs: time.nowMs() };
     },
     violated: (invariant, message) => {
-      // Kept besides being thrown: servers turn an exception of a listener into a fatal error of theirs.
+      // Record it as well as throwing it: servers turn an exception from a listener into a fatal error of their own.
       violation ??= { invariant, message, atMs: time.nowMs() };
       throw new ViolationFound(violation);
     },

@@ -1,12 +1,12 @@
 import { PLANTED_BUGS } from '../src/planted-bugs';
 import { runSim, SIM_TIMEOUT_MS } from './run-sim';
 
-it('knows each planted bug by a name of its own', () => {
+it('gives each planted bug a unique name', () => {
   expect(new Set(PLANTED_BUGS.map(({ bug }) => bug)).size).toBe(PLANTED_BUGS.length);
 });
 
 it(
-  'catches a planted bug, and says with which seed; .ci/run plants them all',
+  'catches a planted bug and prints the seed; .ci/run checks all bugs',
   async () => {
     const { exitCode, lines } = await runSim('--planted', '--seeds', '100', '--bug', 'vote not persisted');
     // A line about a stale known seed may come first.

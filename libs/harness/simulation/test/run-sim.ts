@@ -9,7 +9,7 @@ export const SIM_TIMEOUT_MS = 900_000;
 /** How a run of `npm run sim` ended. */
 export interface SimRun {
   readonly exitCode: number;
-  /** What it printed. */
+  /** The lines of stdout, followed by those of stderr. */
   readonly lines: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import { runSim, SIM_TIMEOUT_MS } from './run-sim';
 
 it(
-  'makes a failing run small, tells its story, and leaves a file that plays it again',
+  'shrinks a failing run, prints its actions, and writes a file that replays it',
   async () => {
     const shrunk = await runSim('--bug', 'vote not persisted', '--shrink', '--within', '20');
     const { lines } = shrunk;

@@ -6,21 +6,21 @@ import { AcknowledgedRecords, type WatchedBroker } from './acknowledged-records'
 
 const ID = uuidFromBytes(Buffer.alloc(16, 1));
 const AT = { topic: 't', partition: 0 };
-/** By which a broker is registered. */
+/** The broker epoch with which a broker is registered. */
 const epochOf = (nodeId: number): number => 100 + nodeId;
 
-/** What a broker has of the partition. */
+/** The state of a broker's replica. */
 interface Held {
   readonly end: number;
   readonly highWatermark?: number;
-  /** Epoch of its records; 1 unless said otherwise. */
+  /** Leader epoch of the replica's records; 1 by default. */
   readonly epoch?: number;
   readonly synced?: number;
-  /** Where it takes its log for synced, since a sync failed. */
+  /** The recovery point that the broker wrongly reports after a failed sync. */
   readonly believed?: number;
-  /** Whether its process is gone, so that only its files are there. */
+  /** Whether the broker is down, so that only its files can be read. */
   readonly isDown?: boolean;
-  /** Of the life it has; the registered one unless said otherwise. */
+  /** Broker epoch of the current incarnation; by default the registered one. */
   readonly brokerEpoch?: number;
 }
 
@@ -89,7 +89,7 @@ function brokerWith(nodeId: number, held: Held, image?: MetadataImage): WatchedB
   };
 }
 
-/** What is found wrong when brokers 1, 2 and 3 have this. */
+/** Returns the violated invariant, if any, when brokers 1, 2 and 3 hold these replicas. */
 function verdict(held: readonly Held[], scene: Scene = {}): string | undefined {
   const world = createWorld(1);
   const image = imageOf(scene);
@@ -102,17 +102,17 @@ function verdict(held: readonly Held[], scene: Scene = {}): string | undefined {
 const LEADER: Held = { end: 5, highWatermark: 4 };
 
 it.each<[string, readonly Held[], Scene]>([
-  ['two in sync have it', [LEADER, { end: 4 }, { end: 0 }], {}],
+  ['two ISR members have the record', [LEADER, { end: 4 }, { end: 0 }], {}],
   ['nothing is committed', [{ end: 5 }, { end: 0 }, { end: 0 }], {}],
-  ['one is enough for the topic', [LEADER, { end: 0 }, { end: 0 }], { minIsr: 1, isr: [1] }],
-  ['the other one went down with it in its files', [LEADER, { end: 4, isDown: true }, { end: 0 }], {}],
+  ['one replica is enough for the topic', [LEADER, { end: 0 }, { end: 0 }], { minIsr: 1, isr: [1] }],
+  ['the second replica is down with the record in its files', [LEADER, { end: 4, isDown: true }, { end: 0 }], {}],
   [
-    'it was synced before a restart that forgot how far',
+    'the record was synced before a restart that lost the recovery point',
     [LEADER, { end: 4, isDown: true }, { end: 0 }],
     { flushes: true },
   ],
   [
-    'somebody lost it and is not registered since',
+    'a broker lost the record and has not registered since',
     [LEADER, { end: 4 }, { end: 1, brokerEpoch: 9 }],
     { isr: [1, 2, 3], survivesCrashes: false },
   ],
@@ -121,17 +121,27 @@ it.each<[string, readonly Held[], Scene]>([
 });
 
 it.each<[string, string, readonly Held[], Scene]>([
-  ['too few have it', 'P1 acknowledged on min', [LEADER, { end: 3 }, { end: 0 }], { isr: [1] }],
-  ['too few have synced it', 'P1 acknowledged on min', [LEADER, { end: 4, synced: 3 }, { end: 0 }], { flushes: true }],
+  ['too few replicas have the record', 'P1 acknowledged on min', [LEADER, { end: 3 }, { end: 0 }], { isr: [1] }],
   [
-    'one in sync believes a sync that failed',
+    'too few replicas have synced the record',
+    'P1 acknowledged on min',
+    [LEADER, { end: 4, synced: 3 }, { end: 0 }],
+    { flushes: true },
+  ],
+  [
+    'an ISR member trusts a failed sync',
     'P1 a failed sync',
     [LEADER, { end: 4 }, { end: 4, synced: 3, believed: 4 }],
     { isr: [1, 2, 3], flushes: true },
   ],
-  ['one in sync lacks it', 'P10', [LEADER, { end: 4 }, { end: 3 }], { isr: [1, 2, 3] }],
-  ['an eligible one lacks it', 'P10', [LEADER, { end: 4 }, { end: 3 }], { elr: [3] }],
-  ['one in sync has other records there', 'P10', [LEADER, { end: 4 }, { end: 6, epoch: 2 }], { isr: [1, 2, 3] }],
+  ['an ISR member lacks the record', 'P10', [LEADER, { end: 4 }, { end: 3 }], { isr: [1, 2, 3] }],
+  ['an ELR member lacks the record', 'P10', [LEADER, { end: 4 }, { end: 3 }], { elr: [3] }],
+  [
+    'an ISR member has different records at that offset',
+    'P10',
+    [LEADER, { end: 4 }, { end: 6, epoch: 2 }],
+    { isr: [1, 2, 3] },
+  ],
 ])('finds that %s', (_what, invariant, held, scene) => {
   expect(verdict(held, scene)).toMatch(invariant);
 });
@@ -157,7 +167,7 @@ describe('a replica that a reassignment removed', () => {
   });
 });
 
-it('finds that a client was told of what is not committed', () => {
+it('reports a client that saw uncommitted records', () => {
   const world = createWorld(1);
   const image = imageOf({});
   const brokers = [LEADER, { end: 4 }, { end: 4 }].map((each, index) => brokerWith(index + 1, each));
@@ -166,5 +176,5 @@ it('finds that a client was told of what is not committed', () => {
   records.told(AT, 4);
   expect(world.violation).toBeUndefined();
   records.told(AT, 5);
-  expect(world.violation?.invariant).toMatch('P2 what clients know is committed');
+  expect(world.violation?.invariant).toMatch('P2 clients see only committed records');
 });

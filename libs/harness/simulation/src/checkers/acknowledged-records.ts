@@ -5,58 +5,61 @@ import { configured, configuredMinIsr } from '../configured';
 import type { BatchMark } from '../read-log';
 import type { World } from '../world';
 
-/** What is looked at of a replica's log. */
+/** The parts of a replica's log that the checker reads. */
 export type ReplicaLog = Pick<
   PartitionLog,
   'topicPartition' | 'topicId' | 'logEndOffset' | 'recoveryPoint' | 'epochAt'
 >;
 
-/** A broker as somebody sees it who can look into it. */
+/** A broker, with access to the internal state that the checkers inspect. */
 export interface WatchedBroker {
   readonly nodeId: number;
   readonly host: string;
-  /** After a sync that failed it is not believed what it says of its syncs. */
+  /** After a failed fsync, the checker does not trust the broker's recovery points. */
   readonly machine: { readonly hasFailedSync: boolean };
-  /** Epoch of the registration that its present life goes by; undefined while it has none. */
+  /** Broker epoch of the current incarnation; undefined until it has registered. */
   brokerEpoch(): number | undefined;
-  /** The metadata that it has applied; undefined while it is down or recovers. */
+  /** The metadata that the broker has applied; undefined while it is down or in log recovery. */
   image(): MetadataImage | undefined;
-  /** The logs it has open: none while it is down or recovers. */
+  /** The broker's open logs; none while it is down or in log recovery. */
   replicas(): Iterable<ReplicaLog>;
   replica(topicPartition: TopicPartition): ReplicaLog | undefined;
-  /** What it takes for committed; undefined for a partition that it does not serve yet. */
+  /** The broker's high watermark; undefined for a partition that it does not serve yet. */
   highWatermark(topicPartition: TopicPartition): number | undefined;
-  /** The batches in its files, whether it runs or not; with `durable` those that a power cut would leave. */
+  /** The batches in the broker's files, even while it is down. `durable`: only those that survive a power loss. */
   batches(topicPartition: TopicPartition, what: 'written' | 'durable'): readonly BatchMark[];
 }
 
-/** Records that somebody may have been told of: those of a partition that end here. */
+/** The committed prefix of a partition: the records before offset `end`, which clients may have seen. */
 interface Committed {
   readonly end: number;
-  /** Of the last of them. With log matching, who has this one has them all. */
+  /** Leader epoch of the last committed record. By log matching, a replica with that record has the whole prefix. */
   readonly epoch: number;
 }
 
-/** What the checker is made from. */
+/** Options of `AcknowledgedRecords`. */
 export interface AcknowledgedRecordsOptions {
   readonly world: World;
   readonly brokers: readonly WatchedBroker[];
-  /** The newest metadata that was committed. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
-  /** Whether every crash of this run leaves a broker what it acknowledged: else only its next registration says what it has. */
+  /**
+   * Whether acknowledged records survive every crash of this run. If not, a crashed broker may lack records until it
+   * registers again.
+   */
   readonly survivesCrashes: boolean;
 }
 
-/** A replica's log when it was looked at last. */
+/** The state of a replica's log at the last check. */
 interface SeenReplica {
-  /** Key of its partition. */
+  /** The partition key: topic id and partition index. */
   readonly name: string;
   end: number;
 }
 
 /** A replica that a reassignment removed. */
 interface RemovedReplica {
-  /** Its last batch; the last synced one where the topic has `flush.messages=1`. */
+  /** The replica's last batch; the last synced one if the topic has `flush.messages=1`. */
   readonly lastBatch: BatchMark | undefined;
   /** A partition epoch in which the replica was no longer assigned. */
   readonly partitionEpoch: number;
@@ -65,21 +68,20 @@ interface RemovedReplica {
 const NOTHING: Committed = { end: 0, epoch: -1 };
 
 /**
- * P1 and P10, before anybody has to lead: what counts as acknowledged is at that moment on as many replicas as
- * `min.insync.replicas` says, on their disks where the topic wants it synced, and from then on in the log of every replica
- * that the controller could elect, in sync or eligible. A broken rule shows when it is broken, not when chance elects the
- * wrong one (LeaderCandidateCompleteness).
+ * Checks P1 and P10. When a record is committed, it is on `min.insync.replicas` replicas, synced if the topic requires
+ * that. From then on it is in the log of every replica that the controller could elect, ISR or ELR
+ * (LeaderCandidateCompleteness). So a violation shows at once, not only if the wrong replica happens to be elected.
  *
- * Looked at are the brokers that sent something, since nobody learns of what the others know, and all of them when metadata
- * changed. With logs that match (P4) the last acknowledged record stands for those before it.
+ * Only brokers that sent a message are checked, because the state of the others is not visible to anyone; all are
+ * checked when the metadata changed. By log matching (P4), checking the last committed record is enough.
  */
 export class AcknowledgedRecords {
   readonly #committed = new Map<string, Committed>();
-  /** By log, so that an event makes no strings. */
+  /** Keyed by log object, to avoid building a string key after every event. */
   readonly #seen = new WeakMap<ReplicaLog, SeenReplica>();
-  /** The newest log of each replica, by broker and partition. */
+  /** The latest log of each replica, by broker and partition. */
   readonly #newest = new Map<string, SeenReplica>();
-  /** By broker and partition. */
+  /** Replicas that a reassignment removed, by broker and partition. */
   readonly #removed = new Map<string, RemovedReplica>();
   readonly #active = new Set<string>();
   #image: MetadataImage | undefined;
@@ -88,7 +90,7 @@ export class AcknowledgedRecords {
     options.world.onSend((host) => this.#active.add(host));
   }
 
-  /** Looks at whoever may have changed; to be called after each event. */
+  /** Checks the brokers whose state may have changed. Call it after each event. */
   check(): void {
     const { brokers, image } = this.options;
     const newest = image();
@@ -101,7 +103,7 @@ export class AcknowledgedRecords {
     this.#active.clear();
   }
 
-  /** Looks at a broker in the middle of an event, when its answers may be decided but not sent yet. */
+  /** Checks a broker in the middle of an event, when its responses may be decided but not yet sent. */
   checkNow(broker: WatchedBroker): void {
     const newest = this.options.image();
     for (const log of broker.replicas()) {
@@ -110,17 +112,23 @@ export class AcknowledgedRecords {
     }
   }
 
-  /** P1, P2: a client was told of records that end at `end`, as acknowledged or to read. */
+  /** Checks P1 and P2: the records before `end`, which a client saw acknowledged or fetched, are committed. */
   told(topicPartition: TopicPartition, end: number): void {
     const topicId = this.options.image().topicByName(topicPartition.topic)?.id;
     if (topicId === undefined) return;
     const committed = this.#committed.get(partitionKey(topicId, topicPartition.partition)) ?? NOTHING;
     if (end <= committed.end) return;
-    const text = `told of what is before ${end}, committed is what is before ${committed.end}`;
-    this.options.world.report('P2 what clients know is committed', `${topicPartitionName(topicPartition)}: ${text}`);
+    const text = `a client saw records up to offset ${end}, but the committed log ends at ${committed.end}`;
+    this.options.world.report(
+      'P2 clients see only committed records',
+      `${topicPartitionName(topicPartition)}: ${text}`,
+    );
   }
 
-  /** The broker is about to delete a replica that is no longer assigned to it. A leader that lags may still count its last fetch. */
+  /**
+   * Records a replica that is no longer assigned to the broker, before the broker deletes it. A leader with stale
+   * metadata may still count its last fetch.
+   */
   #noteIfRemoved(broker: WatchedBroker, { topicPartition, topicId }: ReplicaLog, image: MetadataImage): void {
     if (topicId === undefined) return;
     const state = image.partition(topicId, topicPartition.partition);
@@ -167,22 +175,22 @@ export class AcknowledgedRecords {
     what: Committed,
   ): void {
     const { topic } = topicPartition;
-    // A leader may not know yet of the replicas that a reassignment adds.
+    // The leader may not yet know about the replicas that a reassignment adds.
     const needed = Math.min(configuredMinIsr(image, topic), state.replicas.length - state.addingReplicas.length);
     const isSynced = configured(image, topic, 'flush.messages') === '1';
     const holders = this.options.brokers.filter(
       (broker) => isHolder(broker, topicPartition, what, isSynced) || removed.includes(broker),
     );
     if (isSynced) this.#checkAfterFailedSyncs(topicPartition, state, holders);
-    // The leader may count a copy that went down with its machine meanwhile.
+    // The leader may count a copy that has since been lost in a crash.
     const lostMax = this.options.survivesCrashes ? 0 : 1;
     if (holders.length + lostMax >= needed) return;
     const on = `on ${holders.map(({ nodeId }) => nodeId).join() || 'no broker'}${isSynced ? ', synced' : ''}`;
-    const text = `${topicPartitionName(topicPartition)}: what ends at ${what.end} counts as committed and is ${on}`;
-    this.options.world.report('P1 acknowledged on min.insync.replicas', `${text}; ${needed} must have it`);
+    const text = `${topicPartitionName(topicPartition)}: the log up to ${what.end} is committed but only ${on}`;
+    this.options.world.report('P1 acknowledged on min.insync.replicas', `${text}; ${needed} replicas must have it`);
   }
 
-  /** A replica whose sync failed has its records in a cache that will never be written: it must not have been counted. */
+  /** After a failed fsync the records are only in a page cache that is never written, so the replica must not count. */
   #checkAfterFailedSyncs(
     topicPartition: TopicPartition,
     { isr }: PartitionState,
@@ -190,7 +198,7 @@ export class AcknowledgedRecords {
   ): void {
     for (const broker of this.options.brokers) {
       if (!broker.machine.hasFailedSync || !isr.includes(broker.nodeId) || holders.includes(broker)) continue;
-      const text = `${topicPartitionName(topicPartition)}: broker ${broker.nodeId} is in sync, its disk is not`;
+      const text = `${topicPartitionName(topicPartition)}: broker ${broker.nodeId} stays in the ISR after a failed fsync`;
       this.options.world.report('P1 a failed sync acknowledges nothing', text);
     }
   }
@@ -201,15 +209,15 @@ export class AcknowledgedRecords {
     if (!state.isr.includes(nodeId) && !state.elr.includes(nodeId)) return;
     const { image, world } = this.options;
     if (this.#mayHaveLost(broker, image())) return;
-    const sets = `in sync ${state.isr.join()}, eligible ${state.elr.join() || 'nobody'}`;
-    const text = `${topicPartitionName(log.topicPartition)}: broker ${nodeId} could lead (${sets}) with a log up to`;
-    const missing = `committed is what ends at ${what.end} in epoch ${what.epoch}`;
-    world.report('P10 who could lead has every record', `${text} ${log.logEndOffset}, ${missing}`);
+    const sets = `ISR ${state.isr.join()}, ELR ${state.elr.join() || 'empty'}`;
+    const text = `${topicPartitionName(log.topicPartition)}: broker ${nodeId} is electable (${sets}) with log end offset`;
+    const missing = `but the committed log ends at ${what.end} in epoch ${what.epoch}`;
+    world.report('P10 electable replicas have every record', `${text} ${log.logEndOffset}, ${missing}`);
   }
 
   /**
-   * Whether a broker's machine may have taken records with it that it had acknowledged, as this run permits: from its crash to
-   * its next registration, with which it stops being electable.
+   * Whether the broker may lack acknowledged records because of a crash that this run permits. That holds from the
+   * crash until its next registration, which makes it ineligible for election.
    */
   #mayHaveLost(broker: WatchedBroker, image: MetadataImage): boolean {
     return !this.options.survivesCrashes && broker.brokerEpoch() !== image.broker(broker.nodeId)?.epoch;
@@ -244,7 +252,7 @@ function holds(log: ReplicaLog, { end, epoch }: Committed): boolean {
   return end === 0 || (log.logEndOffset >= end && log.epochAt((end - 1) as Offset) === epoch);
 }
 
-/** Its files are read only when what it says of itself is not enough. */
+/** Whether the broker holds the committed records. Reads its files only if its in-memory state is not conclusive. */
 function isHolder(broker: WatchedBroker, topicPartition: TopicPartition, what: Committed, isSynced: boolean): boolean {
   const log = broker.replica(topicPartition);
   if (log !== undefined && !holds(log, what)) return false;

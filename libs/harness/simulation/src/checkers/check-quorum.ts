@@ -1,12 +1,12 @@
 import type { VoterEntry } from '@milena/record-batch';
 import type { World } from '../world';
 
-/** What a leader takes for a sign of life of a follower. */
+/** The RPCs that a leader counts as contact from a follower. */
 const FETCH_METHODS = /raft\.v1\.RaftService\/Fetch(Snapshot)?$/;
-/** 1.5 fetch timeouts (KIP-853's check-quorum), and what one look of the leader at its clock may be late. */
+/** 1.5 fetch timeouts (check-quorum, KIP-853), plus the time by which the leader's timer may be late. */
 const LEADS_ALONE_MS_MAX = 3000 + 600;
 
-/** What a look at a leader showed, and until when that is enough: what was fetched stays fetched. */
+/** The cached result of checking a leader. It is valid until `holdsUntilMs`, because later fetches cannot undo it. */
 interface Look {
   readonly sinceMs: number;
   readonly voters: readonly VoterEntry[];
@@ -14,13 +14,13 @@ interface Look {
 }
 
 /**
- * R12: a leader from which no majority has fetched for longer than its timeout does not lead any more. What it is asked
- * meanwhile must not be answered from a state that others have left behind.
+ * Checks R12: a leader resigns if no majority has fetched from it within its timeout. Otherwise it would serve requests
+ * from stale state.
  */
 export class CheckQuorum {
-  /** By leader's host: when each follower's last fetch was delivered there. */
+  /** Delivery time of each follower's last fetch, by leader host and follower host. */
   readonly #fetches = new Map<string, Map<string, number>>();
-  /** By leader's host. */
+  /** The last check of each leader, by host. */
   readonly #looks = new Map<string, Look>();
 
   constructor(private readonly world: World) {
@@ -32,7 +32,7 @@ export class CheckQuorum {
     });
   }
 
-  /** `host` leads these voters since `sinceMs`, or since then was awake again with a disk that ends syncs. */
+  /** Checks `host`, the leader of `voters`. Since `sinceMs` it has been leader, with no pause and no disk stall. */
   leads(host: string, sinceMs: number, voters: readonly VoterEntry[]): void {
     const nowMs = this.world.time.nowMs();
     if (nowMs - sinceMs < LEADS_ALONE_MS_MAX) return;
@@ -45,13 +45,13 @@ export class CheckQuorum {
       .flatMap(([from, atMs]) => (from !== host && hosts.includes(from) ? [atMs] : []))
       .sort((left, right) => right - left);
     const lastMs = Math.max(sinceMs, contacts[needed - 1] ?? 0);
-    // A clock that runs slow by a tenth makes a timeout that much longer.
+    // A clock that runs 10% slow lengthens the timeout accordingly.
     const holdsUntilMs = lastMs + LEADS_ALONE_MS_MAX * 1.12;
     this.#looks.set(host, { sinceMs, voters, holdsUntilMs });
     if (nowMs <= holdsUntilMs) return;
     this.world.report(
       'R12 check quorum',
-      `${host} leads on although no majority has fetched from it for ${Math.round(nowMs - lastMs)} ms`,
+      `${host} is still leader although no majority has fetched from it for ${Math.round(nowMs - lastMs)} ms`,
     );
   }
 }

@@ -9,40 +9,42 @@ interface Committed {
 }
 
 /**
- * R4, R5, R11: what one node was told is committed, every node is told, at the same offsets, for ever. Each life of a node
- * is told from the log start again.
+ * Checks R4, R5 and R11: all nodes receive the same committed batches at the same offsets, for the whole run. Each
+ * incarnation of a node receives them again from the log start.
  */
 export class CommittedPrefix {
-  /** By base offset, in the order first delivered. */
+  /** Committed batches by base offset, in order of first delivery. */
   readonly #batches = new Map<number, Committed>();
 
   #last: Committed | undefined;
 
   constructor(
     private readonly world: World,
-    /** Told of each batch when the first node is given it. */
+    /** Called for each batch when it is first delivered to any node. */
     private readonly onFirst: (batch: CommittedBatch) => void = () => undefined,
   ) {}
 
-  /** The newest batch that any node was given. */
+  /** The latest batch that was delivered to any node. */
   get last(): { readonly lastOffset: number; readonly epoch: number } | undefined {
     return this.#last;
   }
 
-  /** Follows one life of a node. */
+  /** Returns the callbacks that check the deliveries to one incarnation of a node. */
   follow(node: string): { loadedUpTo(endOffset: number): void; deliver(batch: CommittedBatch): void } {
     let next = 0;
     const expected = this.#batches;
     return {
       loadedUpTo: (endOffset) => {
-        if (endOffset < next) this.world.violated('R5 order', `${node} loaded a snapshot of ${endOffset} at ${next}`);
+        if (endOffset < next)
+          this.world.violated('R5 order', `${node} at offset ${next} loaded a snapshot ending at ${endOffset}`);
         next = endOffset;
       },
       deliver: (batch) => {
         const { baseOffset, lastOffset, epoch, records } = batch;
-        if (baseOffset < next) this.world.violated('R5 order', `${node} was given offset ${baseOffset} after ${next}`);
+        if (baseOffset < next)
+          this.world.violated('R5 order', `${node} received offset ${baseOffset}, expected ${next}`);
         for (const [missing] of this.#between(next, baseOffset)) {
-          this.world.violated('R4 committed prefix', `${node} was not given ${missing}, but ${baseOffset} after it`);
+          this.world.violated('R4 committed prefix', `${node} received offset ${baseOffset} but skipped ${missing}`);
         }
         next = lastOffset + 1;
         const seen: Committed = { lastOffset, epoch, digest: digestOf(records) };
@@ -55,7 +57,7 @@ export class CommittedPrefix {
         }
         if (before.lastOffset !== lastOffset || before.epoch !== epoch || before.digest !== seen.digest) {
           const [was, is] = [JSON.stringify(before), JSON.stringify(seen)];
-          this.world.violated('R4 committed prefix', `${node} was given ${is} at ${baseOffset}, another node ${was}`);
+          this.world.violated('R4 committed prefix', `${node} received ${is} at ${baseOffset}, another node ${was}`);
         }
       },
     };
@@ -67,7 +69,7 @@ export class CommittedPrefix {
     for (const entry of this.#batches) if (entry[0] >= from && entry[0] < to) yield entry;
   }
 
-  /** End of the last batch anybody was given. */
+  /** End offset of the last batch that was delivered to any node. */
   get endOffset(): number {
     let end = 0;
     for (const { lastOffset } of this.#batches.values()) end = Math.max(end, lastOffset + 1);

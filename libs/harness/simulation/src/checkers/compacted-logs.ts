@@ -1,8 +1,8 @@
 import type { BatchMark } from '../read-log';
 
 /**
- * What must be equal in logs that each replica compacts for itself: offsets and epochs of the batches that all of them still
- * have. Which records are left in a batch differs.
+ * Reduces compacted logs to what must be equal across replicas: the offsets and epochs of the batches that all of them
+ * still have. Each replica compacts independently, so the records in a batch may differ.
  */
 export function comparableParts(
   logs: ReadonlyMap<string, readonly BatchMark[]>,

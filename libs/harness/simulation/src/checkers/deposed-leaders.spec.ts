@@ -15,7 +15,7 @@ const ASKED = voteRpc.encodeRequest({
   preVote: false,
 } as Parameters<typeof voteRpc.encodeRequest>[0]);
 
-/** A node that was asked about epoch 7 and still leads `epoch` so much later. */
+/** Returns the violated invariant for a node that received epoch 7 and still leads `epoch` after `laterMs`. */
 async function verdict(epoch: number, laterMs: number, wokenMs = 0): Promise<string | undefined> {
   const world = createWorld(1);
   const deposed = new DeposedLeaders(world);
@@ -28,11 +28,11 @@ async function verdict(epoch: number, laterMs: number, wokenMs = 0): Promise<str
   return world.violation?.invariant;
 }
 
-it('finds who leads on though told of a newer epoch', async () => {
+it('reports a leader that does not step down after receiving a newer epoch', async () => {
   expect(await verdict(6, 1000)).toBe('R12 a newer epoch ends a leadership');
 });
 
-it('bears a moment, a stopped process, and who leads the newer one', async () => {
+it('tolerates a short delay, a paused process, and the leader of the newer epoch', async () => {
   expect(await verdict(6, 100)).toBeUndefined();
   expect(await verdict(6, 1000, 900)).toBeUndefined();
   expect(await verdict(7, 1000)).toBeUndefined();

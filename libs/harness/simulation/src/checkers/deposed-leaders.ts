@@ -2,20 +2,20 @@ import { beginQuorumEpochRpc, voteRpc } from '@milena/cluster-protocol';
 import type { ServiceHost } from '@milena/platform';
 import type { World } from '../world';
 
-/** What an answer may wait for the disk before the role is seen to have changed. */
+/** Grace period for a leader to step down: the role change may first wait for a disk write. */
 const LEADS_ON_MS_MAX = 300;
 
 /**
- * R12: a leader that has been told of a newer epoch leads no more. What it takes meanwhile is lost to whoever sent it, and
- * its vote is missed by those who stand in the newer one.
+ * Checks R12: a leader steps down when it receives a newer epoch. Otherwise the writes that it accepts are lost, and
+ * the candidates of the newer epoch lack its vote.
  */
 export class DeposedLeaders {
-  /** By node: the newest epoch it was asked about in its present life, and when. */
+  /** The highest epoch that each node has received in a request since it started, and the time of that request. */
   readonly #heard = new Map<number, { readonly epoch: number; readonly atMs: number }>();
 
   constructor(private readonly world: World) {}
 
-  /** The service host of a node that starts, with an eye on the epochs it is told. */
+  /** Wraps the service host of a starting node to record the epochs of Vote and BeginQuorumEpoch requests. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
     this.#heard.delete(nodeId);
     return {
@@ -31,13 +31,13 @@ export class DeposedLeaders {
     };
   }
 
-  /** A node leads `epoch`; it is awake, and its disk ends syncs, since `worksSinceMs`. */
+  /** Checks a node that leads `epoch`. It has had no pause and no disk stall since `worksSinceMs`. */
   leads(nodeId: number, epoch: number, worksSinceMs: number): void {
     const heard = this.#heard.get(nodeId);
     if (heard === undefined || heard.epoch <= epoch) return;
     const sinceMs = this.world.time.nowMs() - Math.max(heard.atMs, worksSinceMs);
     if (sinceMs <= LEADS_ON_MS_MAX) return;
-    const text = `controller ${nodeId} leads epoch ${epoch}, told of ${heard.epoch} ${Math.round(sinceMs)} ms ago`;
+    const text = `controller ${nodeId} still leads epoch ${epoch}, ${Math.round(sinceMs)} ms after it saw ${heard.epoch}`;
     this.world.report('R12 a newer epoch ends a leadership', text);
   }
 

@@ -3,13 +3,13 @@ import { batchesOf, type VoterEntry } from '@milena/record-batch';
 import type { MemoryDisk } from '@milena/platform/testing';
 import type { World } from '../world';
 
-/** A voter's disk, and whether its content counts. */
+/** A voter's disk and the directory of its metadata log. */
 export interface VoterDisk {
   readonly disk: MemoryDisk;
   readonly folder: string;
 }
 
-/** A move of a node's high watermark. */
+/** A change of a node's high watermark. */
 export interface HighWatermarkMove {
   readonly node: string;
   readonly from: number;
@@ -18,21 +18,21 @@ export interface HighWatermarkMove {
 }
 
 /**
- * R6: nobody's high watermark passes what a majority of the voters has on disk, power cut or not; and that of a leader never
- * goes back in one life.
+ * Checks R6: no high watermark exceeds what a majority of the voters would retain after a power loss, and a leader's
+ * high watermark never decreases within one incarnation.
  */
 export class DurableCommit {
   #highest = 0;
-  /** By which a leader moved last. */
+  /** The voter sets that applied when a leader last advanced its high watermark. */
   #leaderSets: readonly (readonly VoterEntry[])[] = [];
 
   constructor(
     private readonly world: World,
-    /** The disk of a voter; undefined when it is gone or damaged. */
+    /** Returns the disk of a voter; undefined if it was replaced or corrupted. */
     private readonly diskOf: (voter: VoterEntry) => VoterDisk | undefined,
   ) {}
 
-  /** A leader's high watermark moved; it counted the voters of one of these sets. */
+  /** Checks a change of a leader's high watermark. The leader counted the voters of one of `move.sets`. */
   moved(move: HighWatermarkMove): void {
     const { node, from, to } = move;
     if (to < from) this.world.report('R6 high watermark', `${node} went back from ${from} to ${to}`);
@@ -40,9 +40,9 @@ export class DurableCommit {
     this.#leaderSets = move.sets;
   }
 
-  /** As that, on a node that did not lead; the leader that told it may have crashed as soon as it did. */
+  /** Checks a change of a follower's high watermark. The leader that sent it may have crashed right afterwards. */
   followed({ node, to, sets }: HighWatermarkMove): void {
-    // What was committed before may have lost copies since: disks are replaced.
+    // Check only new commits: older ones may have lost copies since, because disks get replaced.
     if (to <= this.#highest) return;
     this.#highest = to;
     if ([...sets, ...this.#leaderSets].some((voters) => this.#having(voters, to) > voters.length / 2)) return;
@@ -50,20 +50,20 @@ export class DurableCommit {
     const have = this.#having(voters, to);
     this.world.report(
       'R6 high watermark',
-      `${node} has what is before ${to} for committed, which ${have} of ${voters.length} have on disk`,
+      `${node} has high watermark ${to}, but only ${have} of ${voters.length} voters have those records on disk`,
     );
   }
 
   #having(voters: readonly VoterEntry[], end: number): number {
     return voters.filter((voter) => {
       const disk = this.diskOf(voter);
-      // What a disk held and acknowledged that was replaced or damaged since, nobody can look at any more.
+      // A replaced or corrupted disk can no longer be inspected, so assume that it had the records.
       return disk === undefined || durableEnd(disk) >= end;
     }).length;
   }
 }
 
-/** Offset behind the last whole batch that a power cut would leave in a voter's newest log file. */
+/** Returns the end offset of the last intact batch that would survive a power loss in a voter's active segment. */
 function durableEnd({ disk, folder }: VoterDisk): number {
   const name = disk
     .listDurable(folder)
@@ -75,12 +75,12 @@ function durableEnd({ disk, folder }: VoterDisk): number {
   if (bytes === undefined) return end;
   try {
     for (const { header } of batchesOf(bytes)) {
-      // The checksum of a batch leaves its offset out, which a torn write may have taken.
+      // The batch CRC does not cover the base offset, which a torn write may have destroyed.
       if (header.baseOffset !== end) break;
       end = header.lastOffset + 1;
     }
   } catch (error) {
-    // Behind a torn write nothing counts; the node that finds it cuts it off.
+    // Nothing after a torn write counts: log recovery truncates it.
     if (!(error instanceof MalformedInput)) throw error;
   }
   return end;

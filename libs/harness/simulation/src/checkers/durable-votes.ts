@@ -4,26 +4,26 @@ import type { QuorumState } from '@milena/raft';
 import { watchUnary } from '../watch-unary';
 import type { World } from '../world';
 
-/** A vote of which anybody knows. */
+/** A vote that another node has seen. */
 interface KnownVote {
   readonly epoch: number;
   readonly candidateId: number;
-  /** Directory of who stood and so voted for itself; undefined where nobody says. */
+  /** Directory id of a candidate that voted for itself; undefined for a vote granted to another node. */
   readonly directoryId?: string | undefined;
 }
 
 /**
- * R2: a vote is durable before its answer leaves, and a candidate's own before it asks. What a node has said is held against
- * its quorum-state file when it starts again: the epoch must not have gone back, nor the vote of that epoch be forgotten or
- * given to another.
+ * Checks R2: a vote is durable before the Vote response is sent, and a candidate's own vote before its Vote requests.
+ * At each restart, the node's last visible vote is compared with its quorum-state file: the epoch must not be lower,
+ * and the vote of that epoch must be unchanged.
  */
 export class DurableVotes {
-  /** By node: its last one. */
+  /** The last vote of each node. */
   readonly #known = new Map<number, KnownVote>();
 
   constructor(private readonly world: World) {}
 
-  /** The service host of a node, with an eye on the votes it is asked for and answers. */
+  /** Wraps the service host of a node to record Vote requests and responses. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
     return watchUnary(host, voteRpc.method, {
       asked: (request) => this.#asked(request),
@@ -31,24 +31,24 @@ export class DurableVotes {
     });
   }
 
-  /** A node starts with this directory and quorum-state. */
+  /** Checks the quorum-state with which a node starts against its last visible vote. */
   starts(nodeId: number, directoryId: string, { leaderEpoch, votedId }: QuorumState): void {
     const known = this.#known.get(nodeId);
     if (known === undefined || leaderEpoch > known.epoch) return;
     if (leaderEpoch === known.epoch && votedId === known.candidateId) return;
-    // A request that was under way when the disk was replaced binds nobody any more.
+    // A request that was in flight when the disk was replaced does not bind the new voter.
     if (known.directoryId !== undefined && known.directoryId !== directoryId) return;
     const { epoch, candidateId } = known;
     const found = `it starts in epoch ${leaderEpoch} with a vote for ${votedId}`;
     this.world.report('R2 durable vote', `controller ${nodeId} voted for ${candidateId} in epoch ${epoch}; ${found}`);
   }
 
-  /** The node's disk was replaced: it is another voter now. */
+  /** Forgets the vote of a node whose disk was replaced, which makes it a different voter. */
   forget(nodeId: number): void {
     this.#known.delete(nodeId);
   }
 
-  /** Who stands has voted for itself. */
+  /** Records a Vote request, which implies that the candidate has voted for itself. */
   #asked(request: Uint8Array): void {
     const { preVote, epoch, candidate } = voteRpc.decodeRequest(request);
     if (preVote || (this.#known.get(candidate.id)?.epoch ?? -1) >= epoch) return;

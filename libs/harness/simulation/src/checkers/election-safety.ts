@@ -1,12 +1,12 @@
 import type { World } from '../world';
 
-/** R1: at most one leader per epoch, over the whole run. */
+/** Checks R1: at most one leader per epoch, over the whole run. */
 export class ElectionSafety {
   readonly #leaders = new Map<number, number>();
 
   constructor(private readonly world: World) {}
 
-  /** `nodeId` says that it leads `epoch`. */
+  /** Records that `nodeId` considers itself the leader of `epoch`. */
   leads(nodeId: number, epoch: number): void {
     const before = this.#leaders.get(epoch);
     if (before === undefined) {
@@ -21,7 +21,7 @@ export class ElectionSafety {
     return Math.max(-1, ...this.#leaders.keys());
   }
 
-  /** Epochs that had a leader. */
+  /** Number of epochs that had a leader. */
   get epochs(): number {
     return this.#leaders.size;
   }

@@ -4,7 +4,7 @@ import type { World } from '../world';
 /** What a new leader has on its disk. */
 export interface LeaderFiles {
   readonly marks: readonly BatchMark[];
-  /** Offset behind the last record that its newest snapshot stands for; 0 without one. */
+  /** End offset (exclusive) of the leader's latest snapshot; 0 without one. */
   readonly snapshotEnd: number;
 }
 
@@ -13,29 +13,31 @@ interface CommittedEnd {
   readonly epoch: number;
 }
 
-/** R4: whoever is elected has everything that was committed before. Judged by the files of the new leader. */
+/** Checks R4: the files of a newly elected leader contain everything that was committed before. */
 export class LeaderCompleteness {
-  /** By epoch: what was committed when its leader was first seen. */
+  /** By epoch: the end of the committed log when that epoch's leader was first seen. */
   readonly #seen = new Map<number, CommittedEnd | undefined>();
 
   constructor(
     private readonly world: World,
-    /** The newest batch that any node was told is committed. */
+    /** Returns the latest committed batch that was delivered to any node. */
     private readonly lastCommitted: () => CommittedEnd | undefined,
   ) {}
 
-  /** A node says that it leads `epoch`; `files` is asked for once per epoch, and undefined when it cannot be read. */
+  /**
+   * Checks a node that leads `epoch`. `files` is called once per epoch and returns undefined if they are unreadable.
+   */
   leads(node: string, epoch: number, files: () => LeaderFiles | undefined): void {
     if (this.#seen.has(epoch)) return;
     const later = [...this.#seen.keys()].filter((each) => each > epoch);
-    // Elected before, stopped, and awake again only now: what later epochs committed is not its to have.
+    // A leader that was paused since its election need not have what later epochs committed.
     const committed = later.length > 0 ? this.#seen.get(Math.min(...later)) : this.lastCommitted();
     this.#seen.set(epoch, committed);
     if (committed === undefined) return this.world.mark('a leader was elected while nothing was committed');
     if (committed.epoch > epoch) return;
     if (this.#seen.size > 10) this.world.mark('a leader had more than ten epochs before it');
     const found = files();
-    // What a snapshot holds is checked as a snapshot.
+    // `SnapshotContents` checks the contents of snapshots.
     if (found === undefined || found.snapshotEnd > committed.lastOffset) return;
     const { marks } = found;
     if (marks.some((mark) => mark.lastOffset === committed.lastOffset && mark.epoch === committed.epoch)) return;

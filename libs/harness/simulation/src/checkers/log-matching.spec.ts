@@ -2,7 +2,7 @@ import type { BatchMark } from '../read-log';
 import { createWorld } from '../world';
 import { checkLogMatching } from './log-matching';
 
-/** A log of one-record batches from their epochs; `crcs` differ where told. */
+/** Builds a log of one-record batches with these epochs. `changed` selects a batch that gets a different CRC. */
 function log(epochs: readonly number[], { from = 0, changed = -1 } = {}): readonly BatchMark[] {
   return epochs.map((epoch, index) => {
     const offset = from + index;
@@ -10,7 +10,7 @@ function log(epochs: readonly number[], { from = 0, changed = -1 } = {}): readon
   });
 }
 
-/** The invariant that is found broken; the exception only ends a run. */
+/** Returns the violated invariant, if any, ignoring the exception that ends a run. */
 function verdict(left: readonly BatchMark[], right: readonly BatchMark[]): string | undefined {
   const world = createWorld(1);
   try {
@@ -42,7 +42,7 @@ it.each([
   ['another record before a batch they share', log([1, 1, 2]), log([1, 1, 2], { changed: 1 })],
   ['another record in a batch they share', log([1, 1, 2]), log([1, 1, 2], { changed: 2 })],
   ['another epoch before a batch they share', log([1, 1, 3]), log([1, 2, 3])],
-])('finds %s', (_what, left, right) => {
+])('reports %s', (_what, left, right) => {
   expect(verdict(left, right)).toMatch('R3');
   expect(verdict(right, left)).toMatch('R3');
 });

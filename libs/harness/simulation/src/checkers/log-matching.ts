@@ -1,7 +1,7 @@
 import type { BatchMark } from '../read-log';
 import type { World } from '../world';
 
-/** R3, P4: where two logs agree on the end and epoch of a batch, everything before it is equal too. */
+/** Checks R3 and P4: if two logs have a batch with the same last offset and epoch, they are equal up to that batch. */
 export function checkLogMatching(world: World, logs: ReadonlyMap<string, readonly BatchMark[]>): void {
   const entries = [...logs];
   entries.forEach(([leftName, left], index) => {

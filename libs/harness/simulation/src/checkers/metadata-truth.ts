@@ -13,31 +13,30 @@ import { ElectionDemands } from './election-demands';
 import type { World } from '../world';
 import { PartitionRules } from './partition-rules';
 
-/** Sees the records of a batch that nobody was given before, and the metadata they lead to. */
+/** Receives the records of each newly committed batch and the resulting metadata image. */
 export type CommittedObserver = (records: readonly MetadataRecord[], after: MetadataImage) => void;
 
-/** Images kept to compare with, newest last: a node is seldom further behind. */
+/** Number of recent images retained for comparison. A node rarely lags further behind. */
 const IMAGES_MAX = 4000;
-/** Most offsets between two images: records of a batch, and control records. */
+/** Maximum offset distance between two images: the records of one batch, plus control records. */
 const RECORDS_MAX = 1000;
 
 /**
- * R5: the metadata that the committed records say, replayed here batch by batch from the beginning; what every node's
- * image must equal at the same offset. Each change is held against the rules of the controller
- * (P8, P11, P13) as it is committed.
+ * Checks R5. Replays the committed batches from the beginning to build the reference metadata, which every node's image
+ * must equal at the same offset. Also checks each committed change against the controller's rules (P8, P11, P13).
  */
 export class MetadataTruth {
-  /** By offset of the last record contained. */
+  /** Reference images, by the offset of their last record. */
   readonly #images = new Map<number, MetadataImage>();
   readonly #observers: CommittedObserver[] = [];
-  /** Unclean elections that were asked for. */
+  /** Unclean elections that an operator has requested. */
   readonly demands = new ElectionDemands();
   readonly #rules: PartitionRules;
   #newest = emptyImage;
 
   constructor(
     private readonly world: World,
-    /** Told of each batch with the image that it makes. */
+    /** Called with each batch and the resulting image. */
     private readonly onCommitted: (batch: CommittedBatch, image: MetadataImage) => void = () => undefined,
   ) {
     this.#rules = new PartitionRules(world, this.demands);
@@ -47,12 +46,12 @@ export class MetadataTruth {
     return this.#newest;
   }
 
-  /** From now on `observer` sees what is committed. */
+  /** Registers an observer of all batches that are committed from now on. */
   watch(observer: CommittedObserver): void {
     this.#observers.push(observer);
   }
 
-  /** A batch that nobody was given before. */
+  /** Replays and checks a newly committed batch. */
   committed(batch: CommittedBatch): void {
     const { baseOffset, epoch, records } = batch;
     const before = this.#newest;
@@ -64,13 +63,15 @@ export class MetadataTruth {
     if (this.#images.size > IMAGES_MAX) this.#images.delete(this.#images.keys().next().value as number);
     for (const observe of this.#observers) observe(decoded, after);
     if (after.openTransaction !== undefined) return;
-    // Nothing of a transaction was looked at before its end.
+    // The records of a metadata transaction are not checked until it ends.
     if (before.openTransaction !== undefined) return this.#rules.checkAllLeaders(after);
     for (const record of decoded) this.#rules.checkChange(record, before, after);
     this.#rules.checkLeaders(decoded, after);
   }
 
-  /** What the committed records before `end` say; undefined when that is not kept any more, or not known yet. */
+  /**
+   * Returns the image of the committed records before `end`; undefined if it is no longer retained or not yet known.
+   */
   before(end: number): MetadataImage | undefined {
     if (this.#newest.provenance.offset < end - 1) return undefined;
     for (let offset = end - 1; offset >= 0 && offset >= end - RECORDS_MAX; offset -= 1) {
@@ -80,12 +81,12 @@ export class MetadataTruth {
     return undefined;
   }
 
-  /** A node has this image. One that is not at the end of a batch, or too old, is not looked at. */
+  /** Compares a node's image with the reference. Skips an image that is too old or does not end at a batch boundary. */
   has(node: string, image: MetadataImage): void {
     const expected = this.#images.get(image.provenance.offset);
     if (expected === undefined || isSameImage(expected, image)) return;
     const [truth, seen] = [imageDigest(expected), imageDigest(image)];
-    this.world.report('R5 state machine safety', `${node} has the image ${seen}, the log says ${truth}`);
+    this.world.report('R5 state machine safety', `${node} has image digest ${seen}, but the log gives ${truth}`);
   }
 }
 

@@ -1,16 +1,16 @@
 import type { World } from '../world';
 
-/** How long a controller may take to hear that it leads no more: what was committed before is told first. */
+/** Grace period for a controller to learn that it lost leadership: earlier commits are delivered to it first. */
 const HEARS_WITHIN_MS = 50;
 
-/** C1: only the controller of a node that leads is active. */
+/** Checks C1: a controller is active only while its node is the Raft leader. */
 export class OneActive {
-  /** By host: when it was first seen to be active without leading. */
+  /** By host: when its controller was first seen active without being leader. */
   readonly #since = new Map<string, number>();
 
   constructor(private readonly world: World) {}
 
-  /** After an event, of a node that is awake, and whose disk ends syncs since `worksSinceMs`. */
+  /** Checks a running node after an event. It has had no pause and no disk stall since `worksSinceMs`. */
   look(host: string, isActive: boolean, isLeading: boolean, worksSinceMs: number): void {
     if (!isActive || isLeading) return void this.#since.delete(host);
     const nowMs = this.world.time.nowMs();
@@ -18,6 +18,9 @@ export class OneActive {
     this.#since.set(host, sinceMs);
     const lastedMs = nowMs - Math.max(sinceMs, worksSinceMs);
     if (lastedMs <= HEARS_WITHIN_MS) return;
-    this.world.report('C1 one active controller', `${host} is active and does not lead for ${Math.round(lastedMs)} ms`);
+    this.world.report(
+      'C1 one active controller',
+      `${host} is active for ${Math.round(lastedMs)} ms without being leader`,
+    );
   }
 }

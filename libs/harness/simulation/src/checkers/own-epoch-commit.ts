@@ -1,21 +1,22 @@
 import type { BatchMark } from '../read-log';
 import type { World } from '../world';
 
-/** What one look at a leading node showed. */
+/** The observed state of a Raft leader. */
 export interface LeaderObservation {
   readonly nodeId: number;
   readonly epoch: number;
   readonly highWatermark: number;
-  /** Batches in the node's log files; asked for only when the high watermark moved. */
+  /** Returns the batches in the node's log files. Called only when the high watermark has changed. */
   log(): readonly BatchMark[] | undefined;
 }
 
 /**
- * R7: a leader's high watermark moves only past a record of its own epoch. Records of older epochs on a majority may still
- * be overwritten (Raft section 5.4.2, figure 8). Judged by the files: where the first batch of the epoch begins.
+ * Checks R7: a leader advances its high watermark only past a record of its own epoch, because records of older epochs
+ * may still be overwritten even if a majority has them (Raft section 5.4.2, figure 8). The start of the epoch is read
+ * from the log files.
  */
 export class OwnEpochCommit {
-  /** By node: the leadership last seen and its high watermark. */
+  /** By node: the last epoch in which it was seen as leader, and its high watermark. */
   readonly #seen = new Map<
     number,
     { readonly epoch: number; readonly highWatermark: number; readonly settled: boolean }
@@ -31,7 +32,7 @@ export class OwnEpochCommit {
     if (!moved) return;
     const first = log()?.find((mark) => mark.epoch === epoch);
     if (first === undefined || highWatermark > first.baseOffset) return;
-    const start = `whose first record stands at ${first.baseOffset}`;
+    const start = `whose first record is at offset ${first.baseOffset}`;
     this.world.report(
       'R7 own epoch commit',
       `controller ${nodeId} committed up to ${highWatermark} in epoch ${epoch}, ${start}`,

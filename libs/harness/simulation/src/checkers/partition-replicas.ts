@@ -5,7 +5,7 @@ import type { World } from '../world';
 import { comparableParts } from './compacted-logs';
 import { checkLogMatching } from './log-matching';
 
-/** P4, as far as the files of running brokers go: where two of them have the same epoch and offset they have the same batches. */
+/** Checks log matching (P4) and the leader epoch caches (P6) on the files of running brokers. */
 export function checkReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
@@ -18,17 +18,17 @@ export function checkReplicasMatch(
   }
 }
 
-/** P6: what a log remembers of leader epochs is what its batches say. */
+/** Checks P6: a log's leader epoch cache agrees with the epochs of its batches. */
 function checkEpochs(world: World, broker: BrokerNode, partition: TopicPartition, batches: readonly BatchMark[]): void {
   const log = broker.replica(partition);
   if (log === undefined || log.failure !== undefined) return;
   const wrong = batches.find(({ baseOffset, epoch }) => log.epochAt(offset(baseOffset)) !== epoch);
   if (wrong === undefined) return;
-  const text = `the batch at ${wrong.baseOffset} is of epoch ${wrong.epoch}, not ${log.epochAt(offset(wrong.baseOffset))}`;
-  world.report('P6 leader epochs are true', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
+  const text = `the batch at ${wrong.baseOffset} has epoch ${wrong.epoch}, but the cache has ${log.epochAt(offset(wrong.baseOffset))}`;
+  world.report('P6 leader epoch cache matches the log', `${broker.host} ${topicPartitionName(partition)}: ${text}`);
 }
 
-/** P4 of partitions that each broker compacts for itself, as far as their batches can be compared. */
+/** Checks log matching (P4) for compacted partitions, on the batches that all replicas still have. */
 export function checkCompactedReplicasMatch(
   world: World,
   brokers: readonly BrokerNode[],
@@ -37,7 +37,7 @@ export function checkCompactedReplicasMatch(
   for (const partition of partitions) checkLogMatching(world, comparableParts(replicasOf(brokers, partition)));
 }
 
-/** P4: with nothing under way any more the replicas hold the same batches. */
+/** Checks P4: once no request is in flight, all replicas hold the same batches. */
 export function checkReplicasEqual(
   world: World,
   brokers: readonly BrokerNode[],
@@ -60,7 +60,7 @@ function replicasOf(
   return logsOf(brokers.map((node) => [node.endpoint.host, node.log(partition)]));
 }
 
-/** The logs that are there. */
+/** Returns the logs by host, leaving out those that are undefined. */
 export function logsOf<Mark>(
   logs: readonly (readonly [string, readonly Mark[] | undefined])[],
 ): ReadonlyMap<string, readonly Mark[]> {

@@ -40,7 +40,7 @@ const configured = (name: string, value: string): MetadataRecord => {
 };
 const ELR: MetadataRecord = { type: 'FeatureLevelRecord', name: 'eligible.leader.replicas.version', featureLevel: 1 };
 
-/** What is found wrong when a partition that was `was` becomes `now`. */
+/** Returns the violated invariant, if any, when a partition changes from `was` to `now`. */
 function verdict(
   was: Partial<PartitionState>,
   now: Omit<Partial<PartitionState>, 'leaderEpoch' | 'partitionEpoch'>,
@@ -59,11 +59,11 @@ function verdict(
 const UNCLEAN = { leader: 3, isr: [3] };
 
 it.each([
-  ['a leader from the in-sync set', {}, { leader: 2, isr: [2] }],
-  ['a leader from the eligible ones', { isr: [], elr: [3], leader: -1 }, { leader: 3, isr: [3], elr: [] }],
+  ['a leader from the ISR', {}, { leader: 2, isr: [2] }],
+  ['a leader from the ELR', { isr: [], elr: [3], leader: -1 }, { leader: 3, isr: [3], elr: [] }],
   ['nobody', {}, { leader: -1, isr: [], elr: [1, 2] }],
   [
-    'the one whom a reassignment brought, and its leader took in',
+    'a leader that joins the ISR as its reassignment completes',
     { replicas: [3, 1], isr: [1], addingReplicas: [3], removingReplicas: [1], directories: [ID, ID] },
     { replicas: [3], isr: [3], leader: 3, addingReplicas: [], removingReplicas: [], directories: [ID] },
   ],
@@ -71,13 +71,13 @@ it.each([
   expect(verdict(was, now)).toBeUndefined();
 });
 
-it('accepts an unclean leader that is allowed or asked for, when it stands as recovering', () => {
+it('accepts an unclean election that is enabled or requested, if the leader is marked RECOVERING', () => {
   const now = { ...UNCLEAN, leaderRecoveryState: 'RECOVERING' as const };
   const settings = [configured('unclean.leader.election.enable', 'true')];
   expect(verdict({}, now)).toBe('P11 clean election');
   expect(verdict({}, now, { settings })).toBeUndefined();
   expect(verdict({}, now, { demanded: true })).toBeUndefined();
-  expect(verdict({}, UNCLEAN, { settings })).toBe('P11 unclean elections are counted');
+  expect(verdict({}, UNCLEAN, { settings })).toBe('P11 unclean leaders are marked RECOVERING');
 });
 
 describe('an offline partition with an empty ISR and ELR', () => {
@@ -96,27 +96,27 @@ describe('an offline partition with an empty ISR and ELR', () => {
   const settings = [unfenced(2), unfenced(3), configured('min.insync.replicas', '2')];
   const synced = [...settings, configured('flush.messages', '1')];
 
-  it('may be led uncleanly once every replica is back, and before that not even by its last known leader', () => {
+  it('allows an unclean election once every replica is back, and before that not even of its last known leader', () => {
     expect(verdict(was, elected(3), { settings: [...settings, unfenced(1)] })).toBeUndefined();
     expect(verdict(was, elected(1), { settings })).toBe('P11 clean election');
     expect(verdict(was, elected(3), { settings })).toBe('P11 clean election');
     expect(verdict(was, elected(3), { settings: synced })).toBe('P11 clean election');
   });
 
-  it('may be led after comparing logs only when a replica that had every record is among them', () => {
+  it('allows an election by comparing logs only if a replica that had every record takes part', () => {
     expect(verdict(was, UNCLEAN, { settings: synced })).toBeUndefined();
     expect(verdict({ ...was, lastKnownElr: [1] }, UNCLEAN, { settings: synced })).toBe('P11 clean election');
   });
 });
 
 it.each([
-  ['a replica both in sync and eligible', { isr: [1], elr: [1] }],
-  ['an eligible replica beside an in-sync set that is large enough', { isr: [1], elr: [2] }],
-])('finds %s', (_what, now) => {
-  expect(verdict({}, now)).toBe('P8 sets of replicas');
+  ['a replica in both the ISR and the ELR', { isr: [1], elr: [1] }],
+  ['an ELR although the ISR is large enough', { isr: [1], elr: [2] }],
+])('reports %s', (_what, now) => {
+  expect(verdict({}, now)).toBe('P8 valid ISR and ELR');
 });
 
-it('knows how large an in-sync set must be', () => {
+it('allows an ELR only while the ISR is below min.insync.replicas', () => {
   const settings = [configured('min.insync.replicas', '2')];
   expect(verdict({}, { isr: [1], elr: [2] }, { settings })).toBeUndefined();
 });

@@ -8,12 +8,15 @@ const UNCLEAN_KEY = 'unclean.leader.election.enable';
 const ELR_FEATURE = 'eligible.leader.replicas.version';
 
 /**
- * What committed records may do to partitions. P8: the in-sync and eligible replicas are replicas and have nobody in
- * common, the leader is in sync, and nobody is eligible besides an in-sync set that is large enough. P11: a new leader was
- * in sync or eligible before, unless the topic permits unclean elections or an operator asked for one; then it stands in
- * the log as recovering. So does a leader that is chosen from all replicas once the ISR and the ELR are empty. With fewer
- * replicas, an election by comparing logs needs the proof of decision 35. P1 and P10 check that both chose the right
- * replica. P13: a fenced broker leads nothing.
+ * Checks the committed changes to partitions.
+ *
+ * - P8: the ISR and the ELR are disjoint subsets of the replicas, the leader is in the ISR, and the ELR is empty when
+ * the ISR has at least `min.insync.replicas` members.
+ * - P11: a new leader comes from the ISR or the ELR, unless the topic allows unclean elections or an operator requested
+ * one; then the leader is marked RECOVERING. So is a leader that is chosen from all replicas once the ISR and the ELR
+ * are empty. With fewer replicas, an election by comparing logs needs the proof of decision 35. P1 and P10 check that
+ * both chose the right replica.
+ * - P13: a fenced broker leads no partition.
  */
 export class PartitionRules {
   constructor(
@@ -21,7 +24,7 @@ export class PartitionRules {
     private readonly demands: ElectionDemands,
   ) {}
 
-  /** P8 and P11 for one record of a batch, with the metadata before and after the batch. */
+  /** Checks P8 and P11 for one record of a batch, given the metadata before and after the batch. */
   checkChange(record: MetadataRecord, before: MetadataImage, after: MetadataImage): void {
     if (record.type !== 'PartitionRecord' && record.type !== 'PartitionChangeRecord') return;
     const { topicId, partitionId: partition } = record;
@@ -32,19 +35,16 @@ export class PartitionRules {
     this.#checkEligible(`${topicName}-${partition}`, now, after, topicName);
     const was = before.partition(topicId, partition);
     if (now.isr.some((id) => was?.isr.includes(id) === false && was.replicas.includes(id))) {
-      this.world.mark('a replica came back into the in-sync set');
+      this.world.mark('a replica rejoined the ISR');
     }
     if (now.isr.length < Math.min(configuredMinIsr(after, topicName), now.replicas.length)) {
-      this.world.mark('an in-sync set was too small to acknowledge anything');
+      this.world.mark('an ISR was too small to acknowledge anything');
     }
     if (was === undefined || now.leader === NO_NODE || now.leader === was.leader) return;
     this.#checkElection({ topicName, partition, was, now, after });
   }
 
-  /**
-   * P13. Looked at where a batch elects leaders or changes brokers; what a batch does not touch is as it was when it was
-   * looked at.
-   */
+  /** Checks P13 for the partitions that a batch changes, or for all partitions if it changes a broker. */
   checkLeaders(records: readonly MetadataRecord[], image: MetadataImage): void {
     if (records.some(({ type }) => BROKER_CHANGES.has(type))) return this.checkAllLeaders(image);
     for (const record of records) {
@@ -56,7 +56,7 @@ export class PartitionRules {
     }
   }
 
-  /** P13 for every partition there is. */
+  /** Checks P13 for all partitions. */
   checkAllLeaders(image: MetadataImage): void {
     for (const topic of image.topics()) {
       let index = 0;
@@ -80,7 +80,7 @@ export class PartitionRules {
     if (!isMarkedUnclean && isProvable(was, after, topicName)) {
       return this.world.mark('a leader was found by comparing logs');
     }
-    const were = `in sync were ${was.isr.join(', ') || 'none'}, eligible ${was.elr.join(', ') || 'none'}`;
+    const were = `the ISR was ${was.isr.join(', ') || 'empty'}, the ELR ${was.elr.join(', ') || 'empty'}`;
     const text = `${topicName}-${partition} is led by ${now.leader}; ${were}`;
     const isLeaderless = was.leader === NO_NODE && was.isr.length + was.elr.length === 0;
     const isPermitted =
@@ -88,33 +88,34 @@ export class PartitionRules {
       configured(after, topicName, UNCLEAN_KEY) === 'true' ||
       this.demands.covers(topicName, partition);
     if (!isPermitted) this.world.report('P11 clean election', text);
-    else if (now.leaderRecoveryState !== 'RECOVERING') this.world.report('P11 unclean elections are counted', text);
+    else if (now.leaderRecoveryState !== 'RECOVERING')
+      this.world.report('P11 unclean leaders are marked RECOVERING', text);
     else this.world.mark('a leader was elected uncleanly');
   }
 
   #checkSets(name: string, { replicas, isr, elr, leader }: PartitionState): void {
-    const strangers = [...isr, ...elr].filter((id) => !replicas.includes(id));
+    const nonReplicas = [...isr, ...elr].filter((id) => !replicas.includes(id));
     const twice = elr.filter((id) => isr.includes(id));
     const isLeaderInSync = leader === NO_NODE || isr.includes(leader);
-    if (isr.length === 1 && replicas.length > 1) this.world.mark('an in-sync set shrank to one replica');
+    if (isr.length === 1 && replicas.length > 1) this.world.mark('an ISR shrank to one replica');
     if (leader === NO_NODE) this.world.mark('a partition was left without a leader');
-    if (strangers.length === 0 && twice.length === 0 && isLeaderInSync) return;
+    if (nonReplicas.length === 0 && twice.length === 0 && isLeaderInSync) return;
     const text = `replicas ${replicas.join(',')} isr ${isr.join(',')} elr ${elr.join(',')} leader ${leader}`;
-    this.world.report('P8 sets of replicas', `${name}: ${text}`);
+    this.world.report('P8 valid ISR and ELR', `${name}: ${text}`);
   }
 
   #checkEligible(name: string, { replicas, isr, elr }: PartitionState, after: MetadataImage, topic: string): void {
     if (elr.length === 0) return;
     const minIsr = Math.min(configuredMinIsr(after, topic), replicas.length);
     if (isr.length < minIsr && after.featureLevel(ELR_FEATURE) > 0) return;
-    const text = `isr ${isr.join(',')} of at least ${minIsr}, and yet eligible: ${elr.join(',')}`;
-    this.world.report('P8 sets of replicas', `${name}: ${text}`);
+    const text = `the ELR must be empty but is ${elr.join(',')} (ISR ${isr.join(',')}, min ISR ${minIsr})`;
+    this.world.report('P8 valid ISR and ELR', `${name}: ${text}`);
   }
 }
 
 /**
- * Whether the leader put the new one into the in-sync set itself: the proposal that completes a reassignment takes the one
- * who makes it away, in the same record.
+ * Whether the old leader itself added the new leader to the ISR: the AlterPartition request that completes a
+ * reassignment also removes the old leader, in the same record.
  */
 function isHandedOn(was: PartitionState, now: PartitionState): boolean {
   const isCompleted = was.addingReplicas.length + was.removingReplicas.length > 0 && now.removingReplicas.length === 0;

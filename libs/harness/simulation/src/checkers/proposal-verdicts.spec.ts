@@ -10,18 +10,18 @@ const REFUSED = failure('INELIGIBLE_REPLICA', '');
 
 interface Answered {
   readonly result: AlterPartitionResponse['topics'][number]['partitions'][number]['result'];
-  /** All answers come at 0. */
+  /** When the request was sent. All responses arrive at time 0. */
   readonly sentMs?: number;
-  /** Of the new member, who is registered in epoch 20. */
+  /** Broker epoch in the request for the new ISR member, which is registered with epoch 20. */
   readonly brokerEpoch?: number;
 }
 
 it.each<[string, readonly Answered[], string | undefined]>([
-  ['a proposal that is made anew after its refusal', [{ result: REFUSED }, { result: ACCEPTED }], undefined],
-  ['a copy from before the refusal', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
-  ['a former life that is refused', [{ result: REFUSED, brokerEpoch: 10 }], undefined],
-  ['a former life that is taken in', [{ result: ACCEPTED, brokerEpoch: 10 }], 'P13'],
-])('judges %s', (_name, answers, broken) => {
+  ['a request that is sent again after its rejection', [{ result: REFUSED }, { result: ACCEPTED }], undefined],
+  ['a copy from before the rejection', [{ result: REFUSED }, { result: ACCEPTED, sentMs: -1 }], 'P9'],
+  ['a stale broker epoch that is rejected', [{ result: REFUSED, brokerEpoch: 10 }], undefined],
+  ['a stale broker epoch that is accepted', [{ result: ACCEPTED, brokerEpoch: 10 }], 'P13'],
+])('checks %s', (_name, answers, broken) => {
   const world = createWorld(1);
   const verdicts = new ProposalVerdicts(world);
   for (const { result, sentMs = 0, brokerEpoch = 20 } of answers) {

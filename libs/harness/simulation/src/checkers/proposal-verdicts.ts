@@ -2,23 +2,23 @@ import type { AlterPartitionProposal, AlterPartitionRequest, AlterPartitionRespo
 import type { MetadataImage } from '@milena/metadata';
 import type { World } from '../world';
 
-/** A request for changes of in-sync sets, and what the controller said. */
+/** An AlterPartition request and the controller's response. */
 export interface ProposalVerdict {
   readonly request: AlterPartitionRequest;
   readonly response: AlterPartitionResponse;
-  /** When its leader sent it, virtual milliseconds. */
+  /** When the partition leader sent the request, in virtual milliseconds. */
   readonly sentMs: number;
-  /** Metadata that were committed before it got to the controller. */
+  /** The metadata that was committed before the request reached the controller. */
   readonly before: Pick<MetadataImage, 'broker'>;
 }
 
 /**
- * What the controller may answer to AlterPartition. P9: a leader that hears INELIGIBLE_REPLICA waits for the new member no
- * more, so that no copy of the proposal that was under way then may be accepted. P13: nobody is taken in for what a former life
- * of his had (KIP-903).
+ * Checks AlterPartition responses. P9: after INELIGIBLE_REPLICA the leader stops waiting for the proposed member, so no
+ * copy of that request that was still in flight may be accepted. P13: no broker joins the ISR with the broker epoch of
+ * a previous incarnation (KIP-903).
  */
 export class ProposalVerdicts {
-  /** When each proposal was last refused so, virtual milliseconds. */
+  /** When each proposal was last rejected with INELIGIBLE_REPLICA, in virtual milliseconds. */
   readonly #refusedMs = new Map<string, number>();
 
   constructor(private readonly world: World) {}
@@ -40,11 +40,17 @@ export class ProposalVerdicts {
 
   #checkAccepted(name: string, { newIsr }: AlterPartitionProposal, { sentMs, before }: ProposalVerdict): void {
     if (sentMs < (this.#refusedMs.get(name) ?? -Infinity)) {
-      this.world.report('P9 a refused proposal stays refused', `${name} was refused, and an older copy accepted`);
+      this.world.report(
+        'P9 a rejected AlterPartition stays rejected',
+        `${name} was rejected, then an older copy accepted`,
+      );
     }
     for (const { brokerId, brokerEpoch } of newIsr) {
       if (brokerEpoch === -1 || brokerEpoch >= (before.broker(brokerId)?.epoch ?? -1)) continue;
-      this.world.report('P13 former lives are not taken in', `${name} has broker ${brokerId} in epoch ${brokerEpoch}`);
+      this.world.report(
+        'P13 no stale broker epoch joins the ISR',
+        `${name} has broker ${brokerId} in epoch ${brokerEpoch}`,
+      );
     }
   }
 }

@@ -11,7 +11,7 @@ function setUp(): { world: World; checkers: QuorumCheckers; found: (act: () => v
     try {
       act();
     } catch {
-      // the exception only ends a run
+      // The exception only ends a run; the world has recorded the violation.
     }
     return world.violation?.invariant;
   };
@@ -26,7 +26,7 @@ const batch = (baseOffset: number, text: string, epoch = 1): CommittedBatch => (
   records: [Buffer.from(encodeMetadataRecord({ type: 'FeatureLevelRecord', name: text, featureLevel: 1 }))],
 });
 
-it('R1: finds two leaders of one epoch', () => {
+it('R1: reports two leaders in one epoch', () => {
   const { checkers, found } = setUp();
   const { electionSafety } = checkers;
   electionSafety.leads(1, 1);
@@ -35,8 +35,8 @@ it('R1: finds two leaders of one epoch', () => {
   expect(found(() => electionSafety.leads(2, 1))).toMatch('R1');
 });
 
-describe('R4, R5: what is committed', () => {
-  it('may be told to every life from the start', () => {
+describe('R4, R5: committed batches', () => {
+  it('may be delivered from the start to every incarnation', () => {
     const { checkers, found } = setUp();
     const tell = () => {
       const life = checkers.committedPrefix.follow('node');
@@ -51,7 +51,7 @@ describe('R4, R5: what is committed', () => {
     ['another record at an offset', batch(0, 'x'), batch(2, 'b')],
     ['another epoch at an offset', batch(0, 'a', 2), batch(2, 'b')],
     ['a batch left out', batch(2, 'b'), batch(3, 'c')],
-    ['a batch told twice', batch(0, 'a'), batch(0, 'a')],
+    ['a batch delivered twice', batch(0, 'a'), batch(0, 'a')],
   ])('must not differ: %s', (_what, first, second) => {
     const { checkers, found } = setUp();
     const one = checkers.committedPrefix.follow('one');
@@ -72,7 +72,7 @@ describe('R4: a new leader', () => {
 
   it.each([
     ['lacks what an epoch before its own committed', 4, { marks, snapshotEnd: 0 }, /R4/],
-    ['was elected before that epoch and says so only now', 2, { marks, snapshotEnd: 0 }, undefined],
+    ['was elected before that epoch and is seen only now', 2, { marks, snapshotEnd: 0 }, undefined],
     ['has a snapshot of what was committed', 4, { marks: [], snapshotEnd: 1 }, undefined],
     ['has nothing, not even a snapshot', 4, { marks: [], snapshotEnd: 0 }, /R4/],
   ])('that %s', (_what, epoch, files, expected) => {
@@ -126,7 +126,7 @@ describe('R7: the high watermark of a leader', () => {
 const DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const OTHER_DIRECTORY = 'AAAAAAAAAAAAAAAAAAAAAg';
 
-describe('R2: a vote that was answered', () => {
+describe('R2: a granted vote', () => {
   async function vote(checkers: QuorumCheckers, { preVote = false, voteGranted = true } = {}): Promise<void> {
     const request = voteRpc.encodeRequest({
       type: 'vote',
@@ -166,7 +166,7 @@ describe('R2: a vote that was answered', () => {
     ['an earlier epoch', state(4, 2), 'R2 durable vote'],
     ['no vote', state(5, -1), 'R2 durable vote'],
     ['a vote for another', state(5, 3), 'R2 durable vote'],
-  ])('is held against %s at the next start', async (_what, restored, verdict) => {
+  ])('is checked against %s at the next start', async (_what, restored, verdict) => {
     const { checkers, world } = setUp();
     await vote(checkers);
     checkers.durableVotes.starts(1, DIRECTORY, restored);
@@ -179,17 +179,23 @@ describe('R2: a vote that was answered', () => {
     ['a vote for another', state(5, 1), DIRECTORY, 'R2 durable vote'],
     ['an earlier epoch', state(4, -1), DIRECTORY, 'R2 durable vote'],
     ['another disk', state(0, -1), OTHER_DIRECTORY, undefined],
-  ])('of a candidate for itself is held against %s at its next start', async (_what, restored, directory, verdict) => {
-    const { checkers, world } = setUp();
-    await vote(checkers, { voteGranted: false });
-    checkers.durableVotes.starts(2, directory, restored);
-    expect(world.violation?.invariant).toBe(verdict);
-  });
+  ])(
+    'of a candidate for itself is checked against %s at its next start',
+    async (_what, restored, directory, verdict) => {
+      const { checkers, world } = setUp();
+      await vote(checkers, { voteGranted: false });
+      checkers.durableVotes.starts(2, directory, restored);
+      expect(world.violation?.invariant).toBe(verdict);
+    },
+  );
 
-  it.each([{ preVote: true }, { voteGranted: false }])('binds nobody when it was none: %j', async (kind) => {
-    const { checkers, world } = setUp();
-    await vote(checkers, kind);
-    checkers.durableVotes.starts(1, DIRECTORY, state(4, -1));
-    expect(world.violation).toBeUndefined();
-  });
+  it.each([{ preVote: true }, { voteGranted: false }])(
+    'does not include pre-votes and denied votes: %j',
+    async (kind) => {
+      const { checkers, world } = setUp();
+      await vote(checkers, kind);
+      checkers.durableVotes.starts(1, DIRECTORY, state(4, -1));
+      expect(world.violation).toBeUndefined();
+    },
+  );
 });

@@ -15,7 +15,7 @@ import { SnapshotFetches } from './snapshot-fetches';
 import { VoterChanges } from './voter-changes';
 import { WhoVotes } from './who-votes';
 
-/** What watches the controllers of one run; one of each, shared by all nodes and their lives. */
+/** The checkers of the controller quorum. A run has one set, shared by all nodes and their incarnations. */
 export interface QuorumCheckers {
   readonly electionSafety: ElectionSafety;
   readonly leaderCompleteness: LeaderCompleteness;
@@ -33,7 +33,7 @@ export interface QuorumCheckers {
   readonly snapshotFetches: SnapshotFetches;
 }
 
-/** Fresh checkers for a run; `diskOf` gives the disk of a voter that is still there. */
+/** Creates the checkers of one run. `diskOf` returns the disk of a voter, if that disk still exists. */
 export function createQuorumCheckers(
   world: World,
   diskOf: (voter: VoterEntry) => VoterDisk | undefined = () => undefined,

@@ -25,7 +25,7 @@ function snapshot(records: readonly MetadataRecord[], timestamp = 7): Buffer {
   return Buffer.concat([control(0, header), data, control(1 + records.length, { type: 'snapshot-footer' })]);
 }
 
-/** Two features were raised by epoch 3: what is found about a snapshot of them. */
+/** Commits two feature levels in epoch 3, then returns the violation, if any, for this snapshot. */
 function found(path: string, content: Buffer): string | undefined {
   const world = createWorld(1);
   const { committedPrefix, snapshotContents } = createQuorumCheckers(world);
@@ -39,7 +39,7 @@ function found(path: string, content: Buffer): string | undefined {
   return world.violation?.message;
 }
 
-it('R8: takes a snapshot that says what the log says', () => {
+it('R8: accepts a snapshot that matches the log', () => {
   expect(found(NAME, snapshot([level('a'), level('b')]))).toBeUndefined();
   expect(found('/data/00000000000000000000.log', Buffer.from('no snapshot'))).toBeUndefined();
 });
@@ -48,10 +48,15 @@ it.each([
   ['lacks a record', NAME, snapshot([level('a')]), /holds 1 records/],
   ['has a record twice', NAME, snapshot([level('a'), level('b'), level('b')]), /holds 3 records/],
   ['has another record', NAME, snapshot([level('a'), level('c')]), /the log says/],
-  ['is of another time', NAME, snapshot([level('a'), level('b')], 8), /time 8/],
-  ['is of another epoch', NAME.replace('-0000000003', '-0000000002'), snapshot([level('a'), level('b')]), /epoch 2/],
-  ['ends where nothing is committed', NAME.replace('2-', '5-'), snapshot([level('a'), level('b')]), /no committed/],
+  ['has a different timestamp', NAME, snapshot([level('a'), level('b')], 8), /time 8/],
+  ['has a different epoch', NAME.replace('-0000000003', '-0000000002'), snapshot([level('a'), level('b')]), /epoch 2/],
+  [
+    'ends where nothing is committed',
+    NAME.replace('2-', '5-'),
+    snapshot([level('a'), level('b')]),
+    /not end at a committed batch/,
+  ],
   ['is cut off', NAME, snapshot([level('a'), level('b')]).subarray(0, -3), /cannot be read/],
-])('R8: finds a snapshot that %s', (_what, path, content, message) => {
+])('R8: reports a snapshot that %s', (_what, path, content, message) => {
   expect(found(path, content)).toMatch(message);
 });

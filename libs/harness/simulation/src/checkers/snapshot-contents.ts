@@ -4,42 +4,42 @@ import type { CommittedBatch } from '@milena/raft-driver';
 import { readSnapshot, snapshotNamed, type StoredSnapshot } from '../read-snapshot';
 import type { World } from '../world';
 
-/** Committed batches that are remembered, newest last: a snapshot is never older than that in a run of seconds. */
+/** Number of recent committed batches retained. In a run of seconds, no snapshot is older than these. */
 const BATCHES_MAX = 4000;
 
-/** What the committed records before an offset say, as a snapshot must hold it. */
+/** The expected contents of a snapshot that ends at a given offset. */
 interface Expected {
   readonly epoch: number;
   readonly timestamp: number;
   readonly image: MetadataImage;
-  /** Of the records of the image; made when it is first asked for. */
+  /** Digest of the image's records, computed on first use. */
   digest?: string;
 }
 
 /**
- * R8: a snapshot that ends at offset o holds what the committed records before o say, record by record, under the epoch and
- * time of the last of them. Each one is looked at when it gets its name, made by the node or received from the leader, and
- * those that are left are looked at again in the end.
+ * Checks R8: a snapshot with end offset o contains exactly the state of the committed records before o, and has the
+ * epoch and timestamp of the last of them. Each snapshot, generated or fetched, is checked when it is renamed to its
+ * final name, and the remaining ones again at the end of the run.
  */
 export class SnapshotContents {
-  /** By the offset behind the last record of a committed batch. */
+  /** Expected snapshots, by the end offset of a committed batch. */
   readonly #expected = new Map<number, Expected>();
   #checked = 0;
 
   constructor(private readonly world: World) {}
 
-  /** Snapshots looked at so far. */
+  /** Number of snapshots checked so far. */
   get checked(): number {
     return this.#checked;
   }
 
-  /** A batch that nobody was given before, and the image that holds everything up to it. */
+  /** Records a newly committed batch and the resulting image. */
   committed({ lastOffset, epoch, timestamp }: CommittedBatch, image: MetadataImage): void {
     this.#expected.set(lastOffset + 1, { epoch, timestamp, image });
     if (this.#expected.size > BATCHES_MAX) this.#expected.delete(this.#expected.keys().next().value as number);
   }
 
-  /** The file at `path` of a node has, or is about to get, the name of a snapshot. */
+  /** Checks the content of a file that has, or is about to get, the snapshot file name `path`. */
   check(host: string, path: string, content: Buffer): void {
     const named = snapshotNamed(path);
     if (named === undefined || named.endOffset === 0) return;
@@ -48,10 +48,10 @@ export class SnapshotContents {
     const found = this.#read(what, content);
     const expected = this.#expected.get(named.endOffset);
     if (found === undefined) return;
-    if (expected === undefined) return this.#report(what, 'ends where no committed batch does');
+    if (expected === undefined) return this.#report(what, 'does not end at a committed batch');
     if (expected.epoch !== named.epoch || found.timestamp !== expected.timestamp) {
       const { epoch, timestamp } = expected;
-      const text = `is of epoch ${named.epoch} and time ${found.timestamp}, its last record of ${epoch} and ${timestamp}`;
+      const text = `has epoch ${named.epoch} and time ${found.timestamp}, but its last record has ${epoch} and ${timestamp}`;
       return this.#report(what, text);
     }
     if (expected.image.openTransaction !== undefined) return this.#report(what, 'ends inside a transaction');

@@ -3,20 +3,20 @@ import type { ServiceHost } from '@milena/platform';
 import { watchUnary } from '../watch-unary';
 import type { World } from '../world';
 
-/** Notes who fetches snapshots from whom: for the marks of rare states, and for faults that strike in the middle. */
+/** Tracks FetchSnapshot transfers, to mark rare states and to inject faults in the middle of a transfer. */
 export class SnapshotFetches {
-  /** By replica: the node that served the last piece of a snapshot of which more is to come. */
+  /** By fetching replica: the node that served the last chunk of an unfinished snapshot transfer. */
   readonly #servedBy = new Map<number, number>();
   readonly #observers: ((replicaId: number) => void)[] = [];
 
   constructor(private readonly world: World) {}
 
-  /** `observer` is told of each piece that leaves, with the id of the replica that gets it. */
+  /** Registers an observer that is called with the id of the fetching replica for each chunk that is served. */
   onPiece(observer: (replicaId: number) => void): void {
     this.#observers.push(observer);
   }
 
-  /** The service host of a node, with an eye on the pieces it serves. */
+  /** Wraps the service host of a node to record the snapshot chunks that it serves. */
   watch(nodeId: number, host: ServiceHost): ServiceHost {
     return watchUnary(host, fetchSnapshotRpc.method, {
       answered: (request, response) => this.#served(nodeId, request, response),

@@ -4,8 +4,8 @@ import type { World } from '../world';
 import type { WatchedBroker } from './acknowledged-records';
 
 /**
- * Marks leader epochs that begin while replicas that are there have logs of different length: then somebody has to cut his,
- * or the leader may not have everything. Nothing is demanded here.
+ * Marks leader epochs that begin while the running replicas have different log end offsets, so that a follower must
+ * truncate or the leader may lack records. Checks no invariant.
  */
 export function markUnevenElections(
   world: World,

@@ -1,46 +1,46 @@
 import { changedVoters, voterName, type LoggedVoters } from '../voters-in-log';
 import type { World } from '../world';
 
-/** One controller as the voter sets of its log concern it. */
+/** A controller's identity, role and logged voter sets. */
 export interface ReplicaOfVoters {
   readonly host: string;
   readonly voterId: number;
   readonly directoryId: string;
   readonly isLeading: boolean;
-  /** The voter sets of its log, oldest first. */
+  /** The voter sets in the controller's log, oldest first. */
   readonly sets: readonly LoggedVoters[];
 }
 
 /**
- * R9: two voter sets in a row differ by one voter, so that their majorities overlap; one change at most is not committed; and
- * the last set in the log rules from its append on, committed or not.
+ * Checks R9: consecutive voter sets differ by one voter, so that their majorities overlap; at most one change is
+ * uncommitted; and the last set in the log takes effect when it is appended, before it is committed.
  */
 export class VoterChanges {
   #committedEnd = 0;
   #committedSet: LoggedVoters | undefined;
-  /** By host: the sets last seen. */
+  /** The voter sets last seen in each host's log. */
   readonly #seen = new Map<string, readonly LoggedVoters[]>();
 
   constructor(private readonly world: World) {}
 
-  /** Everything before it was committed, as some controller knew. */
+  /** The highest high watermark that any controller has had. */
   get committedEnd(): number {
     return this.#committedEnd;
   }
 
-  /** The newest voter set that some controller knew as committed. */
+  /** The latest voter set that any controller has known to be committed. */
   get committedSet(): LoggedVoters | undefined {
     return this.#committedSet;
   }
 
-  /** A controller, whose log has these voter sets, knows that everything before `highWatermark` is committed. */
+  /** Records the high watermark of a controller whose log has the voter sets `sets`. */
   committed(highWatermark: number, sets: readonly LoggedVoters[]): void {
     this.#committedEnd = Math.max(this.#committedEnd, highWatermark);
     const newest = sets.findLast(({ offset }) => offset < highWatermark);
     if (newest !== undefined && newest.offset >= (this.#committedSet?.offset ?? -1)) this.#committedSet = newest;
   }
 
-  /** A controller's log holds other voter sets than before; `ruling` is what the leader says rules. */
+  /** Checks a controller whose logged voter sets have changed. `ruling` returns the voters that the leader uses. */
   changed(replica: ReplicaOfVoters, ruling: () => readonly string[]): void {
     const { host, sets, isLeading } = replica;
     const before = this.#seen.get(host) ?? [];
@@ -49,10 +49,11 @@ export class VoterChanges {
     let uncommitted = 0;
     for (const [index, { offset, voters }] of sets.entries()) {
       const previous = sets[index - 1];
-      // What ruled before the log began may be unknown to a newcomer.
+      // A new node may not know the voter set that applied before its log start.
       if (previous === undefined || previous.isInherited) continue;
       const changes = changedVoters(previous.voters, voters);
-      if (changes.length > 1) this.#report(host, `two sets in a row differ by ${changes.map(voterName).join(', ')}`);
+      if (changes.length > 1)
+        this.#report(host, `consecutive voter sets differ by ${changes.map(voterName).join(', ')}`);
       if (changes.length > 0 && offset >= this.#committedEnd) uncommitted += 1;
     }
     if (isLeading && uncommitted > 1)
@@ -60,7 +61,7 @@ export class VoterChanges {
     if (isLeading) this.#checkRuling(host, sets, ruling());
   }
 
-  /** The node's disk was replaced, or its log is read anew. */
+  /** Forgets a node's voter sets, when its disk is replaced or its log is read again from the start. */
   forget(host: string): void {
     this.#seen.delete(host);
   }
@@ -68,7 +69,7 @@ export class VoterChanges {
   #checkRuling(host: string, sets: readonly LoggedVoters[], ruling: readonly string[]): void {
     const last = (sets.at(-1)?.voters ?? []).map(voterName).toSorted();
     if (last.join() === ruling.toSorted().join()) return;
-    this.#report(host, `the log says that ${last.join(', ')} vote, the leader goes by ${ruling.join(', ')}`);
+    this.#report(host, `the log has the voters ${last.join(', ')}, but the leader uses ${ruling.join(', ')}`);
   }
 
   #mark({ sets, isLeading, voterId, directoryId }: ReplicaOfVoters, before: readonly LoggedVoters[]): void {

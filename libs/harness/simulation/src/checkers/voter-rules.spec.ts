@@ -34,11 +34,21 @@ describe('R9: the voter sets of a leader', () => {
   it.each([
     ['one change that is not committed', [set(2, 1, 2, 3), set(12, 1, 2, 3, 4)], names(1, 2, 3, 4), undefined],
     ['a change of endpoints alone', [set(2, 1, 2, 3), set(12, 1, 2, 3), set(13, 1, 2)], names(1, 2), undefined],
-    ['what was before the log', [set(-1, 1, 2, 3), set(4, 5)], names(5), undefined],
+    ['a set from before the log start', [set(-1, 1, 2, 3), set(4, 5)], names(5), undefined],
     ['two changes that are not committed', [set(2, 1, 2), set(12, 1, 2, 3), set(13, 2, 3)], names(2, 3), /2 changes/],
-    ['two voters at once', [set(2, 1, 2, 3), set(5, 1)], names(1), /two sets in a row/],
-    ['another disk in one step', [set(2, 1, 2), set(5, 1, voter(2, NEW_DIRECTORY))], names(1), /two sets in a row/],
-    ['a set that does not rule yet', [set(2, 1, 2, 3), set(12, 1, 2)], names(1, 2, 3), /the leader goes by/],
+    ['two voters at once', [set(2, 1, 2, 3), set(5, 1)], names(1), /consecutive voter sets/],
+    [
+      'another disk in one step',
+      [set(2, 1, 2), set(5, 1, voter(2, NEW_DIRECTORY))],
+      names(1),
+      /consecutive voter sets/,
+    ],
+    [
+      'a logged set that the leader does not use yet',
+      [set(2, 1, 2, 3), set(12, 1, 2)],
+      names(1, 2, 3),
+      /the leader uses/,
+    ],
   ])('with %s', (_what, sets, ruling, expected) => {
     const { world, voterChanges } = setUp();
     voterChanges.changed(replica(sets), () => ruling);
@@ -47,15 +57,15 @@ describe('R9: the voter sets of a leader', () => {
   });
 });
 
-describe('R10: who leads', () => {
+describe('R10: a leader', () => {
   it.each([
     ['with a majority of votes', [set(2, 1, 2, 3)], [2], undefined],
     ['without a majority', [set(2, 1, 2, 3)], [], /with the votes of/],
-    ['with the vote of a stranger', [set(2, 1, 2, 3)], [4], /with the votes of/],
-    ['as a stranger', [set(2, 2, 3)], [2, 3], /is no voter/],
+    ['with the vote of a non-voter', [set(2, 1, 2, 3)], [4], /with the votes of/],
+    ['as a non-voter', [set(2, 2, 3)], [2, 3], /is not a voter/],
     ['after its removal, which is not committed', [set(2, 1, 2, 3), set(12, 2, 3)], [2, 3], undefined],
     ['by its own vote after its removal', [set(2, 1, 2, 3), set(12, 2, 3)], [2], /with the votes of/],
-    ['without knowing who votes', [], [2, 3], /without knowing/],
+    ['without a voter set', [], [2, 3], /without a voter set/],
   ])('%s', async (_what, sets, granting, expected) => {
     const { world, whoVotes } = setUp();
     for (const id of granting) await grantVote(whoVotes, id);
@@ -79,7 +89,7 @@ describe('R10: who leads', () => {
 
   it.each([
     [5, undefined],
-    [4, 'R10 who votes'],
+    [4, 'R10 only voters elect and lead'],
   ])('a controller restarts in epoch 5 after it was a candidate in epoch %i', (epoch, invariant) => {
     const { world, whoVotes } = setUp();
     whoVotes.wasCandidate(epoch);
@@ -87,7 +97,7 @@ describe('R10: who leads', () => {
     expect(world.violation?.invariant).toBe(invariant);
   });
 
-  it('an epoch is raised by who led the one before, and is no news to others', () => {
+  it('accepts a new epoch from the previous leader, and then from other nodes', () => {
     const { world, whoVotes } = setUp();
     whoVotes.leads(replica([set(2, 1)]), 4, 10);
     whoVotes.isIn(5, { host: 'controller-1', voterId: 1 }, { role: () => 'unattached', votedId: () => -1 });

@@ -5,19 +5,20 @@ import { watchUnary } from '../watch-unary';
 import type { World } from '../world';
 import type { ReplicaOfVoters } from './voter-changes';
 
-/** How a controller stands in the quorum. */
+/** A controller's Raft role and vote. */
 export interface Standing {
   role(): string;
-  /** Whom it voted for in its epoch; -1 for nobody. */
+  /** The node that the controller voted for in its current epoch; -1 for none. */
   votedId(): number;
 }
 
 /**
- * R10: whoever leads is a voter by its log, or was one before a removal that it does not know to be committed; a majority of
- * the voters in its log voted for it, nobody else counts; and no epoch comes from anything but an election or a resignation.
+ * Checks R10. A leader is a voter according to its log, or was one before a removal that it does not know to be
+ * committed. A majority of the voters in its log voted for it; other votes do not count. Only an election or a
+ * resignation starts a new epoch.
  */
 export class WhoVotes {
-  /** By epoch: who was granted the vote of which voter, as `voter>candidate`. */
+  /** The granted votes by epoch, as `voter>candidate`. */
   readonly #granted = new Map<number, Set<string>>();
   readonly #leaders = new Map<number, number>();
   #highestEpoch = 0;
@@ -26,7 +27,7 @@ export class WhoVotes {
 
   constructor(private readonly world: World) {}
 
-  /** The service host of the voter that `name` names, with an eye on the votes it grants. */
+  /** Wraps the service host of the voter `name` to record the votes that it grants. */
   watch(host: ServiceHost, name: () => string): ServiceHost {
     return watchUnary(host, voteRpc.method, {
       asked: (request) => this.#asked(request),
@@ -34,7 +35,7 @@ export class WhoVotes {
     });
   }
 
-  /** What a controller finds at its start says that it led `epoch`. */
+  /** Records that a controller led `epoch`, according to the state that it loaded at startup. */
   hasLed(voterId: number, epoch: number): void {
     this.#leaders.set(epoch, voterId);
   }
@@ -44,41 +45,47 @@ export class WhoVotes {
     this.#askedEpoch = Math.max(this.#askedEpoch, epoch);
   }
 
-  /** A controller says that it leads `epoch`, for the first time; it knows what is committed up to `highWatermark`. */
+  /** Checks a controller that is seen as the leader of `epoch` for the first time. */
   leads(replica: ReplicaOfVoters, epoch: number, highWatermark: number): void {
     this.#leaders.set(epoch, replica.voterId);
     const { host, sets, voterId } = replica;
     const last = sets.at(-1);
-    if (last === undefined) return this.#report(`${host} leads epoch ${epoch} without knowing who votes`);
+    if (last === undefined) return this.#report(`${host} leads epoch ${epoch} without a voter set in its log`);
     const own = voterName(replica);
     const isUncommitted = last.offset >= highWatermark;
     const mayLead = sets.slice(isUncommitted ? -2 : -1).some(({ voters }) => voters.map(voterName).includes(own));
-    if (!mayLead) this.#report(`${host} leads epoch ${epoch} and is no voter`);
+    if (!mayLead) this.#report(`${host} leads epoch ${epoch} but is not a voter`);
     const names = last.voters.map(voterName);
     const votes = names.filter((name) => name === own || this.#granted.get(epoch)?.has(`${name}>${voterId}`) === true);
     if (votes.length * 2 > names.length) return;
     this.#report(`${host} leads epoch ${epoch} with the votes of ${votes.join(', ') || 'none'} of ${names.join(', ')}`);
   }
 
-  /** A controller is in `epoch`; how it stands is asked for only when nobody was in that epoch before. */
+  /**
+   * Checks that a controller has a reason to be in `epoch`. Reads `standing` only if the epoch is the highest so far.
+   */
   isIn(epoch: number, { host, voterId }: Pick<ReplicaOfVoters, 'host' | 'voterId'>, standing: Standing): void {
     if (epoch <= this.#highestEpoch) return;
     this.#highestEpoch = epoch;
-    // Who led the epoch before may have resigned; it never leads the same epoch twice.
+    // The leader of the previous epoch may have resigned; it never leads the same epoch twice.
     if (this.#leaders.get(epoch - 1) === voterId || this.#wasVotedFor(epoch - 1, voterId)) return;
     const found = standing.role();
     if (found === 'candidate' || found === 'leader' || epoch <= this.#askedEpoch) return;
-    // A candidate that was paused for long gives up in the same event, once or again, and has only its own vote to show.
+    // After a long pause a candidate may time out within the same event; only its vote for itself then shows that it
+    // was a candidate.
     if ((found === 'prospective' || found === 'unattached') && standing.votedId() === voterId) return;
-    this.#report(`${host} is ${found} in epoch ${epoch}, for which nobody has stood`);
+    this.#report(`${host} is ${found} in epoch ${epoch}, which had no candidate`);
   }
 
-  /** One whose disk hung for long counts the votes and resigns in the same event: nobody sees it lead. */
+  /**
+   * Whether the node received a vote in `epoch`. After a long disk stall a node may win and resign within one event,
+   * and is never seen as leader.
+   */
   #wasVotedFor(epoch: number, voterId: number): boolean {
     return [...(this.#granted.get(epoch) ?? [])].some((vote) => vote.endsWith(`>${voterId}`));
   }
 
-  /** A candidate may crash right behind its first request, before anybody sees its role. */
+  /** Records a Vote request. A candidate may crash right after its first request, before its role is observed. */
   #asked(bytes: Uint8Array): void {
     const { preVote, epoch } = voteRpc.decodeRequest(bytes);
     if (!preVote) this.wasCandidate(epoch);
@@ -93,6 +100,6 @@ export class WhoVotes {
   }
 
   #report(text: string): void {
-    this.world.report('R10 who votes', text);
+    this.world.report('R10 only voters elect and lead', text);
   }
 }

@@ -1,35 +1,35 @@
 import type { VirtualTime } from '@milena/platform/testing';
 import type { Action } from './script';
 
-/** The actions of one actor, drawn from the seed as the run goes, or read from a script. */
+/** The actions of one actor, either generated from the seed during the run or read from a script. */
 export interface ChoiceStream<A extends { readonly do: string }> {
-  /** Whether a script says what happens: nothing is drawn, and `after` may not be called. */
+  /** Whether the actions come from a script. Then nothing is generated, and `after` must not be called. */
   readonly isScripted: boolean;
   /**
-   * Waits for `pauseMs` and draws, again and again until something is drawn; or waits for the script's next action.
-   * Undefined once the stream has ended.
+   * Repeats waiting `pauseMs` and calling `draw` until that returns an action; with a script, waits for its next
+   * action. Resolves to undefined once the stream has ended.
    */
   next(pauseMs: () => number, draw: () => A | undefined): Promise<A | undefined>;
-  /** For actors that look for something to do now and then: what `draw` gives, or what the script has had for them. */
+  /** For actors that poll: returns the result of `draw`, or the script's next action if it is due. */
   due(draw: () => A | undefined): A | undefined;
-  /** Draws and performs after a delay, besides what `next` gives: for actions that an event of the run brings about. */
+  /** Generates and performs an action after a delay, independently of `next`. For actions that an event triggers. */
   after(delayMs: number, draw: () => A | undefined, perform: (action: A) => void): void;
-  /** From now on there are no more actions. */
+  /** Ends the stream: it yields no more actions. */
   end(): void;
 }
 
-/** Takes down what an actor does, and when. */
+/** Records an action and its time. */
 export type Recorder<A> = (atMs: number, action: A) => void;
 
-/** Times are rounded when they are recorded: what was drawn at this moment is due at this moment. */
+/** Tolerance for the rounding of recorded times, so that a replayed action is due at the moment it was generated. */
 const ROUNDING_MS = 0.002;
 
-/** Actions have times of whole microseconds, so that a script as text gives the same run. */
+/** Rounds up to whole microseconds, so that a script saved as text reproduces the same run. */
 function rounded(ms: number): number {
   return Math.ceil(ms * 1000) / 1000;
 }
 
-/** A stream whose actions are drawn. Of two streams that act at the same time, the one with the lower `rank` is first. */
+/** Creates a stream of randomly generated actions. If two streams act at the same time, the lower `rank` goes first. */
 export function drawnStream<A extends { readonly do: string }>(
   time: VirtualTime,
   rank: number,
@@ -67,7 +67,7 @@ export function drawnStream<A extends { readonly do: string }>(
   };
 }
 
-/** A stream of exactly these actions, which are in order of time. */
+/** Creates a stream that replays `actions`, which must be sorted by time. */
 export function scriptedStream<A extends { readonly do: string }>(
   time: VirtualTime,
   rank: number,
@@ -95,13 +95,13 @@ export function scriptedStream<A extends { readonly do: string }>(
       return action === undefined ? undefined : take(action);
     },
     after: () => {
-      throw new Error('a script has its actions already');
+      throw new Error('a scripted stream cannot generate actions');
     },
     end: () => wait.end(),
   };
 }
 
-/** A wait that the end of its stream ends at once. */
+/** A wait for a point in virtual time that returns early when the stream ends. */
 class Wait {
   isOver = false;
   #wake: (() => void) | undefined;

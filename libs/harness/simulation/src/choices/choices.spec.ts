@@ -7,7 +7,7 @@ interface Deed {
   readonly what: number;
 }
 
-/** Runs an actor for a second: what it does, and when. */
+/** Runs an actor for a second and returns its actions with their times. */
 async function act(script?: Script) {
   const time = createVirtualTime();
   const choices = new Choices(time, script);
@@ -32,13 +32,13 @@ async function act(script?: Script) {
 }
 
 describe('the actions of an actor', () => {
-  it('are drawn after their pauses, and recorded with their times', async () => {
+  it('are generated after their pauses, and recorded with their times', async () => {
     const { done, made } = await act();
     expect(done.map(([, what]) => what)).toEqual([1, 2, 4, 5, -1]);
     expect(made.actions[0]).toEqual({ atMs: 100.001, by: 'actor', do: 'create', what: 1 });
   });
 
-  it('are the same, at the same times, when the record is played as a script', async () => {
+  it('are the same, at the same times, when the recording is replayed as a script', async () => {
     const { done, made } = await act();
     const again = await act({ settings: {}, actions: JSON.parse(JSON.stringify(made.actions)) });
     expect(again.made).toEqual(made);
@@ -76,7 +76,7 @@ describe('the actions of an actor', () => {
     expect(again.made.actions).toEqual(made.actions.filter(({ what }) => what === 4));
   });
 
-  it('are found due at the look they were drawn at', async () => {
+  it('are due in a script at the same poll at which they were generated', async () => {
     const look = async (script?: Script): Promise<readonly (readonly [number, Deed])[]> => {
       const time = createVirtualTime();
       const stream = new Choices(time, script).stream<Deed>('actor');
@@ -97,7 +97,7 @@ describe('the actions of an actor', () => {
     expect(await look({ settings: {}, actions })).toEqual(drawn);
   });
 
-  it('of a script that an event brought about are no longer brought about by it', () => {
+  it('cannot be triggered by events in a scripted stream', () => {
     const stream = new Choices(createVirtualTime(), { settings: {}, actions: [] }).stream<Deed>('actor');
     expect(stream.isScripted).toBe(true);
     expect(() =>
@@ -106,12 +106,12 @@ describe('the actions of an actor', () => {
         () => undefined,
         () => undefined,
       ),
-    ).toThrow('a script has its actions already');
+    ).toThrow('a scripted stream cannot generate actions');
   });
 });
 
 describe('a setting', () => {
-  it('is what the seed drew, or what the script says', () => {
+  it("has the random value, or the script's value", () => {
     const time = createVirtualTime();
     expect(new Choices(time, undefined).setting('voters', 5, [1, 3])).toBe(5);
     expect(new Choices(time, { settings: { voters: 3 }, actions: [] }).setting('voters', 5, [1, 3])).toBe(3);
@@ -123,7 +123,7 @@ describe('a setting', () => {
     expect(choices.setting('promise', 'synced', [])).toBe('synced');
   });
 
-  it('of another kind is refused by name', () => {
+  it('of the wrong type is rejected with an error that names it', () => {
     const choices = new Choices(createVirtualTime(), { settings: { voters: 'many' }, actions: [] });
     expect(() => choices.setting('voters', 5, [1])).toThrow("the script's voters is a string, not a number");
   });

@@ -3,8 +3,8 @@ import { drawnStream, scriptedStream, type ChoiceStream } from './choice-stream'
 import type { Action, ChoicesMade, Script, Setting } from './script';
 
 /**
- * What a run decides, by name. With a script it draws nothing, so that leaving out one action changes nothing about the
- * others; what the seed still decides then is luck only: latencies, ids, election timeouts.
+ * Records the named settings and actions of a run, or replays them from a script. With a script nothing is generated,
+ * so removing one action does not change the others; the seed then decides only latencies, ids and election timeouts.
  */
 export class Choices {
   readonly #settings: Setting[] = [];
@@ -16,17 +16,20 @@ export class Choices {
     private readonly script: Script | undefined,
   ) {}
 
-  /** Everything decided so far. */
+  /** The settings and actions recorded so far. */
   get made(): ChoicesMade {
     return { settings: [...this.#settings], actions: [...this.#actions] };
   }
 
-  /** When the script wants the run to end. */
+  /** The virtual time at which the script ends the run; Infinity if it sets none. */
   get untilMs(): number {
     return this.script?.untilMs ?? Infinity;
   }
 
-  /** What the seed drew, or what the script says instead. `simpler`: values to try when shrinking, simplest first. */
+  /**
+   * Returns `drawn`, or the script's value for the setting. `simpler` lists values to try when shrinking, simplest
+   * first.
+   */
   setting<T extends string | number | boolean>(name: string, drawn: T, simpler: readonly T[]): T {
     const value = this.script === undefined ? drawn : (this.script.settings[name] ?? simpler[0] ?? drawn);
     if (typeof value !== typeof drawn)
@@ -35,7 +38,7 @@ export class Choices {
     return value as T;
   }
 
-  /** The actions of the actor with this name. */
+  /** Returns the action stream of the actor named `by`. */
   stream<A extends { readonly do: string }>(by: string): ChoiceStream<A> {
     const record = (atMs: number, action: A): void => void this.#actions.push({ atMs, by, ...action });
     const rank = this.#streams++;

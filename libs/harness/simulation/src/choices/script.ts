@@ -1,18 +1,18 @@
-/** A fact of a choice, as JSON writes it. */
+/** The JSON value of a setting or of an action's parameter. */
 export type Fact = string | number | boolean | null | readonly Fact[];
 
-/** Something that happens in the course of a run because the seed, or a script, says so: a fault or an operation. */
+/** A fault or a client operation during a run, generated from the seed or read from a script. */
 export interface Action {
   /** Virtual milliseconds since the start of the run, to the microsecond. */
   readonly atMs: number;
-  /** Name of its stream: who does it. */
+  /** Name of the stream, that is of the actor that performs the action. */
   readonly by: string;
-  /** What is done, e.g. `crash`. */
+  /** The kind of action, e.g. `crash`. */
   readonly do: string;
   readonly [fact: string]: Fact;
 }
 
-/** Something decided once per run: a size, a rate, whether a class of faults is on. */
+/** A value chosen once per run: a size, a rate, or whether a class of faults is enabled. */
 export interface Setting {
   readonly name: string;
   readonly value: Fact;
@@ -20,18 +20,18 @@ export interface Setting {
   readonly simpler: readonly Fact[];
 }
 
-/** Everything that was decided in a run. */
+/** All settings and actions of a run. */
 export interface ChoicesMade {
   readonly settings: readonly Setting[];
-  /** In order of time. */
+  /** The actions, sorted by time. */
   readonly actions: readonly Action[];
 }
 
-/** Decisions that a run takes over instead of drawing them from its seed. */
+/** Settings and actions that a run replays instead of generating them from its seed. */
 export interface Script {
-  /** By name; one that is not named has its simplest value. */
+  /** Settings by name. A missing setting gets its simplest value. */
   readonly settings: Readonly<Record<string, Fact>>;
   readonly actions: readonly Action[];
-  /** The run ends then, without a look at the outcome; virtual milliseconds. */
+  /** Virtual time in milliseconds at which the run ends, without the final checks. */
   readonly untilMs?: number;
 }

@@ -5,7 +5,7 @@ import { CoordinatorLookup, type CoordinatorLookupOptions } from './coordinator-
 
 /** The group or transactional id of a `CoordinatorClient`, and where the client finds its coordinator. */
 export interface CoordinatorClientOptions extends CoordinatorLookupOptions {
-  /** The newest committed metadata, which no real client has. */
+  /** Returns the latest committed metadata, which a real client would not have. */
   readonly image: () => MetadataImage;
 }
 

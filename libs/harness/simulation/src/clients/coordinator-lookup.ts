@@ -2,13 +2,13 @@ import { findCoordinator } from '@milena/kafka-protocol';
 import type { Endpoint } from '@milena/model';
 import type { KafkaClient } from './kafka-client';
 
-/** A broker that coordinates something. */
+/** The broker that coordinates a group or a transactional id. */
 export interface Coordinator {
   readonly nodeId: number;
   readonly endpoint: Endpoint;
 }
 
-/** What is coordinated, and who can be asked where. */
+/** The key of a FindCoordinator request, and the brokers to send it to. */
 export interface CoordinatorLookupOptions {
   readonly client: KafkaClient;
   readonly bootstrap: readonly Endpoint[];
@@ -16,19 +16,19 @@ export interface CoordinatorLookupOptions {
   readonly keyType: 'group' | 'transactional id';
 }
 
-/** Knows who coordinates a group or a transactional id, and finds the next one when that is over. */
+/** Finds and caches the coordinator of a group or a transactional id. */
 export class CoordinatorLookup {
   #known: Coordinator | undefined;
   #asked = 0;
 
   constructor(private readonly options: CoordinatorLookupOptions) {}
 
-  /** Asks one broker if nobody is known; undefined when it could not say. */
+  /** Returns the cached coordinator, or sends FindCoordinator to one broker. Resolves to undefined if that fails. */
   async find(): Promise<Coordinator | undefined> {
     return (this.#known ??= await this.#ask());
   }
 
-  /** It did not answer, or is no coordinator any more. */
+  /** Clears the cached coordinator, after it did not respond or is no longer the coordinator. */
   forget(): void {
     this.#known = undefined;
   }

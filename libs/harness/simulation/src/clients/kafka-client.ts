@@ -20,18 +20,18 @@ import { KafkaConnection } from './kafka-connection';
 
 const CALL_TIMEOUT_MS = 1_500;
 
-/** One partition as a metadata answer described it. */
+/** One partition of a Metadata response. */
 type PartitionMetadata = ResponseOf<typeof metadata>['topics'][number]['partitions'][number];
 
 /**
- * A client of the Kafka protocol on the simulated network: real frames to whichever broker leads, metadata asked for anew
- * when something fails. An undefined answer means that nobody knows whether the request was carried out.
+ * A Kafka client on the simulated network. It sends real frames and caches metadata, which callers refresh after a
+ * failure. An undefined response means that the outcome of the request is unknown.
  */
 export class KafkaClient {
-  /** By broker; requests to one broker share a connection and do not wait for each other's answers. */
+  /** One connection per broker, on which requests are pipelined. */
   readonly #connections = new Map<string, KafkaConnection>();
   readonly #brokers = new Map<number, Endpoint>();
-  /** By topic and partition: the newest leader epoch's state, and whose it is. */
+  /** By topic name and partition: the state with the highest leader epoch seen, and its topic id. */
   readonly #partitions = new Map<string, PartitionMetadata & { readonly topicId: Uuid }>();
   #correlationId = 0;
   #nextBootstrap = 0;
@@ -42,28 +42,28 @@ export class KafkaClient {
     private readonly name: string,
   ) {}
 
-  /** Endpoint of a partition's leader as last heard. */
+  /** Returns the cached endpoint of a partition's leader. */
   leader(topic: string, partition: number): Endpoint | undefined {
     const found = this.#partitions.get(topicPartitionName({ topic, partition }));
     return found === undefined ? undefined : this.#brokers.get(found.leaderId);
   }
 
-  /** Leader epoch of a partition as last heard; NO_EPOCH before that. */
+  /** Returns the cached leader epoch of a partition; NO_EPOCH if there is none. */
   leaderEpoch(topicPartition: TopicPartition): number {
     return this.#partitions.get(topicPartitionName(topicPartition))?.leaderEpoch ?? NO_EPOCH;
   }
 
-  /** Id of a topic as last heard. */
+  /** Returns the cached id of a topic. */
   topicId(topic: string): Uuid | undefined {
     return this.#partitions.get(topicPartitionName({ topic, partition: 0 }))?.topicId;
   }
 
-  /** Brokers in sync with a partition as last heard. */
+  /** Returns the cached ISR of a partition. */
   inSync(topic: string, partition: number): readonly number[] {
     return this.#partitions.get(topicPartitionName({ topic, partition }))?.isrNodes ?? [];
   }
 
-  /** Asks the next broker in turn who leads what. */
+  /** Refreshes the metadata of `topics` from the next bootstrap broker, round-robin. */
   async refresh(topics: readonly string[]): Promise<void> {
     const broker = this.bootstrap[this.#nextBootstrap++ % this.bootstrap.length];
     if (broker === undefined) return;
@@ -78,8 +78,8 @@ export class KafkaClient {
   }
 
   /**
-   * A broker that is cut off may still tell of a former leader: an older leader epoch is not believed (KIP-320), unless it
-   * is of another topic under that name.
+   * Caches a partition's state. An isolated broker may still report a former leader, so an older leader epoch is
+   * ignored (KIP-320), unless the topic id differs.
    */
   #learn(topic: string, state: PartitionMetadata & { readonly topicId: Uuid }): void {
     const name = topicPartitionName({ topic, partition: state.partitionIndex });
@@ -88,7 +88,7 @@ export class KafkaClient {
     if (!isOlder) this.#partitions.set(name, state);
   }
 
-  /** Sends one request and waits for its answer. */
+  /** Sends one request and waits for its response. */
   async call<Q extends Fields, S extends Fields>(
     broker: Endpoint,
     api: Api<Q, S>,
@@ -107,14 +107,14 @@ export class KafkaClient {
     const response = api.decodeResponse(apiVersion, answer);
     if (response.correlationId !== correlationId) {
       this.world.violated(
-        'S6 one answer per request',
-        `${this.name} asked ${correlationId}, was answered ${response.correlationId}`,
+        'S6 one response per request',
+        `${this.name} sent correlation id ${correlationId}, but the response has ${response.correlationId}`,
       );
     }
     return response.body;
   }
 
-  /** Closes all connections, as the end of the client's process does. */
+  /** Closes all connections, as when the client process exits. */
   disconnect(): void {
     for (const connection of this.#connections.values()) connection.close();
   }

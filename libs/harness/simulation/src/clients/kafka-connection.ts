@@ -9,8 +9,8 @@ interface Unanswered {
 }
 
 /**
- * A client's connection to one broker: requests go out as they come, answers arrive in the same order. As with real clients a
- * request that is not answered in time ends the connection, and nobody knows what became of the others on it.
+ * A client's connection to one broker. Requests are pipelined and responses arrive in order. As in real clients, a
+ * request timeout closes the connection, and the outcome of all requests in flight is unknown.
  */
 export class KafkaConnection {
   readonly #channel: Channel;
@@ -33,7 +33,7 @@ export class KafkaConnection {
     return this.#isOver;
   }
 
-  /** Resolves to the answer frame, undefined when there will be none. */
+  /** Sends a request. Resolves to the response frame, or to undefined if the connection closes first. */
   ask(request: Buffer, timeoutMs: number): Promise<Buffer | undefined> {
     return new Promise((answered) => {
       const timer = this.world.time.timers.after(timeoutMs, () => this.close());
@@ -44,7 +44,7 @@ export class KafkaConnection {
 
   #receive(frame: Uint8Array): void {
     const first = this.#unanswered.shift();
-    if (first === undefined) return this.world.violated('S6 one answer per request', 'an answer nobody asked for');
+    if (first === undefined) return this.world.violated('S6 one response per request', 'response without a request');
     first.timer.cancel();
     first.answered(Buffer.from(frame));
   }

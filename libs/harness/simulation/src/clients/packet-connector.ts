@@ -1,7 +1,9 @@
 import type { Connector, PacketConnector, Timers } from '@milena/platform';
 import { readSentPacket, ZOOKEEPER_CONNECTION } from './serve-zookeeper-clients';
 
-/** ZooKeeper's protocol over the simulated network, as a production client wants it: one stream is one connection. */
+/**
+ * Adapts the simulated network to the `PacketConnector` of the production ZooKeeper client; a stream is a connection.
+ */
 export function packetConnectorOf(connector: Connector, timers: Timers): PacketConnector {
   return {
     connect(endpoint, handlers) {

@@ -2,14 +2,14 @@ import type { RequestHandler } from '@milena/broker-server';
 import { joinFrame, type Frame } from '@milena/kafka-protocol';
 import { RequestPipeline, type ServiceHost } from '@milena/platform';
 
-/** The method under which connections of the Kafka protocol travel through the simulated network. */
+/** The RPC method name that carries Kafka connections over the simulated network. */
 export const KAFKA_CONNECTION = '/kafka/connection';
-/** Requests of one connection that are taken at one time. A client that sends more is cut off: a stream cannot be paused. */
+/** Maximum requests in flight per connection. A client that sends more is disconnected: a stream cannot be paused. */
 const REQUESTS_MAX = 100;
 
 /**
- * Serves the Kafka protocol to simulated clients: one stream is one connection, each message a frame without its length. What
- * may overlap on a connection and in which order it is answered is decided by the pipeline of the real listener.
+ * Serves the Kafka protocol to simulated clients. A stream is a connection, and each message is a frame without its
+ * length prefix. The real listener's `RequestPipeline` decides which requests overlap and the order of the responses.
  */
 export function serveKafkaClients(host: ServiceHost, handle: RequestHandler): void {
   let connections = 0;
@@ -26,7 +26,7 @@ export function serveKafkaClients(host: ServiceHost, handle: RequestHandler): vo
     const requests = new RequestPipeline<Buffer, Frame | undefined>({
       capacity: REQUESTS_MAX,
       handle: (frame, turn) => handle(frame, connection, turn),
-      // A listener uses the buffer for the next request.
+      // Overwrite the frame, because a real listener reuses the buffer for the next request.
       onReleased: (frame) => void frame.fill(0xff),
       onAnswer: (answer) => {
         if (answer !== undefined) stream.send(joinFrame(answer));

@@ -1,29 +1,29 @@
 import type { ServiceHost } from '@milena/platform';
 import type { ZookeeperServer } from '@milena/zookeeper-server';
 
-/** The method under which connections of ZooKeeper's protocol travel through the simulated network. */
+/** The RPC method name that carries ZooKeeper connections over the simulated network. */
 export const ZOOKEEPER_CONNECTION = '/zookeeper/connection';
 
 const STAMP_BYTES = 8;
 
-/** A packet of a server with the time at which it was sent, which checkers want to know. */
+/** A packet from a ZooKeeper server, with its send time for the checkers. */
 export interface SentPacket {
   readonly packet: Buffer;
-  /** Virtual milliseconds. */
+  /** Send time, in virtual milliseconds. */
   readonly sentMs: number;
 }
 
-/** What serves ZooKeeper's protocol. */
+/** Options of `serveZookeeperClients`. */
 export interface ServeZookeeperOptions {
   readonly host: ServiceHost;
   readonly accept: ZookeeperServer['accept'];
-  /** Virtual milliseconds. */
+  /** Returns the virtual time in milliseconds. */
   readonly nowMs: () => number;
 }
 
 /**
- * Serves ZooKeeper's protocol to simulated clients: one stream is one connection, each message a packet without its length;
- * before those of the server stands when they were sent.
+ * Serves the ZooKeeper protocol to simulated clients. A stream is a connection, and each message is a packet without
+ * its length prefix. Packets from the server are prefixed with their send time.
  */
 export function serveZookeeperClients({ host, accept, nowMs }: ServeZookeeperOptions): void {
   host.stream(ZOOKEEPER_CONNECTION, (stream, { peer }) => {
@@ -32,7 +32,7 @@ export function serveZookeeperClients({ host, accept, nowMs }: ServeZookeeperOpt
       send: (packet) => stream.send(stamped({ packet, sentMs: nowMs() })),
       close: () => stream.end(),
     });
-    // As the real listener does it: nothing is read while the server asks for patience.
+    // Like the real listener, read nothing while the server applies backpressure.
     let isRead = Promise.resolve();
     return {
       onMessage(packet) {
@@ -46,7 +46,7 @@ export function serveZookeeperClients({ host, accept, nowMs }: ServeZookeeperOpt
   });
 }
 
-/** Takes apart what came from a server. */
+/** Splits a message from a server into its send time and its packet. */
 export function readSentPacket(message: Uint8Array): SentPacket {
   const bytes = Buffer.from(message);
   return { packet: bytes.subarray(STAMP_BYTES), sentMs: bytes.readDoubleBE() };

@@ -15,13 +15,13 @@ import { readSentPacket, ZOOKEEPER_CONNECTION, type SentPacket } from './serve-z
 
 const PING_XID = -2;
 
-/** The answer to a request. */
+/** A ZooKeeper server's reply to a request. */
 export type ZookeeperReply = ServerPacket & { readonly kind: 'reply' };
 
-/** Whom a connection tells what comes unasked. */
+/** Receives the watch events and signs of activity of a ZooKeeper connection. */
 export interface ConnectionListener {
   onEvent(event: WatchEvent): void;
-  /** The shim sent something at this time, virtual milliseconds. */
+  /** Called for each packet from the shim, with its send time in virtual milliseconds. */
   onHeard(sentMs: number): void;
 }
 
@@ -32,13 +32,13 @@ interface Unanswered {
 }
 
 /**
- * A client's connection to one shim. As ZooKeeper's own client it pings three times in a session timeout, and gives the shim
- * up that is silent for two thirds of it.
+ * A client's connection to one ZooKeeper shim. Like ZooKeeper's own client, it pings three times per session timeout
+ * and disconnects if the shim is silent for two thirds of the timeout.
  */
 export class ZookeeperConnection {
-  /** Resolves when the connection is over. */
+  /** Resolves when the connection is closed. */
   readonly over: Promise<void>;
-  /** A client that says nothing, while its connection stays. */
+  /** While true, the client sends nothing but keeps the connection open. */
   isSilent = false;
   readonly #channel: Channel;
   readonly #stream: ChannelStream;
@@ -67,7 +67,9 @@ export class ZookeeperConnection {
     return this.#isOver;
   }
 
-  /** Shakes hands; undefined when there is no answer in the time that a client gives one server. */
+  /**
+   * Performs the connect handshake. Resolves to undefined if no response arrives within a third of the session timeout.
+   */
   async connect(
     request: Parameters<typeof connectPacket>[0] & { timeoutMs: number },
   ): Promise<ConnectAnswer | undefined> {
@@ -82,7 +84,10 @@ export class ZookeeperConnection {
     return answer;
   }
 
-  /** Sends a request. `take` gets the reply before anything that comes behind it; false when there will be none. */
+  /**
+   * Sends a request. `take` receives the reply before any later packet is handled. Resolves to false if the connection
+   * closes first.
+   */
   ask(operation: Operation, body: WriteBody | undefined, take: Unanswered['take']): Promise<boolean> {
     if (this.#isOver) return Promise.resolve(false);
     const xid = (this.#xid += 1);
@@ -124,7 +129,7 @@ export class ZookeeperConnection {
     if (received.xid === PING_XID) return;
     const first = this.#unanswered.shift();
     if (first?.xid !== received.xid) {
-      this.world.violated('Z2 order in a session', `${received.xid} was answered, ${first?.xid} should have been`);
+      this.world.violated('Z2 order in a session', `got the reply for xid ${received.xid}, expected ${first?.xid}`);
     }
     first.take(received);
     first.done(true);

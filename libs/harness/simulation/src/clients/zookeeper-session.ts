@@ -8,7 +8,7 @@ import { ZookeeperConnection, type ZookeeperReply } from './zookeeper-connection
 
 const RETRY_MS = 50;
 
-/** What a session is kept with. */
+/** Options of `ZookeeperSession`. */
 export interface ZookeeperSessionOptions {
   readonly world: World;
   readonly shims: readonly Endpoint[];
@@ -18,8 +18,8 @@ export interface ZookeeperSessionOptions {
 }
 
 /**
- * A client's session, kept as ZooKeeper's own client does it: by one shim after the other, with the watches that it has, and
- * begun anew when it expired.
+ * A client session that behaves like ZooKeeper's own client: it reconnects to the shims in turn, restores its watches,
+ * and starts a new session after expiry.
  */
 export class ZookeeperSession {
   #known: (ConnectAnswer & { readonly id: number }) | undefined;
@@ -29,7 +29,7 @@ export class ZookeeperSession {
 
   constructor(private readonly options: ZookeeperSessionOptions) {}
 
-  /** Keeps a session until it is left. */
+  /** Keeps the session connected until `vanish` is called. */
   async keep(): Promise<void> {
     const { timers } = this.options.world.time;
     while (!this.#isOver) {
@@ -39,19 +39,19 @@ export class ZookeeperSession {
         await new Promise<void>((resolve) => timers.after(RETRY_MS, resolve));
         continue;
       }
-      // Who left meanwhile says nothing here either.
+      // A client that vanished while connecting stays silent on the new connection too.
       connection.isSilent = this.#isOver;
       await connection.over;
     }
   }
 
-  /** Asks whichever shim has the session; false when nobody answers, or there is no connection now. */
+  /** Sends a request to the current shim. Resolves to false if there is no connection or no reply. */
   async ask(operation: Operation, body: WriteBody, take: (reply: ZookeeperReply) => void): Promise<boolean> {
     const connection = this.#connection;
     return connection?.isSilent === false && (await connection.ask(operation, body, take));
   }
 
-  /** Goes to another shim, of its own accord. */
+  /** Disconnects, so that the client reconnects to the shim on `host`. */
   moveTo(host: string): void {
     this.#turn = Math.max(
       0,
@@ -60,7 +60,7 @@ export class ZookeeperSession {
     this.#connection?.end();
   }
 
-  /** The client says nothing for so long. */
+  /** Makes the client send nothing, not even pings, for `forMs`. */
   fallSilent(forMs: number): void {
     const connection = this.#connection;
     if (connection === undefined) return;
@@ -68,18 +68,18 @@ export class ZookeeperSession {
     this.options.world.time.timers.after(forMs, () => (connection.isSilent = this.#isOver));
   }
 
-  /** Ends the session; another one is begun. */
+  /** Closes the session; the client then starts a new one. */
   async end(): Promise<void> {
     const [connection, known] = [this.#connection, this.#known];
     if (connection?.isOver !== false || known === undefined) return;
     this.options.lives.leaves(known.id);
-    // Without an answer the next shim says whether the session is over.
+    // Without a reply, the next handshake shows whether the session has ended.
     if (!(await connection.ask('closeSession', undefined, () => undefined))) return;
     this.#forget();
     connection.end();
   }
 
-  /** The client is gone without a word. */
+  /** Makes the client silent for good, without closing its session. */
   vanish(): void {
     this.#isOver = true;
     if (this.#connection !== undefined) this.#connection.isSilent = true;

@@ -6,7 +6,7 @@ async function leaderChanges(stage: Stage, change: (leader: ControllerNode) => v
   await stage.run(400);
 }
 
-/** Leaders come and go. */
+/** Crash-point scenarios for Raft elections. */
 export const ELECTION_SCENARIOS: readonly CrashScenario[] = [
   {
     name: 'first election',
@@ -31,7 +31,7 @@ export const ELECTION_SCENARIOS: readonly CrashScenario[] = [
     quorum: { voters: 3 },
     stopsDrivers: true,
     setUp: settled,
-    // A crash ends the stop with it.
+    // A crash makes the shutdown fail; ignore that.
     act: (stage) => leaderChanges(stage, ({ driver }) => void driver?.stop().catch(() => undefined)),
   },
   {

@@ -1,6 +1,6 @@
 import { followerOf, leaderOf, settled, startAll, type CrashScenario } from './scenario';
 
-/** Records are appended, fetched, thrown away and recovered. */
+/** Crash-point scenarios for appending, fetching, truncating and recovering the metadata log. */
 export const LOG_SCENARIOS: readonly CrashScenario[] = [
   {
     name: 'single voter',

@@ -9,26 +9,26 @@ import { createWorld, type World, type WorldOptions } from '../world';
 import { playWorld } from '../world-run';
 import type { CrashScenario, Stage } from './scenario';
 
-/** What one run of a scenario showed. */
+/** The result of one run of a crash-point scenario. */
 export interface CrashReport extends Pick<SeedReport, 'marks' | 'violation'> {
-  /** Effects of controllers while the scenario acted: disk operations, ends of syncs, messages sent. */
+  /** Number of controller effects during `act`: disk operations, completed syncs and sent messages. */
   readonly effects: number;
 }
 
-/** Where a scenario is broken off. */
+/** The effect at which a scenario crashes a controller, and the crash mode. */
 export interface CrashPoint {
-  /** Number of an effect, from 1; the effect itself is left out. */
+  /** Number of the effect, counted from 1. The crash happens just before it. */
   readonly at: number;
   readonly mode: CrashMode;
 }
 
-/** A change that a scenario asked for. */
+/** A change that a scenario requested. */
 interface Change {
   readonly what: string;
   ask(): Promise<boolean>;
 }
 
-/** What is there before a scenario begins. */
+/** The cluster and workload that exist before a scenario starts. */
 type Scene = Omit<Stage, 'run'> & { readonly changes: readonly Change[] };
 
 const SEED = 4;
@@ -37,7 +37,7 @@ const RECOVERY_MS = 5_000;
 const PROGRESS_MS = 2_000;
 const ASK_PAUSE_MS = 100;
 
-/** Plays a scenario, without a crash unless one is given, heals everything, and demands what must hold then. */
+/** Runs a scenario, with a crash if one is given, then heals all faults and checks progress and convergence. */
 export async function playScenario(
   scenario: CrashScenario,
   crash: CrashPoint | undefined,
@@ -116,7 +116,7 @@ function heal({ world, quorum, cluster }: Stage, { stopsDrivers }: CrashScenario
   cluster?.settle();
 }
 
-/** Liveness: with everything healed a topic is created and every change done within two seconds. */
+/** Checks liveness: after healing, a topic is created and every requested change completes within two seconds. */
 async function demandProgress({ world, workload, run }: Stage, changes: readonly Change[]): Promise<void> {
   let isCreated = false;
   void workload.create('after-healing').then((outcome) => (isCreated = outcome));
@@ -132,7 +132,7 @@ async function askUntilDone({ time }: World, ask: () => Promise<boolean>): Promi
   while (!(await ask())) await new Promise<void>((resolve) => time.timers.after(ASK_PAUSE_MS, resolve));
 }
 
-/** Numbers the effects of machines, and crashes a machine at one of them. */
+/** Counts the effects of machines and crashes a machine at the chosen one. */
 class Effects {
   count = 0;
 
@@ -151,7 +151,7 @@ class Effects {
   }
 
   #take(machine: Machine): void {
-    // The dead do nothing: what a process that caught the error goes on to do in the same event fails as well.
+    // A crashed process has no effects: if it catches the error and continues within the same event, that fails too.
     if (!machine.isRunning) return machine.disk.crash('keep');
     this.count += 1;
     if (this.crash === undefined || this.count !== this.crash.at) return;

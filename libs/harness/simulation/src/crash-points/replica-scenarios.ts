@@ -6,7 +6,7 @@ import { settled, type CrashScenario, type Stage } from './scenario';
 const SHARED = { principal: 'User:simulation', validateOnly: false, timeoutMs: 2_000 } as const;
 const TOPIC = 'topic-0';
 
-/** Brokers are unfenced, with partitions that have settled. */
+/** Waits until the brokers are unfenced, then creates three topics and lets their partitions settle. */
 async function topicsAreThere(stage: Stage): Promise<void> {
   await settled(stage);
   await stage.run(500);
@@ -14,12 +14,12 @@ async function topicsAreThere(stage: Stage): Promise<void> {
   await stage.run(900);
 }
 
-/** As committed. */
+/** Returns the committed state of the scenario's partition. */
 function partitionOf({ quorum }: Stage): PartitionState | undefined {
   return quorum.checkers.truth.image.topicByName(TOPIC)?.partition(0);
 }
 
-/** Moves the replicas of a partition to `target`, the preferred leader first; resolves with whether they are there. */
+/** Reassigns the partition to `target`, preferred leader first. Resolves to whether the reassignment is complete. */
 async function move(stage: Stage, target: readonly number[]): Promise<boolean> {
   const topics = [{ name: TOPIC, partitions: [{ partition: 0, target }] }];
   const request = { ...SHARED, topics, allowReplicationFactorChange: true };
@@ -27,7 +27,7 @@ async function move(stage: Stage, target: readonly number[]): Promise<boolean> {
   return partitionOf(stage)?.replicas.join() === target.join();
 }
 
-/** Resolves with whether the preferred leader leads. */
+/** Requests a preferred leader election. Resolves to whether the preferred replica is the leader. */
 async function electPreferred(stage: Stage): Promise<boolean> {
   const topics = [{ name: TOPIC, partitions: [0] }];
   await callController(stage.controllers, electLeadersRpc, { ...SHARED, electionType: 'PREFERRED', topics });
@@ -35,7 +35,7 @@ async function electPreferred(stage: Stage): Promise<boolean> {
   return partition !== undefined && partition.leader === partition.replicas[0];
 }
 
-/** Replicas move, leaderships are given back, brokers stop. */
+/** Crash-point scenarios for reassignment, preferred leader election and controlled shutdown. */
 export const REPLICA_SCENARIOS: readonly CrashScenario[] = [
   {
     name: 'replicas move',
@@ -43,7 +43,7 @@ export const REPLICA_SCENARIOS: readonly CrashScenario[] = [
     cluster: { brokers: 4, actions: [] },
     setUp: async (stage) => {
       await topicsAreThere(stage);
-      // Replicas catch up from now on, which ends the move.
+      // From now on replicas catch up, which completes the reassignment.
       stage.cluster?.settle();
     },
     act: async (stage) => {

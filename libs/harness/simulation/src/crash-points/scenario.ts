@@ -6,50 +6,50 @@ import type { AdminWorkload } from '../workload/admin-workload';
 import type { ControllerWorkload } from '../workload/controller-workload';
 import type { World } from '../world';
 
-/** What a scenario acts on. */
+/** The cluster, the workload and the helpers that a crash-point scenario uses. */
 export interface Stage {
   readonly quorum: SimulatedQuorum;
   readonly world: World;
   readonly workload: AdminWorkload;
-  /** A way to the active controller for clients that never crash. */
+  /** A channel to the active controller, from a client that never crashes. */
   readonly controllers: ActiveControllerChannel;
-  /** The living brokers; undefined where brokers only register and heartbeat. */
+  /** The simulated brokers with a full lifecycle; undefined if brokers only register and heartbeat. */
   readonly cluster: ControllerWorkload | undefined;
-  /** Creates so many topics at once, `topic-0` first; answers are not waited for. */
+  /** Creates `count` topics at once, numbered from `topic-0`, without waiting for the responses. */
   burst(count: number): void;
   /**
-   * Asks for a change at once, and with everything healed again and again until it is done, which must be soon; `ask`
-   * resolves with whether it is.
+   * Requests a change now. After healing it is retried and must complete soon. `ask` resolves to whether it is
+   * complete.
    */
   change(what: string, ask: () => Promise<boolean>): void;
-  /** Lets virtual milliseconds pass. */
+  /** Advances virtual time by `forMs`. */
   run(forMs: number): Promise<void>;
 }
 
-/** A course of events in which every effect of a controller is a place to crash. */
+/** A fixed sequence of events in which every effect of a controller is tried as a crash point. */
 export interface CrashScenario {
   readonly name: string;
-  /** Without observers, joiners and snapshots unless said otherwise. */
+  /** The controller quorum. By default it has no observers, no joiners and no snapshots. */
   readonly quorum: Pick<SimulatedQuorumOptions, 'voters' | 'joiners' | 'autoJoin' | 'isStatic' | 'habits'> &
     Partial<Pick<SimulatedQuorumOptions, 'observers'>>;
-  /** Brokers that live as the controller sees them, and what they do until they are settled. */
+  /** The number of simulated brokers with a full lifecycle, and their scripted actions until they are settled. */
   readonly cluster?: { readonly brokers: number; readonly actions: readonly Action[] };
-  /** Whether drivers are stopped: each ends its process, which nothing here does for it. */
+  /** Whether the scenario stops Raft drivers. A real process would then exit, so healing restarts the controllers. */
   readonly stopsDrivers?: boolean;
-  /** Up to the moment from which effects count. */
+  /** Prepares the scenario. Its effects are not crash points. */
   setUp(stage: Stage): Promise<void>;
-  /** What happens while effects count. */
+  /** The part of the scenario whose effects are crash points. */
   act(stage: Stage): Promise<void>;
 }
 
 const SETTLE_MS = 1_500;
 
-/** Until a leader is elected and the brokers are unfenced. */
+/** Waits until a leader is elected and the brokers are unfenced. */
 export async function settled({ run }: Stage): Promise<void> {
   await run(SETTLE_MS);
 }
 
-/** The leader; any controller while there is none. */
+/** Returns the Raft leader, or the first controller if there is no leader. */
 export function leaderOf({ quorum }: Stage): ControllerNode {
   return quorum.nodes.find(({ isLeading }) => isLeading) ?? (quorum.nodes[0] as ControllerNode);
 }

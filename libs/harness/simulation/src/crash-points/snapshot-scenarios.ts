@@ -2,8 +2,8 @@ import type { StorageHabits } from '../nodes/storage-habits';
 import { followerOf, settled, startAll, type CrashScenario, type Stage } from './scenario';
 
 /**
- * A snapshot every few records, with nothing kept that it stands for, fetched in many pieces. Nodes are idle while one is
- * fetched: it lives as long as that takes.
+ * Storage settings that take a snapshot every few records, delete the log that it covers, and fetch it in many chunks.
+ * A node is idle while it fetches a snapshot, so the snapshot lasts long enough for the transfer.
  */
 export const SMALL_SNAPSHOTS: StorageHabits = {
   triggers: { recordBytesMax: 1_000, intervalMs: 0 },
@@ -14,17 +14,17 @@ export const SMALL_SNAPSHOTS: StorageHabits = {
   },
 };
 
-/** There is a first snapshot: with the next one it goes, and the log behind it. */
+/** Produces a first snapshot, so that the next one causes it and the covered log to be deleted. */
 async function firstSnapshotIsThere(stage: Stage): Promise<void> {
   await settled(stage);
   stage.burst(4);
   await stage.run(100);
 }
 
-/** Snapshots are made and fetched, and the log is cleaned behind them. */
+/** Crash-point scenarios for generating and fetching snapshots, and for deleting the log that they cover. */
 export const SNAPSHOT_SCENARIOS: readonly CrashScenario[] = [
   {
-    // Nobody else has what a power cut takes.
+    // With one voter, no other node has what a power loss destroys.
     name: 'a single voter makes snapshots and cleans its log',
     quorum: { voters: 1, habits: SMALL_SNAPSHOTS },
     setUp: firstSnapshotIsThere,

@@ -3,7 +3,7 @@ import { voterName } from '../voters-in-log';
 import { VoterRpcs } from '../workload/voter-rpcs';
 import type { Stage } from './scenario';
 
-/** Asks for changes of the voters, as often as it likes; each resolves with whether the change is done and committed. */
+/** Requests changes of the voter set. Each method can be retried and resolves to whether the change is committed. */
 export class VoterRequests {
   readonly #rpcs: VoterRpcs;
 
@@ -21,7 +21,7 @@ export class VoterRequests {
     return (error === 'NONE' || error === 'VOTER_NOT_FOUND') && !this.#votes(node);
   }
 
-  /** Makes the voters of the configuration voters of the log. */
+  /** Upgrades `kraft.version` to 1, which writes the static voters to the log. */
   async raiseKraftVersion(): Promise<boolean> {
     const { voterChanges } = this.stage.quorum.checkers;
     return (await this.#rpcs.raiseKraftVersion()) && voterChanges.committedSet?.isInherited === false;

@@ -3,12 +3,12 @@ import { followerOf, leaderOf, settled, startAll, type CrashScenario, type Stage
 import { SMALL_SNAPSHOTS } from './snapshot-scenarios';
 import { VoterRequests } from './voter-requests';
 
-/** The controller that is no voter to begin with. */
+/** Returns the controller that is not a voter at the start. */
 function newcomerOf({ quorum }: Stage): ControllerNode {
   return quorum.nodes.at(-1) as ControllerNode;
 }
 
-/** The newcomer is down from the beginning, and the others have cleaned away what it would have to fetch. */
+/** Keeps the new controller down until the others have deleted the log that it would have to fetch. */
 async function newcomerMisses(stage: Stage): Promise<void> {
   newcomerOf(stage).machine.crash('keep');
   await settled(stage);
@@ -22,7 +22,7 @@ async function isRemoved(stage: Stage, node: ControllerNode): Promise<void> {
   await stage.run(400);
 }
 
-/** The voters change. */
+/** Crash-point scenarios for changes of the voter set. */
 export const VOTER_SCENARIOS: readonly CrashScenario[] = [
   {
     name: 'a newcomer is added to the voters',

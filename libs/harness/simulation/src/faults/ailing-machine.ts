@@ -1,6 +1,6 @@
 import type { CrashMode, MemoryDisk } from '@milena/platform/testing';
 
-/** What the faults of a disk need of the machine it is in. */
+/** The part of a machine that disk faults use. */
 export interface AilingMachine {
   readonly host: string;
   readonly disk: MemoryDisk;

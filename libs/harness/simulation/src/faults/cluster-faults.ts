@@ -11,7 +11,7 @@ import { OrderlyStops } from './orderly-stops';
 import { SingleLosses } from './single-losses';
 import type { StrayProposals } from './stray-proposals';
 
-/** What the faults of a cluster are made from. */
+/** Options of `ClusterFaults`. */
 export interface ClusterFaultsOptions {
   readonly world: World;
   readonly random: SeededRandom;
@@ -19,16 +19,16 @@ export interface ClusterFaultsOptions {
   readonly controllers: readonly ControllerNode[];
   readonly brokers: readonly BrokerNode[];
   readonly strayProposals: StrayProposals;
-  /** Newest committed metadata of the cluster. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
-  /** Host of somebody who leads a partition. */
+  /** Returns the host of some partition leader. */
   leader(): string | undefined;
 }
 
 /**
- * What happens to the machines of a cluster, its network and its proposals, as far as the topics' configuration bears it.
- * Where records are not synced before they are acknowledged, the power of one broker at a time may go, and only while others
- * have what it has; processes may be killed at any time.
+ * Injects faults into a cluster's machines, network and AlterPartition requests, within its durability guarantee. If
+ * records are not synced before they are acknowledged, only one broker at a time loses power, and only while others
+ * have its records. Processes may be killed at any time.
  */
 export class ClusterFaults {
   readonly #faults: FaultInjector;
@@ -43,7 +43,7 @@ export class ClusterFaults {
     const isBroker = new Set(brokers.map(({ machine }) => machine.host));
     const isSynced = promise.name === 'synced';
     const drawn = drawFaultMix(random, { crashesAndNetworkOnly: false });
-    // A machine whose disk failed is started anew, without its page cache.
+    // A machine is rebooted after a disk error and loses its page cache, which only synced topics tolerate.
     const mix = isSynced ? drawn : { ...drawn, failedSyncs: false, failedReads: false };
     this.#faults = new FaultInjector(
       {

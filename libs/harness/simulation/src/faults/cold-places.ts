@@ -4,18 +4,18 @@ import { COMMITTED_MARK_FILE, decodeCommittedMark, QUORUM_STATE_FILE } from '@mi
 import { batchesOf } from '@milena/record-batch';
 import { snapshotNamed } from '../read-snapshot';
 
-/** The beginning of a file in which nothing changes any more. */
+/** The prefix of a file that will not change any more. */
 export interface ColdPlace {
   readonly path: string;
   readonly sizeInBytes: number;
-  /** What the whole file holds. */
+  /** The content of the entire file. */
   readonly content: Buffer;
 }
 
 /**
- * What a voter has on its disk of log and snapshots and knows to be committed: decay there is damage, while a
- * log that is cut behind the committed mark may be a torn tail. And whom it voted for, unless a process uses the disk: it reads
- * that once.
+ * Returns the parts of a voter's files that may be corrupted: its snapshots, and its log up to the committed mark.
+ * Corruption after the mark would look like a torn write. Includes quorum-state only if no process is running, because
+ * a process reads it just once.
  */
 export function coldPlaces(
   disk: MemoryDisk,
@@ -23,12 +23,12 @@ export function coldPlaces(
   { isInUse }: { readonly isInUse: boolean },
 ): readonly ColdPlace[] {
   const names = disk.listDurable(folder);
-  // What a running process wrote of it may be lost with the power.
+  // Read the durable mark: what a running process wrote since may be lost in a power loss.
   const mark = decodeCommittedMark(disk.readDurable(`${folder}/${COMMITTED_MARK_FILE}`) ?? Buffer.alloc(0));
   return names.flatMap((name) => {
     const path = `${folder}/${name}`;
     const content = disk.readDurable(path);
-    // A running process may have removed it, and the folder is not synced yet.
+    // A running process may have deleted the file without having synced the directory yet.
     if (content === undefined || !disk.exists(path)) return [];
     const named = snapshotNamed(name);
     const isWhole = (name === QUORUM_STATE_FILE && !isInUse) || (named?.isComplete === true && named.endOffset > 0);
@@ -45,7 +45,7 @@ function committedBytes(content: Buffer, mark: number): number {
       size += header.sizeInBytes;
     }
   } catch (error) {
-    // Behind a torn write nothing is committed.
+    // Nothing after a torn write is committed.
     if (!(error instanceof MalformedInput)) throw error;
   }
   return size;

@@ -6,17 +6,17 @@ import { RotInUse, type RottenPlace } from './rot-in-use';
 import type { AilingMachine } from './ailing-machine';
 import type { World } from '../world';
 
-/** What a place of a file becomes, from what the file holds and how much of that is cold. */
+/** Computes the corrupt bytes for position `at`, from the file's content and the size of its immutable prefix. */
 type Change = (content: Buffer, at: number, sizeInBytes: number) => Omit<RottenPlace, 'path'>;
 
 const SECTOR_BYTES = 512;
 const METADATA_FOLDER = '/data/__cluster_metadata-0';
 
-/** What of a machine's disk is not what was written: while the machine is down, or under a running process. */
+/** Injects and tracks corruption of a machine's metadata files, while the machine is down or its process is running. */
 export class DiskDecay {
   #isDamaged = false;
   #isRefused = false;
-  /** Whether the present process has read the disk and went on. */
+  /** Whether the current process has loaded its files and continued. */
   #hasLooked = false;
   readonly #changed = new Set<string>();
   readonly #rot = new RotInUse();
@@ -24,36 +24,39 @@ export class DiskDecay {
   constructor(
     private readonly machine: AilingMachine,
     private readonly world: World,
-    /** Something of the disk is about to change. */
+    /** Called just before the disk is corrupted. */
     private readonly onDecay: () => void,
   ) {}
 
-  /** Whether something was changed that no process has looked at yet: what is on the disk is nobody's truth. */
+  /** Whether the disk has corruption that no process has examined yet. Checkers must not trust its content. */
   get isDamaged(): boolean {
     return this.#isDamaged;
   }
 
-  /** Whether something rotted under the process, which has not read it yet: all it says is true, but may be lost. */
+  /**
+   * Whether the running process has corruption that it has not read yet. What it reports is still correct, but may be
+   * lost.
+   */
   get isRotten(): boolean {
     return this.#rot.isThere;
   }
 
-  /** Whether the servers refused what is on the disk: it stays down until somebody replaces it. */
+  /** Whether the process refused to start on the corrupt disk. The machine stays down until the disk is replaced. */
   get isRefused(): boolean {
     return this.#isRefused;
   }
 
-  /** Whether anything was ever changed on it: what the machine acknowledged it may have to fetch again. */
+  /** Whether this disk was ever corrupted, so that the node may have to fetch acknowledged records again. */
   get wasDamaged(): boolean {
     return this.#changed.size > 0;
   }
 
-  /** Whether the file was ever changed. */
+  /** Whether the file was ever corrupted. */
   isChanged(path: string): boolean {
     return this.#changed.has(path);
   }
 
-  /** Flips a bit of what is committed, in log or snapshots; false when there is none. */
+  /** Flips a bit in a committed part of the log, a snapshot or quorum-state. Returns false if there is no such data. */
   flipBit(file: number, position: number): boolean {
     return this.#decay(file, position, 'flip a bit', (content, at) => {
       const bytes = Buffer.from(content.subarray(at, at + 1));
@@ -62,11 +65,11 @@ export class DiskDecay {
     });
   }
 
-  /** As that, with a whole sector. */
+  /** Overwrites a sector of the data that `flipBit` may corrupt. Returns false if there is no such data. */
   loseSector(file: number, position: number, holds: SectorContent): boolean {
     return this.#decay(file, position, `lose a sector to ${holds}`, (content, at, sizeInBytes) => {
       const start = at - (at % SECTOR_BYTES);
-      // Behind the place a loss looks like a torn write.
+      // Stay within the immutable prefix: a loss after it would look like a torn write.
       const bytes = Buffer.alloc(Math.min(SECTOR_BYTES, sizeInBytes - start));
       const other = start === 0 ? SECTOR_BYTES : start - SECTOR_BYTES;
       if (holds === 'another sector') content.subarray(other).copy(bytes);
@@ -74,17 +77,17 @@ export class DiskDecay {
     });
   }
 
-  /** Reads as the process does. */
+  /** Reads a file as the process sees it, including corruption. */
   read(file: DiskFile, target: Buffer, position: number): number {
     return this.#rot.read(file, target, position);
   }
 
-  /** The process is about to remove a file, or to give it another name. */
+  /** Called before the process deletes or renames a file. */
   fileGoes(path: string): void {
     this.#rot.forget(path);
   }
 
-  /** The servers have read the disk and go on: what they keep of it counts again. */
+  /** Records that the process has loaded its files and continues, so the checkers trust the disk again. */
   looked(): void {
     this.#hasLooked = true;
     if (!this.#isDamaged) return;
@@ -92,7 +95,10 @@ export class DiskDecay {
     this.world.mark('a node started on a damaged disk');
   }
 
-  /** Whether the end of a process is what the decay asks for: it may be refused, if it is said what cannot be used. */
+  /**
+   * Whether injected corruption explains a fatal error. The error must be of an expected type and name the metadata
+   * directory.
+   */
   explains(error: unknown): boolean {
     const isRead = error instanceof DiskError && error.code === 'EBADMSG';
     const types = [UnusableMetadataLog, UnusableSnapshot, UnusableQuorumState];
@@ -106,23 +112,23 @@ export class DiskDecay {
     return true;
   }
 
-  /** The process is gone. What rotted under it is there for the next one. */
+  /** Called when the process exits. Writes pending corruption to the disk, where the next process finds it. */
   ended(): void {
     for (const place of this.#rot.takeAll()) this.#spoil(place);
     this.#hasLooked = false;
   }
 
-  /** Another disk is in its place. */
+  /** Resets the state after the disk was replaced. */
   replaced(): void {
     this.#isDamaged = false;
     this.#isRefused = false;
     this.#changed.clear();
   }
 
-  /** Changes something at a place that is drawn; false when there is none. */
+  /** Corrupts the file and position that the two fractions select. Returns false if there is nothing to corrupt. */
   #decay(file: number, position: number, what: string, change: Change): boolean {
     const { host, disk, isRunning } = this.machine;
-    // Nobody could say whether a process that is starting has read the place already.
+    // It is unknown whether a starting process has already read that position.
     if (isRunning && !this.#hasLooked) return false;
     const places = coldPlaces(disk, METADATA_FOLDER, { isInUse: isRunning });
     const place = places[Math.floor(file * places.length)];

@@ -4,16 +4,16 @@ import type { FaultMix } from './fault-mix';
 import type { Machine } from '../machine';
 import { pickOne } from './pick-one';
 
-/** What faults of disks are drawn for. */
+/** Options of `diskFaultDraws`. */
 export interface DiskFaultDrawsOptions {
   readonly random: SeededRandom;
   readonly mix: FaultMix;
   readonly machines: readonly Machine[];
-  /** Machines whose disk may decay. */
+  /** Machines whose disks may be corrupted. */
   readonly fragile: readonly Machine[];
 }
 
-/** The kinds of disk faults that a mix has. */
+/** Returns one generator for each kind of disk fault that the mix enables. */
 export function diskFaultDraws({
   random,
   mix,

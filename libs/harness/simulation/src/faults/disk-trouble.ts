@@ -9,26 +9,26 @@ import type { World } from '../world';
 const DOWN_MS_MAX = 2000;
 const METADATA_FOLDER = '/data/__cluster_metadata-0';
 
-/** A broker found no room for what it has to write while it opens its logs. */
+/** A broker had no free space for what it must write during log recovery. */
 export class NoRoomToRecover extends Error {
   override readonly name = 'NoRoomToRecover';
 }
 
 /**
- * What a machine's disk does besides being slow and decaying: syncs and reads that fail, no space. A process that is told must end; it
- * starts again when the trouble is over.
+ * Injects disk errors into a machine: failed syncs and reads, stalls and a full disk. A process that gets such an error
+ * must exit; it is restarted later.
  */
 export class DiskTrouble {
   readonly #random: SeededRandom;
   #isFull = false;
   #hasStartedFull = false;
-  /** What the present process could not sync. */
+  /** The path whose sync failed in the current process. */
   #failedPath: string | undefined;
-  /** The same, once the process knows. */
+  /** The path whose sync failed, set only once the process has received the error. */
   #toldPath: string | undefined;
-  /** Of which file the next read fails. */
+  /** The next read of a file whose path contains this string fails. */
   #failsRead: string | undefined;
-  /** What the present process was told it could not read. */
+  /** The path whose read failed in the current process. */
   #unread: string | undefined;
   #fills = 0;
   #isStalled = false;
@@ -43,14 +43,14 @@ export class DiskTrouble {
     this.#random = world.random.fork(`disk trouble ${machine.host}`);
   }
 
-  /** The disk as a process sees it: whoever looks at the disk for a check is told no lies. */
+  /** Wraps the disk with the faults that the process sees. Checkers read the underlying disk, without them. */
   seenByProcess(disk: Disk): Disk {
     this.#hasStartedFull ||= this.#isFull;
     return withFiles(disk, (file) => ({
       ...file,
       fdatasync: (options) =>
         file.fdatasync(options).catch((error: unknown) => {
-          // From the next moment on: another sync may be under way.
+          // Only from the next event on: another sync may be in flight.
           this.world.time.timers.after(0, () => (this.#toldPath = this.#failedPath));
           throw error;
         }),
@@ -72,12 +72,12 @@ export class DiskTrouble {
     });
   }
 
-  /** Whether a sync of the present process has failed. */
+  /** Whether a sync has failed in the current process. */
   get hasFailedSync(): boolean {
     return this.#failedPath !== undefined;
   }
 
-  /** Whether a process has ever begun while it had no space. */
+  /** Whether a process has ever started while the disk was full. */
   get hasStartedFull(): boolean {
     return this.#hasStartedFull;
   }
@@ -98,7 +98,7 @@ export class DiskTrouble {
     });
   }
 
-  /** Since when syncs end, virtual milliseconds: now when none does. */
+  /** Virtual time in milliseconds since which the disk has not been stalled; the current time during a stall. */
   get syncsSinceMs(): number {
     return this.#isStalled ? this.world.time.nowMs() : this.#stalledUntil;
   }
@@ -114,29 +114,29 @@ export class DiskTrouble {
     });
   }
 
-  /** Whether the end of a process is what the trouble of its disk asks for: then it is gone, and starts again later. */
+  /** Whether an injected disk fault explains a fatal error. If so, crashes the machine and restarts it later. */
   explains(error: unknown): boolean {
     const told = this.#toldOf(error);
     if (told === undefined && !this.decay.explains(error)) return false;
     if (told !== undefined) this.world.mark(`a process ended for ${told}`);
-    this.world.logger.info('the process ended for its disk', { host: this.machine.host, told, error });
-    // Whoever looks after a disk whose sync failed starts the machine anew: its cache cannot be believed.
+    this.world.logger.info('process exited after an injected disk fault', { host: this.machine.host, told, error });
+    // After a disk error an operator reboots the machine, because its page cache cannot be trusted.
     this.machine.crash(told === 'no space' ? 'keep' : 'lose-unsynced');
     this.world.time.timers.after(this.#random.below(DOWN_MS_MAX), () => this.machine.start());
     return true;
   }
 
-  /** What of its trouble the process was told. */
+  /** Returns the injected fault that caused `error`, if any. */
   #toldOf(error: unknown): 'failed sync' | 'failed read' | 'no space' | undefined {
     if (this.#failedPath !== undefined) return 'failed sync';
     if (this.#unread !== undefined && error instanceof DiskError && error.path === this.#unread) return 'failed read';
-    // Only the metadata log cannot go on without room: who votes, and who applies, must have it all. Nor can a start that has
-    // to make an index anew.
+    // A full disk is fatal only for the metadata log, which voters and observers need in full, and for log recovery
+    // that must rebuild an index.
     const isMetadata = error instanceof DiskError && error.isForWantOfRoom && error.path.startsWith(METADATA_FOLDER);
     return this.#isFull && (isMetadata || error instanceof NoRoomToRecover) ? 'no space' : undefined;
   }
 
-  /** The process is gone, and with it what it was told. */
+  /** Clears the faults of a process that has exited. */
   ended(): void {
     this.machine.disk.clearFaults();
     this.#failedPath = undefined;
@@ -165,7 +165,7 @@ export class DiskTrouble {
     this.#isFull = false;
   }
 
-  /** A sync of `path` was asked for. */
+  /** Checks D1 when a sync of `path` starts: a failed sync is never retried. */
   syncBegins(path: string): void {
     if (path === this.#toldPath) {
       this.world.report('D1 failed sync stops the process', `${this.machine.host} syncs ${path} again after a failure`);

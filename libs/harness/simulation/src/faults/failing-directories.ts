@@ -4,7 +4,7 @@ import type { BrokerNode } from '../nodes/broker-node';
 import type { World } from '../world';
 
 const PAUSE_MS_MAX = 6_000;
-/** How often somebody looks whether a log directory is offline. */
+/** Interval at which the simulated operator checks for offline log directories. */
 const CARE_MS = 1_000;
 
 /** The next write to a broker's spare log directory fails. */
@@ -14,8 +14,8 @@ interface DirectoryFailure {
 }
 
 /**
- * Log directories that fail while their broker goes on with the others, until somebody starts it anew: what its cache has cannot
- * be believed. So only topics bear it whose records are synced before they are acknowledged.
+ * Fails a log directory while the broker continues with the others. The machine is then rebooted, because its page
+ * cache cannot be trusted. So this suits only topics that sync records before acknowledging them.
  */
 export class FailingDirectories {
   readonly #random: SeededRandom;
@@ -29,7 +29,10 @@ export class FailingDirectories {
     this.#stream = world.choices.stream('failing directories');
   }
 
-  /** Lets writes fail now and then, if asked to; syncs that others let fail take directories offline too. */
+  /**
+   * Fails writes at random times if `failsWrites` is set. Failed syncs from other injectors also take directories
+   * offline.
+   */
   async run(failsWrites: boolean): Promise<void> {
     this.#lookAfter();
     while (failsWrites) {
@@ -42,7 +45,7 @@ export class FailingDirectories {
     }
   }
 
-  /** No more of them; those that are offline are still looked after. */
+  /** Stops injecting failures. Brokers with an offline directory are still rebooted. */
   heal(): void {
     this.#stream.end();
   }

@@ -1,20 +1,20 @@
 import type { CrashMode } from '@milena/platform/testing';
 
-/** What syncs and reads are made to fail of: files by a part of their name, or the folder that they are in. */
+/** The target of a failed sync or read: files by a part of their name, or (`folder`) the metadata directory. */
 export type SyncedFile = '.log' | 'quorum-state' | '.checkpoint' | 'folder';
 
-/** What a sector holds that lost its content. */
+/** What a corrupted sector contains. */
 export type SectorContent = 'zeros' | 'another sector';
 
-/** One fault with everything about it, as a script has it. Times are virtual milliseconds. */
+/** One fault with all its parameters, as stored in a script. Times are in virtual milliseconds. */
 export type FaultAction =
-  /** kill -9 (`keep`) or a power cut, and a start after `downMs`. */
+  /** kill -9 (`keep`) or a power loss, followed by a restart after `downMs`. */
   | { readonly do: 'crash'; readonly host: string; readonly mode: CrashMode; readonly downMs: number }
-  /** A machine that is down is started before its time. */
+  /** Starts a machine that is down earlier than scheduled. */
   | { readonly do: 'start'; readonly host: string; readonly afterMs: number }
-  /** The process is stopped, and woken after `forMs`. */
+  /** Pauses the process and resumes it after `forMs`. */
   | { readonly do: 'pause'; readonly host: string; readonly forMs: number }
-  /** The way between two hosts is cut. */
+  /** Blocks the link between two hosts. */
   | {
       readonly do: 'cut';
       readonly from: string;
@@ -22,9 +22,9 @@ export type FaultAction =
       readonly bothWays: boolean;
       readonly forMs: number;
     }
-  /** A host sees none of the machines, nor they it; others outside may still see it. */
+  /** Isolates a host from all machines, in both directions. Outside clients may still reach it. */
   | { readonly do: 'isolate'; readonly host: string; readonly forMs: number }
-  /** The way between two hosts is cut and opened again, so often, for as long each time. */
+  /** Blocks and restores the link between two hosts `times` times, for `eachMs` in each state. */
   | {
       readonly do: 'flap';
       readonly left: string;
@@ -32,30 +32,30 @@ export type FaultAction =
       readonly times: number;
       readonly eachMs: number;
     }
-  /** The connections between two hosts break. */
+  /** Resets the connections between two hosts. */
   | { readonly do: 'reset'; readonly left: string; readonly right: string }
-  /** The next sync of a file whose path includes `file` fails, or of a folder. */
+  /** Fails the next sync of a file whose path includes `file`, or of the metadata directory. */
   | { readonly do: 'fail sync'; readonly host: string; readonly file: SyncedFile }
   /** The next read of a file whose path includes `file` fails. */
   | { readonly do: 'fail read'; readonly host: string; readonly file: Exclude<SyncedFile, 'folder'> }
-  /** No sync ends for so long. */
+  /** No sync completes for `forMs`. */
   | { readonly do: 'stall disk'; readonly host: string; readonly forMs: number }
-  /** Somebody sets the wall clock. */
+  /** Moves the wall clock by `byMs`. */
   | { readonly do: 'jump clock'; readonly host: string; readonly byMs: number }
-  /** The disk takes so many bytes more. */
+  /** Leaves only `freeBytes` of free space on the disk. */
   | { readonly do: 'fill disk'; readonly host: string; readonly freeBytes: number }
-  /** A bit of what was synced long ago is flipped. */
+  /** Flips a bit in data that was synced long ago. */
   | ({ readonly do: 'flip bit' } & Decay)
-  /** As that, with a whole sector that holds zeros, or what was meant for another place. */
+  /** Overwrites a sector of data that was synced long ago, with zeros or with another sector (a misdirected write). */
   | ({ readonly do: 'lose sector'; readonly holds: SectorContent } & Decay);
 
-/** Where a disk decays, and when. */
+/** Where and when a disk is corrupted. */
 export interface Decay {
   readonly host: string;
-  /** Which file, from 0 to 1. */
+  /** Selects the file, as a fraction from 0 to 1. */
   readonly file: number;
-  /** Where in it, from 0 to 1. */
+  /** Selects the position in the file, as a fraction from 0 to 1. */
   readonly position: number;
-  /** The power is cut and comes back after so long; without it the disk decays under the process, which goes on. */
+  /** If set, the machine loses power for this long. Otherwise the disk is corrupted while the process keeps running. */
   readonly downMs?: number;
 }

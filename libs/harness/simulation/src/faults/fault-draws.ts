@@ -6,27 +6,27 @@ import type { Machine } from '../machine';
 import { NetworkFaultDraws } from './network-fault-draws';
 import { pickOne } from './pick-one';
 
-/** What faults are drawn for. */
+/** Options of `FaultDraws`. */
 export interface FaultDrawsOptions {
   readonly random: SeededRandom;
   readonly mix: FaultMix;
   readonly machines: readonly Machine[];
-  /** Machines whose disk may decay. */
+  /** Machines whose disks may be corrupted. */
   readonly fragile: readonly Machine[];
   readonly hosts: readonly string[];
-  /** Who leads, as far as it knows. */
+  /** Returns the host of a node that considers itself leader. */
   leader(): string | undefined;
-  /** Crashes a machine can bear. */
+  /** Whether the run permits this crash mode on this machine. */
   bears(machine: Machine, mode: CrashMode): boolean;
 }
 
 const CLOCK_JUMP_MS_MAX = 600_000;
 
-/** Draws the faults of a mix, one after the other. */
+/** Generates the random faults of a mix, one at a time. */
 export class FaultDraws {
   readonly #random: SeededRandom;
   readonly #kinds: readonly (() => readonly FaultAction[])[];
-  /** The rest of what was drawn at once. */
+  /** The remaining faults of a group that was generated together. */
   #more: readonly FaultAction[] = [];
 
   constructor(private readonly options: FaultDrawsOptions) {
@@ -50,19 +50,19 @@ export class FaultDraws {
     return this.#more.length > 0 ? 0 : -Math.log(1 - this.#random.fraction()) * this.options.mix.meanPauseMs;
   }
 
-  /** A fault of any class of the mix; undefined when it would have been none. */
+  /** Returns a fault of any class in the mix; undefined if the attempt produced none. */
   next(): FaultAction | undefined {
     const drawn = this.#more.length > 0 || this.#kinds.length === 0 ? this.#more : pickOne(this.#random, this.#kinds)();
     this.#more = drawn.slice(1);
     return drawn[0];
   }
 
-  /** A crash in one of the modes; undefined when the machine bears none of them. */
+  /** Returns a crash in one of `modes`, or an early start if the machine is down; undefined if no mode is permitted. */
   crash(machine: Machine, modes: readonly CrashMode[]): FaultAction | undefined {
     const borne = modes.filter((mode) => this.options.bears(machine, mode));
     if (borne.length === 0) return undefined;
     const mode = pickOne(this.#random, borne);
-    // Some come back at once, some stay away through an election or two.
+    // Some machines restart at once, others stay down through an election or two.
     const downMs = this.#random.chance(0.3) ? 1 : this.#random.below(4000);
     const { host } = machine;
     return machine.isRunning ? { do: 'crash', host, mode, downMs } : { do: 'start', host, afterMs: downMs };
@@ -73,7 +73,7 @@ export class FaultDraws {
     return crash === undefined ? [] : [crash];
   }
 
-  /** Now and then no more than a majority is back in time to go on. */
+  /** Crashes all machines. Sometimes only a bare majority restarts soon. */
   #crashAll(): readonly FaultAction[] {
     const { machines, mix } = this.options;
     if (this.#random.chance(0.7)) return [];
@@ -87,7 +87,7 @@ export class FaultDraws {
     });
   }
 
-  /** Gone without a word: nobody hears that its connections broke before it is back (half-open connections). */
+  /** Crashes and isolates a machine, so that its peers keep half-open connections until it restarts. */
   #vanish(): readonly FaultAction[] {
     const crash = this.crash(this.#machine(), this.options.mix.crashModes);
     if (crash?.do !== 'crash') return [];
@@ -95,7 +95,7 @@ export class FaultDraws {
   }
 
   #pause(): readonly FaultAction[] {
-    // Some are gone for a moment, some for longer than any timeout of the quorum, a few for as long as the run.
+    // Some pauses are brief, some exceed every quorum timeout, and a few last as long as the run.
     const longestMs = this.#random.chance(0.3) ? 100 : this.#random.chance(0.1) ? 20_000 : 8000;
     return [{ do: 'pause', host: this.#machine().host, forMs: this.#random.below(longestMs) }];
   }

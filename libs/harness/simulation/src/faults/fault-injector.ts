@@ -7,24 +7,24 @@ import { STRAGGLER_MS_MAX, type FaultMix } from './fault-mix';
 import type { Machine } from '../machine';
 import type { World } from '../world';
 
-/** What faults are applied to. */
+/** The machines and hosts that a `FaultInjector` acts on. */
 export interface FaultTargets {
   readonly world: World;
   /** Machines that may crash. */
   readonly machines: readonly Machine[];
-  /** Hosts between which connections may break and ways be cut; the machines' unless said otherwise. */
+  /** Hosts whose connections may be reset and whose links may be blocked. Default: the hosts of `machines`. */
   readonly hosts?: readonly string[];
-  /** Machines whose disk may decay. None unless said otherwise. */
+  /** Machines whose disks may be corrupted. Default: none. */
   readonly fragile?: readonly Machine[];
-  /** Whether the disk of this one may decay now: fewer than a majority may have lost something at a time. */
+  /** Whether this machine's disk may be corrupted now. Only a minority may have lost data at any time. */
   readonly mayDecay?: (machine: Machine) => boolean;
-  /** Host of a leader, which is cut off from the others more often than they are. */
+  /** Returns the host of a leader, which is isolated more often than other hosts. */
   readonly leader?: () => string | undefined;
-  /** Crashes a machine can bear of those in the mix; all unless said otherwise. */
+  /** Whether the run permits this crash mode on this machine. Default: all modes of the mix. */
   readonly bears?: (machine: Machine, mode: CrashMode) => boolean;
 }
 
-/** Applies a mix to machines until told to heal. */
+/** Injects the faults of a mix until `heal` is called. */
 export class FaultInjector {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<FaultAction>;
@@ -94,7 +94,7 @@ export class FaultInjector {
     }
   }
 
-  /** A script may have lost the machine, or what made the action possible: then nothing happens. */
+  /** Performs a fault. Does nothing if a shrunk script no longer has the machine or the fault's precondition. */
   #perform(action: FaultAction): void {
     const { network, mark } = this.targets.world;
     mark(`storm: ${action.do}`);
@@ -148,7 +148,9 @@ export class FaultInjector {
     }
   }
 
-  /** What a machine synced long ago is found changed at its next start, or when the process reads it again. */
+  /**
+   * Corrupts data that was synced long ago. The process finds it at its next start, or when it reads the data again.
+   */
   #decay(machine: Machine, action: Extract<FaultAction, { do: 'flip bit' | 'lose sector' }>): void {
     const { world } = this.targets;
     if (!this.#fragile.includes(machine) || !machine.isRunning || machine.decay.isDamaged || machine.decay.isRotten)
@@ -191,7 +193,7 @@ export class FaultInjector {
     this.targets.world.time.timers.after(2 * eachMs, () => this.#flap(next));
   }
 
-  /** A power cut right after a vote. */
+  /** Sometimes cuts a machine's power right after a Vote message from it. */
   #watchVotes(): void {
     const { world } = this.targets;
     world.onDelivery(({ from, method }) => {

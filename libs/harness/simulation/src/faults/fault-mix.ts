@@ -1,6 +1,6 @@
 import type { CrashMode, SeededRandom } from '@milena/platform/testing';
 
-/** Which faults a run has and how often; drawn from the seed, so that most runs lack some of them (swarm testing). */
+/** The fault classes and rates of a run. They are chosen from the seed, so most runs lack some (swarm testing). */
 export interface FaultMix {
   /** Mean pause between faults, milliseconds; 0 for a run without faults. */
   readonly meanPauseMs: number;
@@ -9,54 +9,56 @@ export interface FaultMix {
   readonly resets: boolean;
   readonly lossRate: number;
   readonly slowNetwork: boolean;
-  /** Power cut of a machine right after it answered a vote: when what was not synced matters most. */
+  /** Power loss right after a Vote response, when unsynced state matters most. */
   readonly crashAfterVote: boolean;
-  /** Power cut of every machine at once. */
+  /** Power loss on all machines at once. */
   readonly crashAll: boolean;
-  /** Processes stopped for up to 20 s and woken, their timers firing in a burst. */
+  /** Processes are paused for up to 20 s; their timers fire in a burst when they resume. */
   readonly pauses: boolean;
-  /** Share of raft's unary requests that are served twice. */
+  /** Fraction of unary Raft requests that are delivered twice. */
   readonly duplicateRate: number;
-  /** A sync that fails: the process must stop. */
+  /** Syncs fail, after which the process must exit. */
   readonly failedSyncs: boolean;
-  /** A disk that fills up: the process must stop. */
+  /** Disks fill up, after which the process may have to exit. */
   readonly fullDisks: boolean;
-  /** Decay of a closed part of the log, of snapshots and of votes, at fewer voters than a majority at a time. */
+  /** Bit flips in the committed log, in snapshots and in quorum-state, on only a minority of the voters at a time. */
   readonly bitFlips: boolean;
-  /** Decay of whole sectors: zeros, or what was meant for another place. */
+  /** Corruption of whole sectors: zeros, or misdirected writes. */
   readonly lostSectors: boolean;
-  /** A read that fails: the process must stop, or do without. */
+  /** Reads fail. The process must exit unless it can do without the data. */
   readonly failedReads: boolean;
-  /** A disk that ends no sync for up to ten seconds. */
+  /** Disks complete no sync for up to ten seconds. */
   readonly stalledDisks: boolean;
-  /** Wall clocks that somebody sets. */
+  /** Wall clocks jump forward or back. */
   readonly clockJumps: boolean;
-  /** Share of messages that take up to `STRAGGLER_MS_MAX`. */
+  /** Fraction of messages that are delayed by up to `STRAGGLER_MS_MAX`. */
   readonly stragglerRate: number;
 }
 
-/** The longest that a message of a mix takes. */
+/** The maximum delay of a message. */
 export const STRAGGLER_MS_MAX = 15_000;
 
-/** How the clocks of a machine are off. */
+/** The offset and drift of a machine's clocks. */
 export interface ClockError {
   readonly wallOffsetMs: number;
-  /** How fast they run against true time. */
+  /** Clock speed relative to true time; 1 is exact. */
   readonly rate: number;
 }
 
-/** Clocks that are right. */
+/** A clock without offset or drift. */
 export const TRUE_CLOCK: ClockError = { wallOffsetMs: 0, rate: 1 };
 
 const CRASH_MODES: readonly CrashMode[] = ['lose-unsynced', 'keep', 'tear', 'prefix'];
 
-/** Faults that a profile's servers are not made for. */
+/** Excludes the faults that a profile's servers do not support. */
 export interface MixLimits {
-  /** True leaves out pauses, duplicates and troubles of disks. */
+  /** If true, excludes pauses, duplicate and delayed messages, clock jumps and disk faults. */
   readonly crashesAndNetworkOnly: boolean;
 }
 
-/** Draws a mix: one run in ten has no faults, in the others each class is on in one of five to three of five. */
+/**
+ * Chooses a random mix. One run in ten has no faults; in the others each class is enabled with 20% to 60% probability.
+ */
 export function drawFaultMix(random: SeededRandom, { crashesAndNetworkOnly }: MixLimits): FaultMix {
   const quiet = random.chance(0.1);
   const machines = random.fork('troubles of machines');
@@ -85,7 +87,7 @@ export function drawFaultMix(random: SeededRandom, { crashesAndNetworkOnly }: Mi
   };
 }
 
-/** Draws a machine's clocks: most are right, some are minutes off, some run fast or slow by up to a tenth. */
+/** Chooses a random clock error: most clocks are exact, some are minutes off, and some run up to 10% fast or slow. */
 export function drawClockError(random: SeededRandom): ClockError {
   const wallOffsetMs = random.chance(0.3) ? random.below(1_200_000) - 600_000 : 0;
   const drift = random.chance(0.1) ? 0.1 : random.chance(0.3) ? 0.0005 : 0;

@@ -4,12 +4,12 @@ import type { ProcessLife } from '../machine';
 import { withMethods } from '../with-methods';
 import type { World } from '../world';
 
-/** Long enough for a producer to be in its next transaction, or in the one after. */
+/** Maximum delay of a duplicate: long enough for the producer to be one or two transactions further. */
 const LATE_MS_MAX = 400;
 
 /**
- * The peer listener of a broker at which a share of the requests for markers (`rate`, 0 to 1) come a second time, late: as one
- * does whose sender gave up waiting and sent it again (KIP-1228).
+ * Wraps a broker's peer listener so that a fraction (`rate`, 0 to 1) of the WriteTxnMarkers requests arrive a second
+ * time, late, as happens when the sender times out and retries (KIP-1228).
  */
 export function withLateMarkers(
   host: ServiceHost,

@@ -2,24 +2,24 @@ import type { SeededRandom } from '@milena/platform/testing';
 import type { FaultAction } from './fault-action';
 import { pickOne } from './pick-one';
 
-/** What faults of the network are drawn for. */
+/** Options of `NetworkFaultDraws`. */
 export interface NetworkFaultDrawsOptions {
   readonly random: SeededRandom;
   readonly hosts: readonly string[];
-  /** Host of a leader, as far as it knows. */
+  /** Returns the host of a node that considers itself leader. */
   leader(): string | undefined;
 }
 
-/** Draws what happens to the ways between hosts; each draw gives the faults that begin together, perhaps none. */
+/** Generates random network faults. Each generator returns the faults that start together, possibly none. */
 export class NetworkFaultDraws {
   constructor(private readonly options: NetworkFaultDrawsOptions) {}
 
-  /** Each kind of partition. */
+  /** One generator for each kind of network partition. */
   get partitions(): readonly (() => readonly FaultAction[])[] {
     return [() => this.#cut(), () => this.#isolate(), () => this.#split(), () => this.#flap()];
   }
 
-  /** The connections between two hosts break. */
+  /** Generates a reset of the connections between two hosts. */
   reset(): readonly FaultAction[] {
     return [{ do: 'reset', left: this.#host(), right: this.#host() }];
   }
@@ -39,7 +39,7 @@ export class NetworkFaultDraws {
     ];
   }
 
-  /** Two sides that do not see each other; now and then one host between them sees both. */
+  /** Splits the hosts into two sides that cannot reach each other. Sometimes one host can still reach both. */
   #split(): readonly FaultAction[] {
     const { random, hosts } = this.options;
     const bridge = random.chance(0.3) ? this.#host() : undefined;
@@ -56,7 +56,7 @@ export class NetworkFaultDraws {
     return [{ do: 'flap', left, right, times: 2 + random.below(9), eachMs: 10 + random.below(500) }];
   }
 
-  /** Some last longer than a leader may lead without a majority. */
+  /** Returns the duration of a partition, sometimes longer than the check-quorum timeout. */
   #longMs(): number {
     const { random } = this.options;
     return random.chance(0.3) ? 4000 + random.below(4000) : random.below(4000);

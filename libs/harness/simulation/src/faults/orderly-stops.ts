@@ -6,14 +6,14 @@ import type { World } from '../world';
 const PAUSE_MS_MAX = 4_000;
 const DOWN_MS_MAX = 1_500;
 
-/** An operator stops a broker in good order and starts it again after `downMs`. */
+/** A controlled shutdown of a broker, followed by a restart after `downMs`. */
 interface OrderlyStop {
   readonly do: 'stop';
   readonly broker: number;
   readonly downMs: number;
 }
 
-/** Brokers that are stopped as they should be, one at a time, while everything else happens: so are rolling restarts. */
+/** Performs controlled shutdowns, one broker at a time and alongside the other faults, as in a rolling restart. */
 export class OrderlyStops {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<OrderlyStop>;
@@ -44,7 +44,7 @@ export class OrderlyStops {
     }
   }
 
-  /** No more of them; one that is under way ends. */
+  /** Starts no more shutdowns. One that is in progress completes. */
   heal(): void {
     this.#stream.end();
   }

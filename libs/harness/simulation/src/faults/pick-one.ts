@@ -1,6 +1,6 @@
 import type { SeededRandom } from '@milena/platform/testing';
 
-/** One of `items`, of which there is at least one. */
+/** Returns a random element of `items`, which must not be empty. */
 export function pickOne<T>(random: SeededRandom, items: readonly T[]): T {
   return items[random.below(items.length)] as T;
 }

@@ -2,20 +2,20 @@ import type { MemoryDisk } from '@milena/platform/testing';
 import { contentOf, soundBatches } from '../read-log';
 
 const SECTOR_BYTES = 512;
-/** Where things stand in a batch. */
+/** Position and size of the length field in a record batch header. */
 const LENGTH = { at: 8, bytes: 4 } as const;
 const MAGIC_AT = 16;
 
-/** What rots: a bit that a CRC covers, a bit of a batch's length, or a whole sector, which holds zeros then. */
+/** The kinds of corruption: a bit that the CRC covers, a bit of the batch length, or a zeroed sector. */
 export const ROT_KINDS = ['bit', 'length', 'sector'] as const;
 
-/** One of them. */
+/** A kind of replica corruption: `bit`, `length` or `sector`. */
 export type RotKind = (typeof ROT_KINDS)[number];
 
 /**
- * Changes a batch in the newest segment of a partition's folder, which a broker that crashed checks when it starts; false
- * when it has none. `position`, 0 to 1, says where. Base offsets and leader epochs are left alone: Kafka's format has nothing
- * to check them by.
+ * Corrupts a batch in the active segment of a partition directory, which a broker validates at startup after a crash.
+ * `position`, 0 to 1, selects the place. Returns false if there is no batch. Base offsets and leader epochs stay
+ * intact, because no checksum in Kafka's format covers them.
  */
 export function rotReplica(disk: MemoryDisk, folder: string, kind: RotKind, position: number): boolean {
   const name = disk.list(folder).findLast((each) => each.endsWith('.log'));

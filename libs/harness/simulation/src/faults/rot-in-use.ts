@@ -1,6 +1,6 @@
 import type { DiskFile } from '@milena/platform';
 
-/** Bytes of a file that are not what was written. */
+/** A corrupt byte range of a file. */
 export interface RottenPlace {
   readonly path: string;
   readonly start: number;
@@ -8,8 +8,8 @@ export interface RottenPlace {
 }
 
 /**
- * What rots under a running process. The process reads it, when it reads that place again; whoever looks at the disk for a
- * check finds what was written, because what such a process does is as true as before until it believes what rotted.
+ * Corruption that appears while a process is running. The process sees it when it next reads that range. Checkers still
+ * see the original bytes, because the process behaves correctly until it uses the corrupt data.
  */
 export class RotInUse {
   #places: readonly RottenPlace[] = [];
@@ -22,19 +22,19 @@ export class RotInUse {
     this.#places = [...this.#places, place];
   }
 
-  /** The file is another one from now on, or gone. */
+  /** Drops the corruption of a file that is deleted or renamed. */
   forget(path: string): void {
     this.#places = this.#places.filter((place) => place.path !== path);
   }
 
-  /** All of it, when the process is gone. */
+  /** Removes and returns all corrupt ranges, when the process has exited. */
   takeAll(): readonly RottenPlace[] {
     const places = this.#places;
     this.#places = [];
     return places;
   }
 
-  /** Reads as the process does. */
+  /** Reads a file as the process sees it, including corruption. */
   read(file: DiskFile, target: Buffer, position: number): number {
     const count = file.pread(target, position);
     for (const { path, start, bytes } of this.#places) {

@@ -8,37 +8,37 @@ import { ROT_KINDS, rotReplica, type RotKind } from './replica-rot';
 
 const LOOK_EVERY_MS = 100;
 
-/** A broker goes down, loses something of its logs, and comes back after `downMs`. */
+/** A broker crashes, loses part of its logs, and restarts after `downMs`. */
 interface Loss {
   readonly do: 'crash';
   readonly host: string;
   readonly mode: 'lose-unsynced' | 'tear' | 'keep';
-  /** What rots meanwhile, in which of its replicas and where in it, both from 0 to 1. */
+  /** The kind of corruption, if any. `replica` and `position`, both 0 to 1, select the replica and the place in it. */
   readonly rots?: RotKind;
   readonly replica?: number;
   readonly position?: number;
   readonly downMs: number;
-  /** How long it finds no other broker once it is back, only controllers: it is there, and lacks what it lost. */
+  /** How long after the restart the broker reaches only controllers, so that it is registered but cannot catch up. */
   readonly aloneMs?: number;
 }
 
-/** What single losses need. */
+/** Options of `SingleLosses`. */
 export interface SingleLossesOptions {
   readonly world: World;
   readonly brokers: readonly BrokerNode[];
-  /** Newest committed metadata of the cluster. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
 }
 
 /**
- * Cuts the power of one broker at a time, or has a log of it rot, and only while somebody else who is in sync runs, for every partition: he has all
- * that was acknowledged. The next one goes when the controller knows that the last victim may have lost records. More than
- * that Kafka does not promise to survive without syncing.
+ * Cuts the power or corrupts a log of one broker at a time, and only while every partition has another running ISR
+ * member, which has all acknowledged records. The next loss waits until the controller knows that the last victim may
+ * have lost records. Without syncing, Kafka guarantees no more than that.
  */
 export class SingleLosses {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<Loss>;
-  /** The last victim and the broker epoch it had: it must be registered in a later one. */
+  /** The last victim and its broker epoch at the time. It must register with a higher epoch before the next loss. */
   #victim: { readonly nodeId: number; readonly epoch: number } | undefined;
   #healed = false;
 
@@ -61,7 +61,7 @@ export class SingleLosses {
     for (const { machine } of this.options.brokers) machine.start();
   }
 
-  /** Whether others have what this broker may lose. */
+  /** Whether other brokers have all records that this broker may lose. */
   #isBorne({ nodeId }: BrokerNode): boolean {
     const { brokers, image } = this.options;
     const newest = image();
@@ -70,7 +70,8 @@ export class SingleLosses {
     const others = brokers.filter((broker) => broker.nodeId !== nodeId && broker.machine.isRunning);
     for (const topic of newest.topics()) {
       for (const { isr, addingReplicas } of topic.partitions()) {
-        // The copy of one that is being added goes with its move, which an operator may cancel at any time.
+        // An adding replica does not count: an operator may cancel the reassignment at any time, which deletes its
+        // copy.
         if (!others.some((other) => isr.includes(other.nodeId) && !addingReplicas.includes(other.nodeId))) return false;
       }
     }
@@ -87,7 +88,9 @@ export class SingleLosses {
     return { do: 'crash', host: broker.host, mode, downMs, ...alone, ...(this.#random.chance(0.4) && this.#drawRot()) };
   }
 
-  /** Half of the time nothing but the rot tells that something is lost: the machine stays up. */
+  /**
+   * Generates a corruption. Half of the time the machine keeps its power, so that only the corruption reveals the loss.
+   */
   #drawRot(): Partial<Loss> {
     const random = this.#random;
     const rot = { rots: pickOne(random, ROT_KINDS), replica: random.fraction(), position: random.fraction() };

@@ -8,35 +8,35 @@ import { withMethods } from '../with-methods';
 import type { World } from '../world';
 import { pickOne } from './pick-one';
 
-/** Longer than a broker takes to restart, be registered, and be unfenced. */
+/** Maximum delay of a request: longer than a broker takes to restart, register and be unfenced. */
 const LATE_MS_MAX = 4_000;
 const LITTLE_LATE_MS_MAX = 300;
-const LOST: ChannelFailure = { reason: 'reset', message: 'the proposal, or its answer, was lost' };
+const LOST: ChannelFailure = { reason: 'reset', message: 'the AlterPartition request or its response was lost' };
 const FATES = ['lost', 'answer lost', 'late', 'late', 'given up and late'] as const;
 
-/** A request as its leader sent it. */
+/** An AlterPartition request as the leader sent it. */
 interface Sent {
   readonly bytes: Uint8Array;
   readonly timeoutMs: number;
   readonly sentMs: number;
 }
 
-/** What proposals stray with. */
+/** Options of `StrayProposals`. */
 export interface StrayProposalsOptions {
   readonly world: World;
-  /** Share of proposals, 0 to 1, that something happens to. */
+  /** Fraction of AlterPartition requests, 0 to 1, that suffer a fault. */
   readonly rate: number;
-  /** By which a late one gets to the controller, whoever has died meanwhile. */
+  /** The channel that delivers a delayed request to the controller, even if its sender has crashed. */
   readonly network: ActiveControllerChannel;
-  /** Sees every answer. */
+  /** Checks every AlterPartition response. */
   readonly verdicts: ProposalVerdicts;
-  /** Newest committed metadata of the cluster. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
 }
 
 /**
- * Changes of in-sync sets that leaders propose (AlterPartition) get lost, or their answers do, or they come seconds late: when
- * the follower they would take in has restarted, when another broker leads, when their sender has given up or is gone.
+ * Drops AlterPartition requests or their responses, or delays requests by seconds: until the proposed follower has
+ * restarted, another broker leads, or the sender has timed out or crashed.
  */
 export class StrayProposals {
   readonly #random: SeededRandom;
@@ -46,18 +46,18 @@ export class StrayProposals {
     this.#random = options.world.random.fork('stray proposals');
   }
 
-  /** From now on every proposal gets to the controller, and its answer back. */
+  /** Stops the faults: from now on every request and response is delivered. */
   heal(): void {
     this.#isHealed = true;
   }
 
-  /** The channel as one life of a broker has it. */
+  /** Wraps the controller channel of one broker incarnation with these faults. */
   through(channel: ActiveControllerChannel, isAlive: () => boolean): ActiveControllerChannel {
     const unary: ActiveControllerChannel['unary'] = (method, bytes, timeoutMs, trace) => {
       if (method !== alterPartitionRpc.method) return channel.unary(method, bytes, timeoutMs, trace);
       const sent = { bytes: Uint8Array.from(bytes), timeoutMs, sentMs: this.options.world.time.nowMs() };
       if (this.#isHealed || !this.#random.chance(this.options.rate)) return this.#deliver(sent, channel);
-      // Nobody waits any more in a process that is gone.
+      // Never resolve in a process that has crashed.
       return this.#stray(sent, channel).then((outcome) => (isAlive() ? outcome : new Promise(() => undefined)));
     };
     return withMethods(channel, { unary });

@@ -59,7 +59,7 @@ it.each<[string, readonly TopicOperation[]]>([
       at(3, 4, 'describe', described('a')),
     ],
   ],
-  ['answers at the same moment', [at(0, 5, 'create', created('a')), at(5, 6, 'delete', missing)]],
+  ['responses at the same moment', [at(0, 5, 'create', created('a')), at(5, 6, 'delete', missing)]],
 ])('accepts %s', (_name, operations) => {
   expect(check(operations)).toBe('linearizable');
 });
@@ -77,15 +77,18 @@ it.each<[string, readonly TopicOperation[]]>([
     'an unknown creation that turns out to be two',
     [at(0, 0, 'create'), at(5, 6, 'describe', described('a')), at(7, 8, 'describe', described('b'))],
   ],
-  ['a stale answer', [at(0, 1, 'create', created('a')), at(2, 3, 'delete', deleted('a')), at(4, 5, 'create', exists)]],
+  [
+    'a stale response',
+    [at(0, 1, 'create', created('a')), at(2, 3, 'delete', deleted('a')), at(4, 5, 'create', exists)],
+  ],
   ['another topic deleted than was there', [at(0, 1, 'create', created('a')), at(2, 3, 'delete', deleted('b'))]],
   ['a deletion before the creation', [at(0, 1, 'delete', deleted('a')), at(2, 3, 'create', created('a'))]],
-  ['an unknown creation that happened before it was asked for', [at(0, 1, 'create', exists), at(5, 5, 'create')]],
+  ['an unknown creation that happened before it was requested', [at(0, 1, 'create', exists), at(5, 5, 'create')]],
   [
     'a deleted topic that comes back',
     [at(0, 1, 'create', created('a')), at(2, 3, 'delete', deleted('a')), at(4, 5, 'delete', deleted('a'))],
   ],
-])('refuses %s', (_name, operations) => {
+])('rejects %s', (_name, operations) => {
   expect(check(operations)).toBe('not linearizable');
 });
 
@@ -115,17 +118,17 @@ describe('a register', () => {
     ['not linearizable', [write(0, 1, 'a'), read(2, 3, 'first')]],
     ['not linearizable', [write(0, 9, 'a'), read(1, 2, 'a'), read(3, 4, 'first')]],
     ['not linearizable', [write(0, 1, 'a'), write(2, 3, 'b'), read(4, 5, 'a')]],
-  ] as const)('is %s or not', (verdict, operations) => {
+  ] as const)('is %s', (verdict, operations) => {
     expect(checkLinearizable(registerModel('first'), operations)).toBe(verdict);
   });
 });
 
-it('gives up at its limit', () => {
+it('gives up at its step limit', () => {
   const operations = [at(0, 1, 'create', created('a')), at(2, 3, 'create', exists), at(4, 5, 'delete', deleted('a'))];
   expect(checkLinearizable(topicModel, operations, 2)).toBe('unknown');
 });
 
-/** A legal history: operations take effect one after the other, each at a moment between its call and its answer. */
+/** A linearizable history: operations take effect in sequence, each between its invocation and its return. */
 const legalHistory = fc
   .array(fc.record({ create: fc.boolean(), early: fc.nat(4), late: fc.nat(4), unknown: fc.nat(9) }), { maxLength: 30 })
   .map((steps) => {
@@ -149,7 +152,7 @@ it('accepts every history of a real register', () => {
   );
 });
 
-it('agrees with a search through all orders, legal or not', () => {
+it('agrees with a brute-force search, for legal and illegal histories', () => {
   const small = fc.tuple(legalHistory, fc.nat(), fc.boolean()).map(([operations, where, spoil]) => {
     const few = operations.slice(0, 6);
     const victim = few[where % Math.max(1, few.length)];

@@ -1,26 +1,29 @@
-/** One operation of a client as it was seen from outside. */
+/** One client operation in a history: its input, output and times. */
 export interface Operation<Input, Output> {
   readonly input: Input;
-  /** Undefined when nobody knows whether it took effect: it may have, at any time since, or never. */
+  /** Undefined if the outcome is unknown: the operation may take effect at any time after its invocation, or never. */
   readonly output: Output | undefined;
   readonly invokedAt: number;
-  /** When its answer came; of no meaning without an output. */
+  /** When the response arrived. Ignored if there is no output. */
   readonly returnedAt: number;
 }
 
-/** What operations do to one object when they come one after the other. */
+/** The sequential specification of one object. */
 export interface SequentialModel<State, Input, Output> {
   readonly initial: State;
-  /** The state after an operation, undefined when the output is impossible in this state; any output fits undefined. */
+  /**
+   * Returns the state after an operation; undefined if `output` is impossible in `state`. An undefined output matches
+   * any.
+   */
   step(state: State, input: Input, output: Output | undefined): State | undefined;
-  /** A text that is equal for equal states. */
+  /** Returns a string that is equal for equal states. */
   key(state: State): string;
 }
 
-/** `unknown`: the search was given up at its limit. */
+/** The result of a linearizability check. `unknown`: the search reached its step limit. */
 export type Verdict = 'linearizable' | 'not linearizable' | 'unknown';
 
-/** Steps of the search after which it is given up: proofs of "no" cost the most. */
+/** Step limit of the search. Proving that a history is not linearizable takes the most steps. */
 const STEPS_MAX = 3_000_000;
 
 interface Entry {
@@ -33,9 +36,10 @@ interface Entry {
 }
 
 /**
- * Whether there is an order of the operations that fits their times and the model: Wing and Gong's search with Lowe's memory
- * of what was tried (as in Porcupine). One object at a time: split histories by key. An operation whose outcome is unknown
- * returns never and may be left out. Keep to five clients at once and unique values, or the search explodes.
+ * Checks whether some order of the operations fits both their times and the model, using Wing and Gong's search with
+ * Lowe's memoization (as in Porcupine). Checks one object, so split histories by key. An operation with an unknown
+ * outcome never returns and may be left out. Use at most five concurrent clients and unique values, or the search
+ * explodes.
  */
 export function checkLinearizable<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
@@ -51,7 +55,7 @@ export function checkLinearizable<State, Input, Output>(
   let entry = head.next;
   for (let steps = 0; open > 0; steps += 1) {
     if (steps >= stepsMax) return 'unknown';
-    // Behind the last return only unknown outcomes are left, so a return is met before the end.
+    // Only unknown outcomes follow the last return, so the search meets a return before the end of the list.
     if (entry === undefined) return 'not linearizable';
     if (entry.isReturn) {
       const last = taken.pop();
@@ -88,7 +92,7 @@ function flip(bits: Int32Array, index: number): void {
   bits[index >> 5] = (bits[index >> 5] ?? 0) ^ (1 << (index & 31));
 }
 
-/** A list of invocations and returns in order of time, behind a head; at one time invocations come first. */
+/** Builds a linked list of invocations and returns, sorted by time, and returns its head. Invocations win ties. */
 function entriesOf(operations: readonly Operation<unknown, unknown>[]): Entry {
   const events: { readonly at: number; readonly entry: Entry }[] = [];
   operations.forEach(({ output, invokedAt, returnedAt }, operation) => {

@@ -1,12 +1,14 @@
 import type { SequentialModel } from './check-linearizable';
 
-/** What is done to a register; every value is written once at most. */
+/** An operation on a register. Every value is written at most once. */
 export type RegisterInput = { readonly type: 'write'; readonly value: string } | { readonly type: 'read' };
 
-/** What the caller was told: the value read, or that a write is done. */
+/** The result of a register operation: the value read, or the confirmation of a write. */
 export type RegisterOutput = { readonly type: 'written' } | { readonly type: 'read'; readonly value: string };
 
-/** A value that is written and read as a whole, a config key of a topic for one; `initial` is what is there before. */
+/**
+ * Returns the model of an atomic register, such as one config key of a topic, with the value `initial` at the start.
+ */
 export function registerModel(initial: string): SequentialModel<string, RegisterInput, RegisterOutput> {
   return {
     initial,

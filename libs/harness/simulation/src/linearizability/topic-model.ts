@@ -1,24 +1,27 @@
 import type { SequentialModel } from './check-linearizable';
 
-/** What is done to one topic name; `describe` changes nothing. */
+/** An operation on one topic name. `describe` changes nothing. */
 export type TopicInput = 'create' | 'delete' | 'describe';
 
-/** What the caller was told; ids are unique, so each creation writes a value of its own. */
+/** The result of a topic operation. Topic ids are unique, so each creation writes a distinct value. */
 export type TopicOutput =
   | { readonly type: 'created'; readonly topicId: string }
   | { readonly type: 'exists' }
-  /** Without an id where the caller is not told which topic it deleted. */
+  /** `topicId` is undefined if the response does not identify the deleted topic. */
   | { readonly type: 'deleted'; readonly topicId: string | undefined }
   | { readonly type: 'described'; readonly topicId: string }
   | { readonly type: 'missing' };
 
-/** Id of the topic under the name, ABSENT, or UNTOLD: made by a call whose answer nobody got. */
+/** The id of the topic with this name, `ABSENT`, or `UNTOLD` if it was created by a request whose response was lost. */
 export type TopicState = string;
 
 const ABSENT = '';
 const UNTOLD = '?';
 
-/** A topic name as a register: creation succeeds when there is none, deletion and description give the id that the creation gave. */
+/**
+ * Models a topic name as a register: a creation succeeds if the topic is absent, and a deletion or description returns
+ * the id that the creation returned.
+ */
 export const topicModel: SequentialModel<TopicState, TopicInput, TopicOutput> = {
   initial: ABSENT,
   step(state, input, output) {

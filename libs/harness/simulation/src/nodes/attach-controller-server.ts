@@ -8,7 +8,7 @@ import { plantInMetadataLog, type PortBug } from './planted-ports';
 import { plantInServices } from './planted-requests';
 import { simulatedConfig } from './simulated-config';
 
-/** What a controller server is attached to. */
+/** Options of `attachControllerServer`. */
 export interface AttachControllerServerOptions {
   readonly life: ProcessLife;
   readonly driver: RaftDriver;
@@ -16,14 +16,14 @@ export interface AttachControllerServerOptions {
   readonly nodeId: number;
   readonly clusterId: Uuid;
   readonly triggers: SnapshotTriggers;
-  /** The program of this package unless said otherwise. */
+  /** The software version that the controller runs. Default: the current one. */
   readonly program?: ControllerProgram | undefined;
   /** A bug to plant. */
   readonly port: PortBug | undefined;
   onFatal(error: unknown): void;
 }
 
-/** Puts the production controller server on a life's metadata log. */
+/** Creates the production controller server on the metadata log of one incarnation. */
 export function attachControllerServer(options: AttachControllerServerOptions): ControllerServer {
   const { life, driver, server, nodeId, clusterId, triggers, onFatal, port, program } = options;
   const config = simulatedConfig({

@@ -5,10 +5,10 @@ import type { ProcessLife } from '../machine';
 import type { World } from '../world';
 import { plantInClients, type ShimBug } from './planted-shim';
 
-/** Where shims serve their clients. */
+/** The client port of the ZooKeeper shims. */
 export const ZOOKEEPER_PORT = 2181;
 
-/** Sessions are short, so that a run sees many end. */
+/** Shim settings. Session timeouts are short, so that many sessions expire in a run. */
 const SETTINGS: ZookeeperSettings = {
   version: '3.8.4-simulation',
   tickMs: 750,
@@ -23,7 +23,7 @@ const SETTINGS: ZookeeperSettings = {
   environment: {},
 };
 
-/** What a shim is attached to. */
+/** Options of `attachZookeeperServer`. */
 export interface AttachZookeeperServerOptions extends Pick<
   ZookeeperServerOptions,
   'metadataLog' | 'controllerChannel'
@@ -35,7 +35,7 @@ export interface AttachZookeeperServerOptions extends Pick<
   readonly bug?: ShimBug | undefined;
 }
 
-/** Puts the production ZooKeeper server on a life's metadata log. */
+/** Starts the production ZooKeeper server on the metadata log of one incarnation. */
 export function attachZookeeperServer(options: AttachZookeeperServerOptions): void {
   const { world, life, metadataLog, controllerChannel, clusterId, bug } = options;
   const { platform, network } = life;

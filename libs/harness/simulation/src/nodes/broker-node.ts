@@ -28,16 +28,16 @@ import { plantInTransactions } from './planted-transactions';
 import { simulatedConfig } from './simulated-config';
 
 const DATA_FOLDER = '/data';
-/** The other log directory of every second broker, on a disk of its own as far as failures go. */
+/** The second log directory of brokers with an even id. It can fail independently of the first. */
 const SPARE_FOLDER = '/spare';
 const INTERNAL_PORT = 9094;
 const KAFKA_PORT = 9092;
 const INDEX_BYTES = 1024;
 
-/** How long coordinators wait for a sign of life of a group's member. */
+/** The session timeout of group members. */
 export const GROUP_SESSION_MS = 2_000;
 
-/** Keys of every simulated broker: small files and short waits, so that 20 seconds hold many elections. */
+/** Config of every simulated broker: small files and short timeouts, so that many elections fit into 20 seconds. */
 const BROKER_KEYS = {
   'process.roles': 'broker',
   'controller.listener.names': 'CONTROLLER',
@@ -65,43 +65,45 @@ const BROKER_KEYS = {
   'share.coordinator.snapshot.update.records.per.snapshot': '10',
 } as const;
 
-/** Nobody authenticates here, so that keys need not be hard to guess. */
+/** No client authenticates in the simulation, so the SCRAM keys need no real derivation. */
 const API_PORTS: ApiPorts = {
   deriveScramKeys: (_mechanism, saltedPassword) => ({ storedKey: saltedPassword, serverKey: saltedPassword }),
 };
 
-/** A broker of a simulated cluster, before its machine is started. */
+/** Options of `BrokerNode`. */
 export interface BrokerNodeOptions {
   readonly world: World;
   readonly clusterId: Uuid;
   readonly nodeId: number;
-  /** Who is asked first for the active controller; nobody where the metadata tell. */
+  /** Bootstrap endpoints for finding the active controller; empty in ZooKeeper mode, where the metadata names it. */
   readonly controllers: readonly Endpoint[];
   readonly follow: FollowMetadata;
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
-  /** A bug of one of its ports. */
+  /** A bug to plant in one of the broker's ports. */
   readonly port?: PortBug | undefined;
-  /** What happens to its proposals on their way to the controller. */
+  /** Injects faults into the broker's AlterPartition requests. */
   readonly strayProposals?: StrayProposals | undefined;
-  /** Share of the requests for markers, 0 to 1, that come again later. */
+  /** Fraction of WriteTxnMarkers requests, 0 to 1, that arrive a second time later. */
   readonly lateMarkerRate?: number;
-  /** In the middle of an event it may be about to lose replicas: its process ends itself, or it takes in more metadata. */
+  /**
+   * Called within an event just before the broker may lose replicas: on a fatal error, and before each metadata batch.
+   */
   readonly beforeChange?: (broker: BrokerNode) => void;
-  /** A file or folder is about to get another name than `path`. */
+  /** Called just before the file or directory at `path` is renamed. */
   readonly onRename?: (path: string) => void;
 }
 
-/** One broker: the production broker server, following the metadata, on a machine that can crash. */
+/** A simulated broker: the production broker server on a machine that can crash. */
 export class BrokerNode implements WatchedBroker {
   readonly machine: Machine;
-  /** Where clients reach it. */
+  /** The broker's client listener. */
   readonly endpoint: Endpoint;
   #directoryIds: readonly Uuid[] = [];
-  /** The logs of the present life, once recovered. */
+  /** The log directories of the current incarnation, after log recovery. */
   #logs: readonly LogDirectory[] = [];
   #broker: BrokerServer | undefined;
   #isStopping = false;
-  /** Ends the present life for an error. */
+  /** Handles a fatal error of the current incarnation. */
   #onFatal: (error: unknown) => void = () => undefined;
 
   constructor(readonly options: BrokerNodeOptions) {
@@ -113,7 +115,7 @@ export class BrokerNode implements WatchedBroker {
     this.machine = new Machine({ world, host, syncLatencyMs, logger, start, ...(onRename && { onRename }) });
   }
 
-  /** Where its peers reach it. */
+  /** The broker's inter-broker listener. */
   get peerEndpoint(): Endpoint {
     return { host: this.endpoint.host, port: INTERNAL_PORT };
   }
@@ -139,24 +141,26 @@ export class BrokerNode implements WatchedBroker {
     this.#directoryIds = formatted.map(({ properties }) => properties.directoryId);
   }
 
-  /** The batches of a partition in its files; undefined while the machine is down or recovers, or has no replica. */
+  /**
+   * Returns a partition's batches from the files; undefined if the broker is down, in log recovery, or has no replica.
+   */
   log(topicPartition: TopicPartition): readonly BatchMark[] | undefined {
     const log = this.replica(topicPartition);
     return log && readLog(this.machine.disk, log.folder);
   }
 
-  /** Whether it serves, with all its log directories, and is going to. */
+  /** Whether the broker is ready, has all log directories online, and is not shutting down. */
   get isWell(): boolean {
     return this.machine.isRunning && this.#broker?.ready === true && !this.#isStopping && !this.hasOfflineDirectory;
   }
 
-  /** Whether it runs without one of its log directories. */
+  /** Whether the broker is running with an offline log directory. */
   get hasOfflineDirectory(): boolean {
     if (!this.machine.isRunning || this.#broker === undefined) return false;
     return this.#broker.context.logDirectories.describe().some(({ space }) => space === undefined);
   }
 
-  /** The next write to the log directory that it can do without fails. */
+  /** Fails the next write to the broker's second log directory. */
   failSpareDirectory(): void {
     this.machine.disk.fail({ operation: 'pwrite', pathIncludes: `${SPARE_FOLDER}/`, code: 'EIO', times: 1 });
   }
@@ -184,18 +188,20 @@ export class BrokerNode implements WatchedBroker {
 
   batches(topicPartition: TopicPartition, what: 'written' | 'durable'): readonly BatchMark[] {
     const name = topicPartitionName(topicPartition);
-    // A directory that is offline may have a former topic of that name.
+    // An offline directory may still hold an earlier topic of the same name.
     const used = this.replica(topicPartition)?.folder;
     const folders = used === undefined ? this.#folders.map((folder) => `${folder}/${name}`) : [used];
     return folders.flatMap((folder) => readSoundLog(this.machine.disk, folder, what));
   }
 
-  /** The metadata it goes by; undefined while the machine is down or recovers. */
+  /** Returns the broker's metadata image; undefined while it is down or in log recovery. */
   image(): MetadataImage | undefined {
     return this.machine.isRunning ? this.#broker?.context.image() : undefined;
   }
 
-  /** Stops the broker in good order, and then its process; false when it was not ready, or died of something else first. */
+  /**
+   * Performs a controlled shutdown and ends the process. Resolves to false if the broker was not ready or died first.
+   */
   async stop(): Promise<boolean> {
     const broker = this.#broker;
     const isAlive = (): boolean => this.machine.isRunning && this.#broker === broker;
@@ -207,10 +213,10 @@ export class BrokerNode implements WatchedBroker {
     try {
       await broker.stop();
     } catch (error) {
-      // A directory that fails only now is told of by a process that was ending anyway.
+      // If the second directory fails during shutdown, the process reports that, but it was exiting anyway.
       const isOfSpare = error instanceof DiskError && error.code === 'EIO' && error.path.startsWith(SPARE_FOLDER);
       if (!isOfSpare || this.machine.hasFailedSync) {
-        // Its disk failed before the logs were closed, or its process is gone, and the disk with it.
+        // The disk failed before the logs were closed, or the process has crashed and lost access to the disk.
         onFatal(error);
         return false;
       }
@@ -275,7 +281,7 @@ export class BrokerNode implements WatchedBroker {
     if (life.isAlive()) clients.start();
   }
 
-  /** As a broker's process does: the one with the metadata log must be there. */
+  /** Opens the log directories as a real broker does: only a failure of the one with the metadata log is fatal. */
   async #openDirectories(platform: Platform) {
     const logDirectories: { id: Uuid; logs: LogDirectory }[] = [];
     const unopenedDirectories: string[] = [];

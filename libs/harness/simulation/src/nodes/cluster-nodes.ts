@@ -13,14 +13,14 @@ import { followQuorum } from './followed-metadata';
 
 const STRAY_RATES = [0, 0, 0.1, 0.5] as const;
 
-/** What the nodes of a cluster are made from. */
+/** Options of `createClusterNodes`. */
 export interface ClusterNodesOptions {
   readonly world: World;
   readonly random: SeededRandom;
   readonly clusterId: Uuid;
   readonly checkers: QuorumCheckers;
   readonly plant: Plant;
-  /** The last moment to look at replicas that a broker may lose: it may have acknowledged something just before. */
+  /** Called at the last moment to check replicas that a broker may lose; it may just have acknowledged records. */
   readonly beforeBrokerChange: (broker: BrokerNode) => void;
 }
 
@@ -28,11 +28,11 @@ export interface ClusterNodesOptions {
 export interface ClusterNodes {
   readonly controllers: readonly ControllerNode[];
   readonly brokers: readonly BrokerNode[];
-  /** What happens to the brokers' proposals on their way to the controllers. */
+  /** Injects faults into the brokers' AlterPartition requests. */
   readonly strayProposals: StrayProposals;
 }
 
-/** 1 or 3 controllers and 3 brokers, with ids 1 to 3. */
+/** Creates 1 or 3 controllers, and 3 brokers with ids 1 to 3. */
 export function createClusterNodes(options: ClusterNodesOptions): ClusterNodes {
   const controllers = createControllers(options);
   const endpoints = controllers.map(({ endpoint }) => endpoint);

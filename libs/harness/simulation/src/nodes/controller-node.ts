@@ -35,12 +35,12 @@ const LOG_FOLDER = '/data';
 const CONTROLLER_PORT = 9093;
 const BOTH_VERSIONS = { kraftVersionMin: 0, kraftVersionMax: 1 };
 
-/** Where a controller serves. */
+/** Returns the endpoint of a controller's listener. */
 export function controllerEndpoint(nodeId: number): Endpoint {
   return { host: `controller-${nodeId}`, port: CONTROLLER_PORT };
 }
 
-/** A controller of a simulated quorum, before its machine is started. */
+/** Options of `ControllerNode`. */
 export interface ControllerNodeOptions {
   readonly world: World;
   readonly clusterId: Uuid;
@@ -48,34 +48,34 @@ export interface ControllerNodeOptions {
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
   readonly plant: Plant;
   readonly clockError?: ClockError;
-  /** Defaults of a process, which make no snapshots, unless said otherwise. */
+  /** Snapshot and retention settings. Default: `NO_SNAPSHOTS`. */
   readonly habits?: StorageHabits;
-  /** Whom to ask while no leader is known, besides the voters. */
+  /** Endpoints to contact, besides the voters, while no leader is known. */
   readonly bootstrapServers?: readonly Endpoint[];
-  /** Whom a node asks whose disk was replaced. */
+  /** The bootstrap servers of a node whose disk was replaced. */
   readonly controllers?: readonly Endpoint[];
-  /** Whether it asks to become a voter. */
+  /** Whether the controller requests to become a voter by itself. */
   readonly autoJoin?: boolean;
   /** The voters of a quorum formatted without a voter set (kraft.version 0), once their disks are formatted. */
   readonly staticVoters?: (() => readonly FirstVoter[]) | undefined;
-  /** What a host runs when it starts next; the program of this package unless said otherwise. */
+  /** Returns the software version that a host runs at its next start. Default: the current one. */
   readonly program?: ((host: string) => ControllerProgram) | undefined;
   readonly checkers: QuorumCheckers;
 }
 
-/** One controller: the production raft driver and controller server on a machine that can crash. */
+/** A simulated controller: the production Raft driver and controller server on a machine that can crash. */
 export class ControllerNode {
   readonly machine: Machine;
   readonly endpoint: Endpoint;
-  /** The driver of the present life. */
+  /** The Raft driver of the current incarnation. */
   driver: RaftDriver | undefined;
-  /** The controller of the present life. */
+  /** The controller server of the current incarnation. */
   controller: ControllerServer | undefined;
   readonly #folder = metadataFolder(LOG_FOLDER);
   readonly #snapshots: SnapshotWatch;
   readonly #watch: LeadershipWatch;
   #recovered = false;
-  /** Set from the flip of a bit on: the voter sets that its log had, until it has all again that it ever acknowledged. */
+  /** The voter sets that the log had before it was corrupted. Set until the node again has all it ever acknowledged. */
   #doubted: readonly LoggedVoters[] | undefined;
   #directoryId: Uuid;
   #disks = 1;
@@ -110,7 +110,7 @@ export class ControllerNode {
     });
   }
 
-  /** Of the disk it has now. */
+  /** The directory id of the current disk. */
   get directoryId(): Uuid {
     return this.#directoryId;
   }
@@ -119,7 +119,7 @@ export class ControllerNode {
     return this.options.nodeId;
   }
 
-  /** As an initial voter of the quorum. */
+  /** This controller's entry in the initial voter set. */
   get asVoter(): FirstVoter {
     return {
       voterId: this.nodeId,
@@ -128,17 +128,17 @@ export class ControllerNode {
     };
   }
 
-  /** Whether it runs and takes itself for the leader. */
+  /** Whether the controller is running and considers itself the Raft leader. */
   get isLeading(): boolean {
     return this.machine.isRunning && this.driver?.leader().leaderId === this.nodeId;
   }
 
-  /** Its disk, for checks that look at what a power cut would leave. */
+  /** The controller's disk, for checks of what would survive a power loss. */
   get disk(): VoterDisk {
     return { disk: this.machine.disk, folder: this.#folder };
   }
 
-  /** Formats its disk: with the first voters, this one among them, or to join a quorum that is there. */
+  /** Formats the disk, either with the initial voters, this one among them, or for joining an existing quorum. */
   async format(voters: FirstVoters): Promise<void> {
     const { world, clusterId, nodeId } = this.options;
     const random = world.random.fork(`format ${nodeId} ${this.#disks}`);
@@ -153,7 +153,7 @@ export class ControllerNode {
     this.#directoryId = folder?.properties.directoryId ?? this.#directoryId;
   }
 
-  /** Puts an empty disk in place of the one it has, and starts on it: the voter that it was is gone. */
+  /** Replaces the disk with an empty one and restarts. The new directory id makes the node a different voter. */
   replaceDisk(): Promise<void> {
     return this.machine.repair(() => {
       this.machine.disk.wipe();
@@ -167,22 +167,22 @@ export class ControllerNode {
     });
   }
 
-  /** Whether its disk is not the first one. */
+  /** Whether the disk has been replaced. */
   get hasNewDisk(): boolean {
     return this.#disks > 1;
   }
 
-  /** Whether its disk has all that it ever acknowledged, or it runs and has it again. */
+  /** Whether the node has everything that it ever acknowledged: it is not corrupt, or has fetched the data again. */
   get isWhole(): boolean {
     return this.#doubted === undefined && !this.machine.decay.isRotten;
   }
 
-  /** The voter sets in its log files, be it up or down; of a damaged log those that it had. */
+  /** Returns the voter sets in the log files, even while the node is down; for a corrupt log, those from before. */
   votersOnDisk(): readonly LoggedVoters[] {
     return this.#doubted ?? votersOnDisk(this.#votingLog);
   }
 
-  /** Reported to the checkers after each event. */
+  /** Reports the controller's state to the checkers. Call it after each event. */
   checkLeadership(): void {
     this.#watch.look();
     const { machine, controller } = this;
@@ -190,18 +190,18 @@ export class ControllerNode {
       const { oneActive } = this.options.checkers;
       oneActive.look(machine.host, controller.isActive(), this.isLeading, machine.worksSinceMs);
     }
-    // A voter that has yet to fetch what was lost is not healthy.
+    // `health()` is false while a voter has yet to fetch what it lost.
     const isLooked = this.machine.isRunning && this.#recovered && !this.machine.decay.isDamaged;
     if (this.#doubted !== undefined && isLooked && this.driver?.health() === true) this.#doubted = undefined;
   }
 
-  /** The batches in its log files; undefined while the machine is down or recovers, when a torn tail is no one's truth. */
+  /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return undefined;
     return readLog(this.machine.disk, this.#folder);
   }
 
-  /** R8, as far as names go; in the end, of every snapshot on its disk. */
+  /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */
   checkSnapshots(isEnd: boolean): void {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return;
     this.#snapshots.checkStart(this.machine.disk);
@@ -219,7 +219,7 @@ export class ControllerNode {
     return marks && { marks, snapshotEnd: newestSnapshotEnd(this.machine.disk.list(this.#folder)) };
   }
 
-  /** As the server is about to read them; undefined when there are none, or when it must refuse them. */
+  /** Reads quorum-state as the server is about to; undefined if there is none, or if it is corrupt. */
   #votes(): QuorumState | undefined {
     try {
       return readQuorumState(this.machine.disk, this.#folder);
@@ -288,7 +288,7 @@ export class ControllerNode {
     );
   }
 
-  /** What it serves, with the eyes of the checkers on it. */
+  /** Wraps the controller's server so that the checkers observe its RPCs. */
   #watched(server: MemoryServer): ServiceHost {
     const { durableVotes, snapshotFetches, deposedLeaders, whoVotes } = this.options.checkers;
     const watched = [durableVotes, snapshotFetches, deposedLeaders].reduce<ServiceHost>(

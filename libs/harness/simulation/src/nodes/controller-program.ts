@@ -1,10 +1,10 @@
 import type { SupportedFeature } from '@milena/metadata';
 
-/** What a controller runs and is configured with, where that differs from run to run. */
+/** The software version and configuration of a controller, as far as they differ between runs. */
 export interface ControllerProgram {
   readonly supportedFeatures: readonly SupportedFeature[];
-  /** Values of the records that `storage format` left for the first active controller. */
+  /** The bootstrap records that `storage format` wrote for the first active controller. */
   readonly bootstrapRecords: readonly Buffer[];
-  /** Kafka's keys. */
+  /** Kafka config keys and their values. */
   readonly keys: Readonly<Record<string, string>>;
 }

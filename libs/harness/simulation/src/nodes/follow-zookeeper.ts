@@ -3,16 +3,16 @@ import { packetConnectorOf } from '../clients/packet-connector';
 import type { FollowMetadata } from './followed-metadata';
 import { plantInPackets, plantInPushes, type ZookeeperModeBug } from './planted-zookeeper-mode';
 
-/** What brokers in ZooKeeper mode have in common. */
+/** The options that all brokers in ZooKeeper mode share. */
 export interface FollowZookeeperOptions {
   readonly zookeeper: Omit<ZookeeperAccess, 'connector'>;
   /** A bug to plant. */
   readonly bug: ZookeeperModeBug | undefined;
-  /** A broker has a new life. */
+  /** Called when a new incarnation of a broker starts. */
   readonly onStart: (nodeId: number, node: ZookeeperNode) => void;
 }
 
-/** What the controller among the brokers tells, whom they elect in ZooKeeper. */
+/** Returns the metadata source of ZooKeeper mode: updates from the broker that is elected controller in ZooKeeper. */
 export function followZookeeper({ zookeeper, bug, onStart }: FollowZookeeperOptions): FollowMetadata {
   return ({ life, nodeId, clusterId, listeners, server, peers, onFatal }) => {
     const { platform, network } = life;

@@ -7,7 +7,7 @@ import { createRaftDriver, type MetadataLog } from '@milena/raft-driver';
 import type { ProcessLife } from '../machine';
 import { withMethods } from '../with-methods';
 
-/** One life of a broker, as far as it matters to where its metadata come from. */
+/** The parts of a broker incarnation that its metadata source needs. */
 export interface FollowingBroker {
   readonly life: ProcessLife;
   readonly nodeId: number;
@@ -16,23 +16,23 @@ export interface FollowingBroker {
   readonly folder: string;
   readonly listeners: readonly BrokerListener[];
   readonly server: ServerConfig;
-  /** Where its peers reach it. */
+  /** The broker's inter-broker listener. */
   readonly peers: ServiceHost;
   readonly onFatal: (error: unknown) => void;
 }
 
-/** What a broker server follows, and who registers it where that is not the active controller. */
+/** A broker's metadata source, with its registrar if it does not register with the active controller. */
 export interface FollowedMetadata {
   readonly metadataLog: MetadataLog;
   readonly registrar?: Registrar;
-  /** Called when its peers reach it. */
+  /** Called once the inter-broker listener accepts requests. */
   start(): Promise<void>;
 }
 
-/** Where brokers get their metadata from: a quorum, or the controller among them. */
+/** Creates a broker's metadata source: the KRaft quorum, or the controller broker in ZooKeeper mode. */
 export type FollowMetadata = (broker: FollowingBroker) => FollowedMetadata;
 
-/** The metadata log of a quorum. */
+/** Returns the metadata source of KRaft mode: the broker observes the quorum's metadata log. */
 export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
   return ({ life, nodeId, clusterId, directoryId, folder, server, onFatal }) => {
     const metadataLog = createRaftDriver({
@@ -51,7 +51,10 @@ export function followQuorum(controllers: readonly Endpoint[]): FollowMetadata {
   };
 }
 
-/** Who catches up takes in many batches in one event: `look` sees what each has brought about, before the next undoes it. */
+/**
+ * Calls `look` before each committed batch. A broker that catches up applies many batches in one event, and a batch may
+ * undo the effect of the previous one.
+ */
 export function withLookBeforeBatches(metadataLog: MetadataLog, look: () => void): MetadataLog {
   return withMethods(metadataLog, {
     subscribe(listener) {

@@ -9,29 +9,29 @@ import type { BatchMark } from '../read-log';
 import { voterName, type LoggedVoters, type VotersInLog } from '../voters-in-log';
 import type { World } from '../world';
 
-/** What is watched of one controller. */
+/** Options of `LeadershipWatch`. */
 export interface LeadershipWatchOptions {
   readonly world: World;
   readonly machine: Machine;
   readonly voterId: number;
   readonly checkers: QuorumCheckers;
-  /** The voter sets in its log files. */
+  /** Reads the voter sets from the controller's log files. */
   readonly voters: VotersInLog;
-  /** Of a quorum that tells its voters apart by id alone: the voters with their disks. */
+  /** Returns the voters with their directory ids, for a static quorum, which identifies voters by node id only. */
   staticVoters(): readonly Pick<VoterEntry, 'voterId' | 'directoryId'>[];
-  /** The batches in its log files; undefined while they are nobody's truth. */
+  /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined;
   files(): LeaderFiles | undefined;
 }
 
-/** One life of a controller's process. */
+/** One incarnation of a controller process. */
 interface WatchedLife {
   readonly driver: RaftDriver;
   readonly directoryId: string;
   readonly standing: Standing;
 }
 
-/** Tells the checkers of the quorum, after each event, what one controller does. */
+/** Reports the state of one controller to the quorum checkers after each event. */
 export class LeadershipWatch {
   #life: WatchedLife | undefined;
   #leadership: { readonly epoch: number; readonly sinceMs: number } | undefined;
@@ -42,7 +42,7 @@ export class LeadershipWatch {
 
   constructor(private readonly options: LeadershipWatchOptions) {}
 
-  /** A new process begins. */
+  /** Resets the state for a new incarnation. */
   starts(life: WatchedLife): void {
     this.#life = life;
     this.#leadership = undefined;
@@ -51,11 +51,11 @@ export class LeadershipWatch {
     this.options.voters.forget();
   }
 
-  /** Looks at the controller as it is after an event. */
+  /** Checks the controller after an event. */
   look(): void {
     const { machine, world, voterId, checkers } = this.options;
     const life = this.#life;
-    // Of a damaged disk nobody knows yet what counts.
+    // A corrupt disk cannot be trusted until the process has examined it.
     if (life === undefined || !machine.isAwake || machine.decay.isDamaged) return;
     const { driver, standing } = life;
     const { leaderId, epoch } = driver.leader();
@@ -67,7 +67,7 @@ export class LeadershipWatch {
     const before = this.#sets;
     const sets = logEnd === this.#logEnd ? before : this.options.voters.upTo(logEnd);
     this.#logEnd = logEnd;
-    // First: a leader may commit a change and begin the next in one event.
+    // Record the commit first: a leader may commit one change and begin the next in the same event.
     if (highWatermark !== this.#highWatermark) checkers.voterChanges.committed(highWatermark, sets);
     if (sets !== before) this.#votersChange(life, sets, isLeading);
     if (isLeading) return this.#lookAtLeader({ epoch, highWatermark, before });
@@ -112,7 +112,7 @@ export class LeadershipWatch {
 
   #committed(highWatermark: number, before: readonly LoggedVoters[]): void {
     const { durableCommit } = this.options.checkers;
-    // What was committed in the event that changed the set was committed by the set before.
+    // If the voter set changed in this event, the previous set may have made the commit.
     const sets = [this.#sets.at(-1), before.at(-1)].map((set) => set?.voters ?? []);
     const move = { node: this.options.machine.host, from: this.#highWatermark, to: highWatermark, sets };
     this.#highWatermark = highWatermark;
@@ -129,7 +129,7 @@ export class LeadershipWatch {
     this.#leadership = undefined;
   }
 
-  /** The voters by whom a leader goes. */
+  /** Returns the voters that the leader currently uses. */
   #rulingVoters(driver: RaftDriver): readonly string[] {
     const known = new Map(this.options.staticVoters().map(({ voterId, directoryId }) => [voterId, directoryId]));
     const { voters } = driver.describe();

@@ -12,10 +12,10 @@ import type { StorageHabits } from './storage-habits';
 
 const LOG_FOLDER = '/data';
 
-/** What a node does with the metadata log besides following it; called in each of its lives, before the log starts. */
+/** A service that runs on an observer's metadata log. Called for each incarnation, before the log starts. */
 export type ObserverService = (life: ProcessLife, metadataLog: RaftDriver) => void;
 
-/** An observer of a simulated quorum, before its machine is started. */
+/** Options of `ObserverNode`. */
 export interface ObserverNodeOptions {
   readonly world: World;
   readonly clusterId: Uuid;
@@ -28,7 +28,7 @@ export interface ObserverNodeOptions {
   readonly service?: ObserverService | undefined;
 }
 
-/** One node that follows the metadata log without a vote, as brokers and gateways do. */
+/** A simulated Raft observer: it replicates the metadata log without voting, as brokers and gateways do. */
 export class ObserverNode {
   readonly machine: Machine;
   readonly #folder = metadataFolder(LOG_FOLDER);
@@ -66,7 +66,9 @@ export class ObserverNode {
     this.#directoryId = folder?.properties.directoryId ?? '';
   }
 
-  /** Puts an empty disk in place of the one it has, and starts on it: nobody counts on what an observer knows. */
+  /**
+   * Replaces the disk with an empty one and restarts. That is always safe, because no commit depends on an observer.
+   */
   replaceDisk(): Promise<void> {
     return this.machine.repair(() => {
       this.machine.disk.wipe();
@@ -75,18 +77,18 @@ export class ObserverNode {
     });
   }
 
-  /** The image of the present life; undefined while the machine is down. */
+  /** Returns the metadata image of the current incarnation; undefined while the machine is down. */
   image(): MetadataImage | undefined {
     return this.machine.isRunning ? this.#follower?.image : undefined;
   }
 
-  /** The batches in its log files; undefined while they are nobody's truth. */
+  /** Returns the batches in the log files; undefined while the node is down, recovering or corrupt. */
   log(): readonly BatchMark[] | undefined {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return undefined;
     return readLog(this.machine.disk, this.#folder);
   }
 
-  /** R8, as far as names go; in the end, of every snapshot on its disk. */
+  /** Checks R8 by file names, and with `isEnd` also the contents of every snapshot on the disk. */
   checkSnapshots(isEnd: boolean): void {
     if (!this.machine.isRunning || !this.#recovered || this.machine.decay.isDamaged) return;
     this.#snapshots.checkStart(this.machine.disk);

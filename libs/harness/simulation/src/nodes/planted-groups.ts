@@ -4,7 +4,7 @@ import type { PortBug } from './planted-ports';
 
 type Groups = BrokerContext['groups'];
 
-/** The coordinators of a broker with a bug: they are asked for something else than members ask for. */
+/** Plants a bug in a broker's group coordinator by altering the members' requests. */
 export function plantInGroups(groups: Groups, bug: PortBug | undefined): Groups {
   switch (bug) {
     case 'members have let go of everything':

@@ -18,7 +18,7 @@ const WRONG_METHODS: Partial<Record<PortBug, (log: PartitionLog) => Partial<Part
   }),
 };
 
-/** A log directory whose logs have a bug. */
+/** Plants a bug in the logs of a log directory. */
 export function plantInLogs(directory: LogDirectory, bug: PortBug | undefined): LogDirectory {
   const wrong = bug && WRONG_METHODS[bug];
   if (wrong === undefined) return directory;

@@ -6,45 +6,48 @@ import { withFiles, withMethods } from '../with-methods';
 
 const CLEAN_SHUTDOWN_PATH = '/data/.kafka_cleanshutdown';
 
-/** Bugs planted at the ports of a controller or broker: its code is right, what it is told is what a wrong code would have made of it. */
+/**
+ * A bug planted in a port of a controller or broker. The production code is unchanged; the port alters inputs or
+ * outputs so that the server behaves as if it had the bug.
+ */
 export type PortBug =
-  /** A sync that failed is asked for again, and its success believed: the pages of the first were lost. */
+  /** A failed sync is retried and its success trusted, although the dirty pages were lost. */
   | 'failed syncs are retried'
-  /** Renames and new files count as durable without a sync of their folder. */
+  /** Renames and new files are treated as durable without a sync of their directory. */
   | 'folders are not synced'
-  /** A snapshot gets its name before it is durable. */
+  /** A snapshot is renamed to its final name before it is durable. */
   | 'snapshots are not synced'
-  /** As if the configuration of the topic were not looked at. */
+  /** The controller behaves as if it ignored the topic's `unclean.leader.election.enable`. */
   | 'unclean elections are always on'
-  /** Requests of a broker's former life pass as those of its present one. */
+  /** Requests from a broker's previous incarnation are accepted as if they had the current broker epoch. */
   | 'broker epochs are taken for current'
-  /** What was appended is taken for committed at once. */
+  /** Appended records are delivered as committed at once. */
   | 'appends are told as committed'
   /** A snapshot ends with the same record twice. */
   | 'snapshots hold their last record twice'
-  /** The active controller is not told that it resigned. */
+  /** The active controller is not notified that its node resigned as Raft leader. */
   | 'resigning is not told'
-  /** Sessions of ZooKeeper clients end although somebody says that they live. */
+  /** ZooKeeper sessions expire although a shim renews them. */
   | 'signs of life are not heeded'
   | 'versions of znodes are not compared'
-  /** Not from the last one that there was. */
+  /** Sequence numbers continue from the highest existing child, not from the highest one ever created. */
   | 'numbers go on from the last znode that is there'
-  /** A broker that comes back after whatever it was counts as one that was stopped in good order. */
+  /** Every broker restart is treated as following a clean shutdown. */
   | 'restarts count as orderly'
-  /** A log directory is opened as if it had been closed, whatever became of its last writes. */
+  /** Log recovery is skipped, as if the log directory had been closed cleanly. */
   | 'logs are not checked after a crash'
-  /** What the log directory remembers of producers is lost. */
+  /** The producer state in snapshot files is lost. */
   | 'producer snapshots are empty'
-  /** A proposal takes in a follower that has restarted since its leader saw it. */
+  /** AlterPartition adds a follower to the ISR although it has restarted since the leader saw it. */
   | 'epochs of proposed members are not compared'
-  /** Whatever the leader says. */
+  /** A follower never truncates its log, whatever the leader responds. */
   | 'logs are cut at their own end'
   | 'followers forget producers'
-  /** Not five. */
+  /** Duplicate detection covers only a producer's last batch, not its last five. */
   | 'one batch of a producer is remembered'
-  /** A batch with the sequence of one that was aborted is taken for its repetition. */
+  /** A batch with the same sequence number as an aborted batch is treated as its duplicate. */
   | 'aborted batches are remembered'
-  /** Also one that the producer began after the marker was decided. */
+  /** A marker also ends a transaction that the producer began after the marker was decided. */
   | 'markers end transactions of their own epoch'
   | 'aborts end whatever their producer has open'
   | 'AddPartitionsToTxn ignores the producer epoch'
@@ -61,12 +64,12 @@ export type PortBug =
   | 'failed share state writes are confirmed'
   | 'a release counts as an accept'
   | 'a reject counts as a release'
-  /** A member's partitions are given to others before it has heard that it is to let them go. */
+  /** A member's partitions are assigned to others before it has been told to revoke them. */
   | 'members have let go of everything'
-  /** Offsets are committed whoever asks, and in whatever epoch. */
+  /** OffsetCommit is accepted from any member id and with any epoch. */
   | 'whoever commits is a member';
 
-/** The platform of a process with a bug of its disk. */
+/** Plants a bug in the disk of a process's platform. */
 export function plantInPlatform(platform: Platform, bug: PortBug | undefined): Platform {
   switch (bug) {
     case 'failed syncs are retried':
@@ -84,7 +87,7 @@ export function plantInPlatform(platform: Platform, bug: PortBug | undefined): P
   }
 }
 
-/** The metadata log as a controller with a bug sees it. */
+/** Plants a bug in the metadata log that a controller sees. */
 export function plantInMetadataLog(log: MetadataLog, bug: PortBug | undefined): MetadataLog {
   if (bug === 'resigning is not told') {
     return withMethods(log, {
@@ -97,7 +100,7 @@ export function plantInMetadataLog(log: MetadataLog, bug: PortBug | undefined): 
   return bug === 'appends are told as committed' ? tellingAppends(log) : log;
 }
 
-/** By another descriptor: the first one remembers that it failed. */
+/** Retries a failed sync on a new descriptor, because the first one remembers the failure. */
 function retrying(disk: Disk, file: DiskFile): DiskFile {
   const again = (): Promise<void> => {
     const other = disk.open(file.path);
@@ -106,7 +109,7 @@ function retrying(disk: Disk, file: DiskFile): DiskFile {
   return withMethods(file, { fdatasync: () => file.fdatasync().catch(again) });
 }
 
-/** The file with which an orderly stop ends is there, but for the broker epoch in it. */
+/** Creates the clean shutdown file, without a broker epoch in it. */
 function closedInOrder(disk: Disk): Disk {
   const file = disk.open(CLEAN_SHUTDOWN_PATH, { create: true });
   if (file.size() === 0) file.pwrite(Buffer.from('{"version":0}'), 0);
@@ -114,7 +117,7 @@ function closedInOrder(disk: Disk): Disk {
   return disk;
 }
 
-/** int16 version, uint32 CRC-32C of the rest, int32 count. */
+/** An empty producer snapshot: int16 version, uint32 CRC-32C of the rest, int32 count. */
 const NO_PRODUCERS = Buffer.alloc(10);
 NO_PRODUCERS.writeInt16BE(1, 0);
 NO_PRODUCERS.writeUInt32BE(crc32c(NO_PRODUCERS.subarray(6)), 2);

@@ -19,7 +19,7 @@ import { OPERATION_IDS, readRequest, readRequestHeader } from '@milena/zookeeper
 import { bodyOf, requestPacket } from '@milena/zookeeper/testing';
 import type { PortBug } from './planted-ports';
 
-/** The service host on which a controller with a bug serves: it gets other requests than were sent. */
+/** Plants a bug in a controller's service host by rewriting incoming requests. */
 export function plantInServices(
   host: ServiceHost,
   controller: () => ControllerServer | undefined,
@@ -59,7 +59,10 @@ export function plantInServices(
   }
 }
 
-/** As that, of a broker. One with such a bug does not remember the decisions that it has carried out either. */
+/**
+ * Plants a bug in a broker's inter-broker service host by rewriting WriteTxnMarkers requests. The rewrite also disables
+ * the broker's detection of markers that it has already written.
+ */
 export function plantInPeerServices(
   host: ServiceHost,
   logOf: (topicPartition: TopicPartition) => PartitionLog | undefined,
@@ -110,7 +113,7 @@ function forAnyVersion(packet: Buffer): Buffer {
   return changed;
 }
 
-/** A request for a numbered znode becomes one for a znode with a number that its parent does not remember. */
+/** Rewrites a sequential create into a plain one whose number follows the highest existing sibling. */
 function numbered(packet: Buffer, image: MetadataImage | undefined): Buffer {
   const reader = new ByteReader(packet);
   const { xid, operationId } = readRequestHeader(reader);

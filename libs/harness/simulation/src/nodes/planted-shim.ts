@@ -6,19 +6,22 @@ import { OPERATION_IDS } from '@milena/zookeeper';
 import type { ClientChannel, ZookeeperServer } from '@milena/zookeeper-server';
 import { withMethods } from '../with-methods';
 
-/** Bugs planted at the ports of a ZooKeeper shim: its code is right, what it is told or says is what a wrong code would make of it. */
+/**
+ * A bug planted in a port of a ZooKeeper shim. The production code is unchanged; the port alters inputs or outputs so
+ * that the shim behaves as if it had the bug.
+ */
 export type ShimBug =
-  /** Watches that are set again tell nothing of what happened meanwhile. */
+  /** Watches that are restored after a reconnect do not fire for changes made in the meantime. */
   | 'what watches missed is not told'
   | 'events come behind the next reply'
   | 'events are told twice'
   | 'writes are answered before the tree has them'
   | 'nothing was committed before a sync'
-  /** A shim goes on serving clients while the active controller ends their sessions. */
+  /** A shim keeps serving clients while the active controller expires their sessions. */
   | 'renewals count when they are sent'
-  /** A call that takes long is made again, and not known for the same. */
-  | 'slow calls are made anew'
-  /** The tree keeps the ephemeral znodes of a session that ended. */
+  /** A slow call to the controller is retried, and the retry is not recognized as a duplicate. */
+  | 'slow calls are sent again'
+  /** The shim's tree retains the ephemeral znodes of a session that has ended. */
   | 'ends of sessions are not heard of';
 
 type Accept = ZookeeperServer['accept'];
@@ -29,7 +32,7 @@ const RELATIVE_ZXID_AT = 8;
 const EVENT_XID = -1;
 const SLOW_MS = 30;
 
-/** How a shim with a bug takes its clients. */
+/** Plants a bug in a shim's client connections. */
 export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept {
   switch (bug) {
     case 'what watches missed is not told':
@@ -46,7 +49,7 @@ export function plantInClients(accept: Accept, bug: ShimBug | undefined): Accept
   }
 }
 
-/** How a shim with a bug calls the active controller. */
+/** Plants a bug in a shim's calls to the active controller. */
 export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): SerialChannel {
   switch (bug) {
     case 'writes are answered before the tree has them':
@@ -59,7 +62,7 @@ export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): 
         if (method !== renewZookeeperSessionsRpc.method) return answer;
         return Promise.resolve({ ok: true, value: Buffer.from(renewZookeeperSessionsRpc.encodeResponse([])) });
       });
-    case 'slow calls are made anew':
+    case 'slow calls are sent again':
       return withCalls(channel, (calls) => async (method, request, timeoutMs, trace) => {
         const outcome = await calls.unary(method, request, SLOW_MS, trace);
         return outcome.ok ? outcome : calls.unary(method, request, timeoutMs - SLOW_MS, trace);
@@ -69,7 +72,7 @@ export function plantInCalls(channel: SerialChannel, bug: ShimBug | undefined): 
   }
 }
 
-/** The metadata log as the tree of a shim with a bug sees it. */
+/** Plants a bug in the metadata log from which a shim builds its tree. */
 export function plantInFollowedLog(log: RaftDriver, bug: ShimBug | undefined): RaftDriver {
   if (bug !== 'ends of sessions are not heard of') return log;
   const nothing = encodeMetadataRecord({ type: 'NoOpRecord' });
@@ -85,7 +88,7 @@ export function plantInFollowedLog(log: RaftDriver, bug: ShimBug | undefined): R
   });
 }
 
-/** Changes the answers of one kind of call. */
+/** Rewrites the responses of one RPC. */
 function answering<Request, Response>(
   channel: SerialChannel,
   rpc: Rpc<Request, Response>,
@@ -98,7 +101,7 @@ function answering<Request, Response>(
   });
 }
 
-/** Changes every call, those of a series too. */
+/** Wraps every call of the channel, including those made through `series()`. */
 function withCalls(
   channel: SerialChannel,
   change: (calls: ControllerCalls) => ControllerCalls['unary'],
@@ -109,9 +112,9 @@ function withCalls(
   });
 }
 
-/** Watches are set as if the client had seen everything. */
+/** Rewrites SetWatches as if the client had seen every zxid. */
 function withoutPast(packet: Buffer): Buffer {
-  // In the handshake the upper half of a zxid stands there, which is zero.
+  // In a connect request this position holds the upper half of a zxid, which is zero.
   if (packet.readInt32BE(OPERATION_AT) !== OPERATION_IDS.setWatches) return packet;
   const changed = Buffer.from(packet);
   changed.writeBigInt64BE(BigInt(Number.MAX_SAFE_INTEGER), RELATIVE_ZXID_AT);

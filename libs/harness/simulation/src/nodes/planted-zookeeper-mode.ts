@@ -7,23 +7,26 @@ import { OPERATION_IDS, readRequest, readRequestHeader, type TransactionStep } f
 import { bodyOf, requestPacket } from '@milena/zookeeper/testing';
 import type { PushRequest } from '@milena/zookeeper-controller';
 
-/** Bugs planted at the ports of a broker in ZooKeeper mode: its code is right, what it sends and is told is what wrong code would. */
+/**
+ * A bug planted in a port of a broker in ZooKeeper mode. The production code is unchanged; the port alters inputs or
+ * outputs so that the broker behaves as if it had the bug.
+ */
 export type ZookeeperModeBug =
-  /** Multis of a controller do not depend on /controller_epoch. */
+  /** The controller's multi requests do not check the version of /controller_epoch. */
   | 'the epoch is not checked'
-  /** Znodes are written whatever version they have. */
+  /** Znodes are written without checking their version. */
   | 'writes have no condition'
   | 'watches are not told'
-  /** Of two LeaderAndIsr requests the former is taken in last. */
+  /** Of two LeaderAndIsr requests, the older one is applied last. */
   | 'the former leader comes last'
-  /** A StopReplica for a topic that was deleted comes again, and is taken for the one that has its name now. */
+  /** StopReplica for a deleted topic arrives again and is applied to the new topic of the same name. */
   | 'replicas are stopped by name';
 
 const OPERATION_AT = 4;
 const EVENT_XID = -1;
 const ANY_VERSION = -1;
 
-/** ZooKeeper as a broker with a bug speaks to it. */
+/** Plants a bug in a broker's connection to ZooKeeper. */
 export function plantInPackets(connector: PacketConnector, bug: ZookeeperModeBug | undefined): PacketConnector {
   const sent = bug === undefined ? undefined : SENT[bug];
   if (sent === undefined && bug !== 'watches are not told') return connector;
@@ -44,14 +47,14 @@ export function plantInPackets(connector: PacketConnector, bug: ZookeeperModeBug
   };
 }
 
-/** What becomes of each step of a multi. */
+/** How each bug rewrites the operations of a multi request. */
 const SENT: { readonly [Bug in ZookeeperModeBug]?: (step: TransactionStep) => TransactionStep } = {
   'the epoch is not checked': (step) => (step.operation === 'check' ? { ...step, version: ANY_VERSION } : step),
   'writes have no condition': (step) => (step.operation === 'setData' ? { ...step, version: ANY_VERSION } : step),
 };
 
 function withSteps(packet: Buffer, change: (step: TransactionStep) => TransactionStep): Buffer {
-  // In the handshake the upper half of a zxid stands there, which is zero.
+  // In a connect request this position holds the upper half of a zxid, which is zero.
   if (packet.readInt32BE(OPERATION_AT) !== OPERATION_IDS.multi) return packet;
   const reader = new ByteReader(packet);
   const { xid } = readRequestHeader(reader);
@@ -60,7 +63,7 @@ function withSteps(packet: Buffer, change: (step: TransactionStep) => Transactio
   return requestPacket(xid, 'multi', bodyOf.multi(request.steps.map(change)));
 }
 
-/** The service host at which a broker with a bug is told of metadata: it gets other requests than were sent. */
+/** Plants a bug in a broker's service host by rewriting the controller's metadata requests. */
 export function plantInPushes(host: ServiceHost, bug: ZookeeperModeBug | undefined): ServiceHost {
   const change =
     bug === 'the former leader comes last'
@@ -81,7 +84,7 @@ export function plantInPushes(host: ServiceHost, bug: ZookeeperModeBug | undefin
   };
 }
 
-/** Of each change of a leader a broker believes what was told before it. */
+/** Replaces each incremental partition update with the previous state of that partition. */
 function lateLeaders(): (request: PushRequest) => PushRequest {
   const told = new Map<string, PartitionRecord>();
   return (request) => {
@@ -96,11 +99,14 @@ function lateLeaders(): (request: PushRequest) => PushRequest {
   };
 }
 
-/** The request takes the place of the next one: what is told takes no more room than it has in the controller's metadata. */
+/**
+ * Removes a re-created topic. The removal replaces the next request, so that the broker gets no more records than the
+ * controller's metadata has.
+ */
 function replicasStoppedByName(): (request: PushRequest) => PushRequest {
   const names = new Map<Uuid, string>();
   const stopped = new Set<string>();
-  /** Topics that the broker was told are gone: nobody tells it of their partitions then. */
+  /** Topics that were removed in this way. Later records about them are dropped. */
   const gone = new Set<Uuid>();
   let due: Uuid | undefined;
   return (request) => {

@@ -3,7 +3,7 @@ import { noMeter, type Meter, type ReadMetric } from '@milena/platform';
 const STATE_GAUGE = 'kafka_server_raftmetrics_current_state';
 const VOTE_GAUGE = 'kafka_server_raftmetrics_current_vote';
 
-/** A meter that keeps nothing but the gauges that say which role a node has in the quorum, and whom it voted for. */
+/** A meter that retains only the gauges for a node's Raft role and its current vote. */
 export class RoleGauge {
   #read: ReadMetric | undefined;
   #readVote: ReadMetric | undefined;
@@ -15,14 +15,14 @@ export class RoleGauge {
     },
   };
 
-  /** Kafka's name of the role; `unknown` before the node takes part. */
+  /** Returns Kafka's name of the Raft role; `unknown` before the node has started. */
   role(): string {
     const samples = this.#read?.();
     if (samples === undefined || typeof samples === 'number') return 'unknown';
     return samples[0]?.labels['current_state'] ?? 'unknown';
   }
 
-  /** Whom it voted for in its epoch; -1 for nobody. */
+  /** Returns the node voted for in the current epoch; -1 for none. */
   votedId(): number {
     const voted = this.#readVote?.();
     return typeof voted === 'number' ? voted : -1;

@@ -2,10 +2,10 @@ import { problemText, resolveServerConfig, type ConfigOrigin, type ServerConfig 
 
 const ORIGIN: ConfigOrigin = { source: 'command line', place: 'simulation' };
 
-/** A run lasts seconds: what an idle controller writes has to come among its faults. */
+/** A run lasts only seconds, so an idle controller must write its no-op records often enough to overlap with faults. */
 const BRISK = { 'metadata.max.idle.interval.ms': '500' };
 
-/** Checked configuration from a few keys; Kafka's defaults for the rest. */
+/** Returns a validated server config with `keys` set and Kafka's defaults for the rest. */
 export function simulatedConfig(keys: Readonly<Record<string, string>>): ServerConfig {
   const resolved = resolveServerConfig(
     Object.entries({ ...BRISK, ...keys }).map(([key, text]) => ({ key, text, origin: ORIGIN })),

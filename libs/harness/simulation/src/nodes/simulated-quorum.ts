@@ -16,33 +16,35 @@ import type { ControllerProgram } from './controller-program';
 import { ObserverNode, type ObserverService } from './observer-node';
 import { NO_SNAPSHOTS, type StorageHabits } from './storage-habits';
 
-/** Shape of a quorum. */
+/** Options of `SimulatedQuorum`. */
 export interface SimulatedQuorumOptions {
   readonly world: World;
   readonly random: SeededRandom;
   readonly voters: number;
   readonly observers: number;
-  /** Controllers that are no voters to begin with, in quorums whose voters change. */
+  /** Number of controllers that are not voters at the start, for runs that change the voter set. */
   readonly joiners?: number;
-  /** Whether controllers that are no voters ask to become one. */
+  /** Whether controllers that are not voters request to become voters by themselves. */
   readonly autoJoin?: boolean;
-  /** Whether the configuration says who votes, not the log (kraft.version 0): then nobody joins. */
+  /**
+   * Whether the voters come from the configuration instead of the log (`kraft.version` 0). Then no controller joins.
+   */
   readonly isStatic?: boolean;
-  /** Whether clocks may be off, and run fast or slow. */
+  /** Whether clocks may have an offset and drift. */
   readonly clockErrors: boolean;
   readonly slowDisks: boolean;
   /** Whether every sync of every machine takes the same time. */
   readonly equalDisks?: boolean;
-  /** Defaults of a process, which make no snapshots, unless said otherwise. */
+  /** Snapshot and retention settings. Default: `NO_SNAPSHOTS`. */
   readonly habits?: StorageHabits;
   readonly plant: Plant;
-  /** What each controller runs when it starts next; the program of this package unless said otherwise. */
+  /** Returns the software version that a controller runs at its next start. Default: the current one. */
   readonly program?: ((host: string) => ControllerProgram) | undefined;
-  /** What observers serve; nothing unless given. */
+  /** The service that runs on each observer. Default: none. */
   readonly observerService?: ObserverService;
 }
 
-/** Controllers and observers of one cluster, watched by the checkers of the quorum. */
+/** The controllers and observers of one cluster, with the quorum checkers attached. */
 export class SimulatedQuorum {
   readonly clusterId: Uuid;
   readonly nodes: readonly ControllerNode[];
@@ -69,7 +71,7 @@ export class SimulatedQuorum {
     const shared = { world, clusterId: this.clusterId, syncLatencyMs, habits, checkers: this.checkers };
     const { voters, joiners = 0, autoJoin = false, isStatic = false } = options;
     const ids = Array.from({ length: voters + joiners }, (_, index) => 101 + index);
-    // A joiner, and a voter whose disk was replaced, has nobody else to ask.
+    // A joiner, or a voter whose disk was replaced, can find the quorum only through bootstrap servers.
     const bootstrapServers = ids.map(controllerEndpoint);
     const asked = { controllers: bootstrapServers, ...(joiners > 0 && { bootstrapServers }) };
     const staticVoters = isStatic ? () => this.#firstVoters.map(({ asVoter }) => asVoter) : undefined;
@@ -87,12 +89,12 @@ export class SimulatedQuorum {
     return [...this.nodes, ...this.observers].map(({ machine }) => machine);
   }
 
-  /** Host of a controller that takes itself for the leader. */
+  /** The host of a controller that considers itself the Raft leader. */
   get leader(): string | undefined {
     return this.nodes.find(({ isLeading }) => isLeading)?.machine.host;
   }
 
-  /** A way to the active controller for a client that never crashes, outside unless said otherwise. */
+  /** Creates a channel to the active controller for a client that never crashes, by default on the `outside` host. */
   channel(label: string, connector: Connector = this.#world.outside): ActiveControllerChannel {
     const { time, logger } = this.#world;
     const random = this.#random.fork(`channel ${label}`);
@@ -116,7 +118,7 @@ export class SimulatedQuorum {
     for (const machine of this.machines) machine.start();
   }
 
-  /** The newest committed metadata that any controller holds. */
+  /** Returns the latest committed metadata image of any running controller. */
   image(): MetadataImage {
     let newest = emptyImage;
     for (const { machine, controller } of this.nodes) {
@@ -130,7 +132,7 @@ export class SimulatedQuorum {
     for (const node of this.nodes) node.checkLeadership();
   }
 
-  /** R3, R5 and R8, as far as the files and images of running nodes go; in the end every snapshot is read. */
+  /** Checks R3, R5 and R8 on the files and images of running nodes. With `isEnd`, also reads every snapshot. */
   checkState(isEnd = false): void {
     const logs = new Map<string, readonly BatchMark[]>();
     for (const node of [...this.nodes, ...this.observers]) {
@@ -148,8 +150,8 @@ export class SimulatedQuorum {
   }
 
   /**
-   * L1, L2, R5: with everything healed there is one leader, and every node has every record up to `end`, the committed end
-   * of a moment ago: an idle controller writes one every half second, which cannot be everywhere at once.
+   * Checks L1, L2 and R5 after healing: there is one leader, and every node has all records up to `end`. Pass a
+   * slightly earlier committed offset, because even an idle controller appends a record every half second.
    */
   checkConverged(end: number): void {
     const leaders = this.nodes.filter(({ isLeading }) => isLeading).map(({ nodeId }) => nodeId);
@@ -158,24 +160,25 @@ export class SimulatedQuorum {
     }
     for (const [host, image] of this.#images()) {
       const { offset } = image.provenance;
-      if (offset < end) this.#world.report('L1 progress after healing', `${host} has ${offset} of ${end}`);
+      if (offset < end)
+        this.#world.report('L1 progress after healing', `${host} is at offset ${offset}, expected ${end}`);
     }
     this.#checkVoters(end);
     this.checkState(true);
   }
 
-  /** R9: of what is committed, every log has the same voters. */
+  /** Checks R9: all logs have the same voter set at the committed offset `end`. */
   #checkVoters(end: number): void {
     const ruling = new Map<string, string>();
     for (const node of this.nodes) {
       if (!node.machine.isRunning || node.machine.decay.isDamaged) continue;
       const last = node.votersOnDisk().findLast(({ offset }) => offset < end);
-      // A log that was cleaned meanwhile knows no more what was true at that offset.
+      // A log whose prefix was deleted in the meantime no longer has the voter set of that offset.
       if (last !== undefined) ruling.set(last.voters.map(voterName).toSorted().join(', '), node.machine.host);
     }
     if (ruling.size <= 1) return;
     const texts = [...ruling].map(([names, host]) => `${host}: ${names}`);
-    this.#world.report('R9 voter changes', `the logs differ in who votes: ${texts.join('; ')}`);
+    this.#world.report('R9 voter changes', `the logs have different voter sets: ${texts.join('; ')}`);
   }
 
   *#images(): Iterable<readonly [host: string, image: MetadataImage]> {

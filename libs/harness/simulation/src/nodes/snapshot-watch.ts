@@ -3,23 +3,23 @@ import type { SnapshotContents } from '../checkers/snapshot-contents';
 import { snapshotNamed } from '../read-snapshot';
 import type { World } from '../world';
 
-/** What the snapshots of one node are watched with. */
+/** Options of `SnapshotWatch`. */
 export interface SnapshotWatchOptions {
   readonly world: World;
   readonly host: string;
-  /** The metadata log's folder. */
+  /** The directory of the metadata log. */
   readonly folder: string;
   readonly contents: SnapshotContents;
 }
 
-/** Watches the snapshots on one node's disk over all its lives. */
+/** Checks the snapshots on one node's disk, across restarts. */
 export class SnapshotWatch {
-  /** Set from the moment a received snapshot gets its name until the node has loaded it. */
+  /** True from the rename of a fetched snapshot until the node has loaded it. */
   #isInstalling = false;
 
   constructor(private readonly options: SnapshotWatchOptions) {}
 
-  /** A file is about to be renamed. */
+  /** Checks a file that is about to be renamed, if it is a new snapshot. */
   renames(disk: Disk, path: string): void {
     const { host, contents, world } = this.options;
     const named = snapshotNamed(path);
@@ -30,7 +30,7 @@ export class SnapshotWatch {
     this.#isInstalling = true;
   }
 
-  /** The node starts on what is on its disk. */
+  /** Called when the node starts. Marks snapshot fetches and installs that a crash interrupted. */
   starts(disk: Disk): void {
     const { folder, world } = this.options;
     const isPartLeft = disk.list(folder).some((name) => snapshotNamed(name)?.origin === 'received');
@@ -39,13 +39,13 @@ export class SnapshotWatch {
     this.#isInstalling = false;
   }
 
-  /** The node's listeners were given a snapshot. */
+  /** Called when the node's listeners have received a snapshot. */
   loaded(): void {
     if (!this.#isInstalling) this.options.world.mark('a restarted node loaded a snapshot');
     this.#isInstalling = false;
   }
 
-  /** R8: what lies before the log start is in a snapshot. */
+  /** Checks R8: a snapshot covers everything before the log start offset. */
   checkStart(disk: Disk): void {
     const { host, folder, world } = this.options;
     const names = disk.list(folder);
@@ -54,7 +54,7 @@ export class SnapshotWatch {
     world.report('R8 snapshot', `the log of ${host} starts at ${start}, and no snapshot holds what came before`);
   }
 
-  /** R8 once more, for the snapshots that are on disk now and did not decay there. */
+  /** Checks R8 again for all complete snapshots on the disk, except those that were corrupted on purpose. */
   checkFiles(disk: Disk, isChanged: (path: string) => boolean): void {
     const { host, folder, contents } = this.options;
     for (const name of disk.list(folder)) {
@@ -64,7 +64,7 @@ export class SnapshotWatch {
   }
 }
 
-/** Offset behind the last record that the newest snapshot among these files stands for; 0 without one. */
+/** Returns the end offset (exclusive) of the latest complete snapshot among the file names; 0 without one. */
 export function newestSnapshotEnd(names: readonly string[]): number {
   let newest = 0;
   for (const name of names) {

@@ -1,29 +1,29 @@
 import type { RaftDriverOptions, SnapshotTriggers } from '@milena/raft-driver';
 import type { World } from '../world';
 
-/** When a node writes snapshots of the metadata, and what it keeps. */
+/** A node's snapshot and retention settings for the metadata log. */
 export interface StorageHabits {
   readonly triggers: SnapshotTriggers;
-  /** How log, snapshots and the pieces of a snapshot that is fetched are cut. */
+  /** Segment size, retention, and the chunk size of FetchSnapshot. */
   readonly driver: Required<Pick<RaftDriverOptions, 'logConfig' | 'retention' | 'settings'>>;
 }
 
 const INDEX_BYTES = 1024;
 
-/** As a process is configured by default: no run is long enough for a snapshot. */
+/** The production snapshot triggers, which no run is long enough to reach. */
 export const NO_SNAPSHOTS: StorageHabits = {
   triggers: { recordBytesMax: 20 * 1024 * 1024, intervalMs: 3_600_000 },
   driver: { logConfig: { segmentBytes: 16 * 1024, segmentIndexBytes: INDEX_BYTES }, retention: {}, settings: {} },
 };
 
 /**
- * Draws the habits of every node of a run: half of the runs have snapshots, from one every few records to a few in all, kept
- * short or long, and fetched in pieces of all sizes.
+ * Chooses the storage settings of all nodes in a run. Five runs in eight have snapshots, from one every few records to
+ * a few per run, with random retention and FetchSnapshot chunk sizes.
  */
 export function drawStorageHabits({ random: root, choices }: World): StorageHabits {
   const random = root.fork('storage habits');
   const recordBytesMax = [0, 0, 0, 300, 1000, 4000, 12_000, 12_000][random.below(8)] ?? 0;
-  // A snapshot that does not live as long as its download takes is never received, by anybody.
+  // No node can fetch a snapshot that is deleted sooner than its transfer completes.
   const intervalMs = random.chance(0.3) ? 1000 + random.below(3000) : 0;
   const segmentBytes = 512 * 2 ** random.below(6);
   const keptBytes = random.chance(0.5) ? 1 : 2000 * 2 ** random.below(4);

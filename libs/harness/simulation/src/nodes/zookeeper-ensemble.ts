@@ -11,20 +11,22 @@ import { Machine, type ProcessLife } from '../machine';
 import type { World } from '../world';
 import { attachZookeeperServer, ZOOKEEPER_PORT } from './attach-zookeeper-server';
 
-/** Sees each change of znodes as it is agreed on, and the session that made it: undefined where one ended. */
+/**
+ * Receives each committed znode transaction and the session that made it; `by` is undefined for the end of a session.
+ */
 export type ZnodeObserver = (changes: readonly ZnodeChange[], by: number | undefined) => void;
 
-/** What an ensemble is made of. */
+/** Options of `ZookeeperEnsemble`. */
 export interface ZookeeperEnsembleOptions {
   readonly world: World;
   readonly servers: number;
-  /** Longest time until a server knows of a change. */
+  /** Maximum time until a server applies a committed change. */
   readonly lagMsMax: number;
-  /** Mean pause between elections of its leader, 0 for none. */
+  /** Mean time between leader elections; 0 for none. */
   readonly meanElectionPauseMs: number;
 }
 
-/** The ensemble has no leader for so long. */
+/** A leader election, during which the ensemble has no leader for `forMs`. */
 interface ElectionAction {
   readonly do: 'elect a leader';
   readonly forMs: number;
@@ -36,9 +38,9 @@ const ELECTION_MS_MAX = 2_500;
 const CALL_MS_MAX = 2;
 
 /**
- * A ZooKeeper as its clients see it: one order of all changes, and servers that have it sooner or later. The servers are
- * Milena's own, which answer as those of Apache ZooKeeper do (conformance case `differential/zookeeper-protocol`), on machines that can crash, be stopped and
- * be cut off; what they agree on is in memory and never lost.
+ * A simulated ZooKeeper ensemble: one total order of changes, which each server applies with some lag. The servers are
+ * Milena's shims, which respond as Apache ZooKeeper does (conformance case `differential/zookeeper-protocol`). Their
+ * machines can crash, pause and be partitioned; the committed state is in memory and never lost.
  */
 export class ZookeeperEnsemble {
   readonly machines: readonly Machine[];
@@ -67,17 +69,17 @@ export class ZookeeperEnsemble {
     });
   }
 
-  /** Where clients find it. */
+  /** The client endpoints of the servers. */
   get servers() {
     return this.machines.map(({ host }) => ({ host, port: ZOOKEEPER_PORT }));
   }
 
-  /** All that was agreed on. */
+  /** The committed znodes. */
   get znodes(): ZnodesImage {
     return this.#cluster.znodes;
   }
 
-  /** From now on `observer` sees every change. */
+  /** Registers an observer of all changes from now on. */
   watch(observer: ZnodeObserver): void {
     this.#observers.push(observer);
   }
@@ -87,7 +89,7 @@ export class ZookeeperEnsemble {
     if (this.#elections.isScripted || this.options.meanElectionPauseMs > 0) void this.#holdElections();
   }
 
-  /** From now on its leader stays, and nobody lags behind. */
+  /** Stops leader elections and reduces the lag to a minimum. */
   settle(): void {
     this.#elections.end();
     this.#isLed = true;
@@ -107,7 +109,10 @@ export class ZookeeperEnsemble {
     }
   }
 
-  /** Nothing is agreed on meanwhile, and nobody's session ends: the new leader gives everybody a full timeout. */
+  /**
+   * Simulates an election. Nothing commits meanwhile, and no session expires: the new leader resets all session
+   * timeouts.
+   */
   async #elect(forMs: number): Promise<void> {
     const { time } = this.options.world;
     const untilMs = time.nowMs() + forMs;
@@ -116,7 +121,7 @@ export class ZookeeperEnsemble {
       const sessions = [...this.znodes.sessions()].map(({ id, attachment }) => ({ sessionId: id, attachment }));
       const request = renewZookeeperSessionsRpc.encodeRequest(sessions);
       const renewed = await this.#cluster.unary(renewZookeeperSessionsRpc.method, request, 0);
-      invariant(renewed.ok, 'nothing is between the ensemble and itself', { forMs });
+      invariant(renewed.ok, 'a call within the ensemble must succeed', { forMs });
       await new Promise<void>((resolve) => time.timers.after(RENEWAL_MS, resolve));
     }
     this.#isLed = true;
@@ -136,7 +141,7 @@ export class ZookeeperEnsemble {
     });
   }
 
-  /** The changes as one server hears of them: in order, each after a while. */
+  /** Returns the log of changes as one server receives it: in order, each with a random delay. */
   #followed({ platform, isAlive }: ProcessLife): ZookeeperServerOptions['metadataLog'] {
     const { world } = this.options;
     let heardMs = 0;
@@ -154,7 +159,7 @@ export class ZookeeperEnsemble {
     };
   }
 
-  /** What a server asks the leader, which answers at once when there is one. */
+  /** Sends a server's request to the leader, waiting for one if an election is in progress. */
   async #call(
     { platform }: ProcessLife,
     method: string,
@@ -176,7 +181,7 @@ export class ZookeeperEnsemble {
     return answer;
   }
 
-  /** Carries out what one client writes after the other, so that observers know whose change they see. */
+  /** Applies the writes one client at a time, so that observers know which session made each change. */
   async #write(request: Uint8Array): Promise<UnaryOutcome> {
     const answers = writeZnodesRpc.decodeRequest(request).clients.map((client) => {
       this.#writer = client.session.sessionId;
@@ -184,7 +189,7 @@ export class ZookeeperEnsemble {
     });
     this.#writer = undefined;
     const responses = (await Promise.all(answers)).map((answer) => {
-      invariant(answer.ok, 'nothing is between the ensemble and itself', {});
+      invariant(answer.ok, 'a call within the ensemble must succeed', {});
       return writeZnodesRpc.decodeResponse(answer.value);
     });
     const zxid = Math.max(...responses.map((response) => response.zxid));

@@ -16,17 +16,17 @@ import { ZookeeperEnsemble, type ZookeeperEnsembleOptions } from './zookeeper-en
 
 const CHROOT = '/clusters/kafka';
 const BROKER_IDS = [1, 2, 3] as const;
-/** Short, so that a run sees many end. */
+/** The ZooKeeper session timeout. It is short, so that many sessions expire in a run. */
 const SESSION_MS = 2_000;
 
-/** Shape of a cluster. */
+/** Options of `ZookeeperModeCluster`. */
 export interface ZookeeperModeClusterOptions extends ZookeeperEnsembleOptions {
   readonly syncLatencyMs: { readonly min: number; readonly max: number };
   /** A bug to plant. */
   readonly bug: ZookeeperModeBug | undefined;
 }
 
-/** Three brokers in ZooKeeper mode and the ensemble where they elect their controller, watched by checkers. */
+/** Three brokers in ZooKeeper mode and their ZooKeeper ensemble, with the checkers attached. */
 export class ZookeeperModeCluster {
   readonly ensemble: ZookeeperEnsemble;
   readonly writer: OneWriter;
@@ -58,7 +58,7 @@ export class ZookeeperModeCluster {
     return [...this.ensemble.machines, ...this.#brokers.map(({ machine }) => machine)];
   }
 
-  /** Host of a broker that takes itself for the controller. */
+  /** The host of a broker that considers itself the controller. */
   get controller(): string | undefined {
     return this.#controllers[0]?.machine.host;
   }
@@ -69,7 +69,7 @@ export class ZookeeperModeCluster {
     });
   }
 
-  /** Starts the ensemble, then the brokers: each finds out which cluster it belongs to, and all find the same. */
+  /** Starts the ensemble, then the brokers. Checks K0: all brokers obtain the same cluster id. */
   async start(): Promise<void> {
     const { world, syncLatencyMs, bug } = this.options;
     this.ensemble.start();
@@ -96,7 +96,7 @@ export class ZookeeperModeCluster {
     for (const { machine } of this.#brokers) machine.start();
   }
 
-  /** K3 of every broker. */
+  /** Checks K3 for every broker. */
   checkAfterEvent(): void {
     if (this.#controllers.length > 1) this.options.world.mark('two brokers took themselves for the controller');
     for (const broker of this.#brokers) {
@@ -105,7 +105,7 @@ export class ZookeeperModeCluster {
     }
   }
 
-  /** What is not as it is to be when nothing is wrong; undefined when everything is. */
+  /** Describes the first sign that the cluster has not converged; undefined if it has. */
   disagreement(): string | undefined {
     const controllers = this.#controllers.map(({ nodeId }) => nodeId);
     if (controllers.length !== 1) return `controllers: ${controllers.join(', ') || 'none'}`;
@@ -113,7 +113,7 @@ export class ZookeeperModeCluster {
     return disagreement(this.ensemble.znodes, CHROOT, images);
   }
 
-  /** A session of somebody outside, below the chroot unless said otherwise. */
+  /** Opens a ZooKeeper session from the `outside` host, by default in the cluster's chroot. */
   openSession(chroot = CHROOT): NodeSession {
     const { time, outside, random, logger } = this.options.world;
     return new NodeSession({
@@ -123,7 +123,7 @@ export class ZookeeperModeCluster {
     });
   }
 
-  /** A way to the active controller for a client outside. */
+  /** Creates a channel to the active controller from the `outside` host. */
   channel(label: string): ActiveControllerChannel {
     const { time, outside, random, logger } = this.options.world;
     return createActiveControllerChannel({

@@ -38,9 +38,9 @@ import { playWorld } from '../world-run';
 import type { ProfileOptions } from './profile-options';
 
 const OFFSETS_PARTITIONS = 2;
-/** As brokers make it, but compacted again and again while the run lasts. */
+/** The config of the internal topics, tuned so that compaction runs repeatedly within a run. */
 const COMPACTED = { 'cleanup.policy': 'compact', 'segment.ms': '1000', 'min.cleanable.dirty.ratio': '0' };
-/** So that brokers find several segments when they start, and what they remember of producers at the end of each. */
+/** Rolls segments often, so that a restarting broker finds several segments, each with a producer snapshot. */
 const OF_MANY_SEGMENTS = { 'segment.ms': '1500' };
 const SET_UP_MS = 10_000;
 /** Longest time for a share group to finish its backlog, once every replica is in sync. */
@@ -51,15 +51,15 @@ const CHECK_STATE_EVERY_MS = 1_000;
 /** Longest time after healing until all replicas are in sync and every batch is acknowledged. */
 const RECOVERY_MS = 12_000;
 const READ_MS = 2_000;
-/** Longest time after everything is in sync until every group has found its coordinator and committed. */
+/** Time limit, once all replicas are in sync, for every group to find its coordinator and commit. */
 const GROUPS_MS = 6_000;
-/** Longest time until every transaction has ended, also those that were given up. */
+/** Time limit for every transaction to end, including abandoned ones. */
 const TRANSACTIONS_MS = 10_000;
 
 /**
- * 1 or 3 production controllers and 3 production brokers, written to by idempotent producers and read by consumers over
- * the Kafka protocol; 10 simulated seconds of faults that the topics' configuration promises to survive, then healing, the
- * demand that everything is in sync and writable again, and a look at every record.
+ * Runs one seed of the `cluster` profile: 1 or 3 controllers and 3 brokers, with idempotent producers and consumers on
+ * the Kafka protocol. Injects 10 simulated seconds of faults within the durability guarantee, heals them, requires
+ * every partition to be in sync and writable, and verifies every record.
  */
 export async function runClusterSeed(seed: number, options: ProfileOptions = {}): Promise<SeedReport> {
   const cluster = new SimulatedCluster(seed, options);
@@ -84,7 +84,7 @@ class SimulatedCluster {
   readonly traffic: RecordTraffic;
   readonly controllers: readonly ControllerNode[];
   readonly brokers: readonly BrokerNode[];
-  /** What of partitions is acknowledged, and who has it. */
+  /** Checks that committed records are on enough replicas. */
   readonly records: AcknowledgedRecords;
   readonly #random: SeededRandom;
   readonly #promise: DurabilityPromise;
@@ -95,15 +95,15 @@ class SimulatedCluster {
     partition,
   }));
   readonly #committers: readonly OffsetCommitter[];
-  /** Of the KIP-848 protocol in half of the runs, of the classic protocol in three of ten. */
+  /** A consumer group: with the KIP-848 protocol in half of the runs, with the classic protocol in three of ten. */
   readonly #group: ConsumerGroup | undefined;
-  /** In half of the runs. */
+  /** Transactional producers and `read_committed` consumers, in half of the runs. */
   readonly #transactions: TransactionWorkload | undefined;
-  /** In a third. */
+  /** Topics that are deleted and re-created under one name, in a third of the runs. */
   readonly #reborn: RebornTopics | undefined;
-  /** In a third. */
+  /** Partition reassignments, in a third of the runs. */
   readonly #mover: PartitionMover | undefined;
-  /** In 30 % of the runs. */
+  /** A share group, in 30% of the runs. */
   readonly #shareGroup: ShareGroupWorkload | undefined;
 
   constructor(seed: number, options: ProfileOptions) {
@@ -184,13 +184,18 @@ class SimulatedCluster {
     shareGroup?.stop();
     await this.#until(run, RECOVERY_MS, 'not every batch was acknowledged', producing);
     await this.#until(run, RECOVERY_MS, 'not every transaction was ended', Promise.resolve(transacting));
-    await this.#until(run, RECOVERY_MS, 'no answer about a topic', operating);
-    await this.#until(run, RECOVERY_MS, 'replicas could not be given back', Promise.resolve(this.#mover?.conclude()));
+    await this.#until(run, RECOVERY_MS, 'a topic operation did not complete', operating);
+    await this.#until(
+      run,
+      RECOVERY_MS,
+      'the replicas could not be reassigned back',
+      Promise.resolve(this.#mover?.conclude()),
+    );
     await this.#until(run, RECOVERY_MS, 'not every broker is back', this.#allWell());
     await this.#until(run, RECOVERY_MS, 'not every replica is in sync', traffic.allInSync(this.#allPartitions, 3));
     traffic.stopReading();
     const concluded = Promise.all([...this.#committers, this.#group].map((group) => group?.conclude()));
-    await this.#until(run, GROUPS_MS, 'not every group could look and commit', concluded);
+    await this.#until(run, GROUPS_MS, 'not every group could fetch and commit offsets', concluded);
     await this.#until(run, READ_MS, 'not every partition could be read', traffic.conclude());
     await this.#until(
       run,
@@ -222,7 +227,7 @@ class SimulatedCluster {
     faults.heal();
   }
 
-  /** An orderly stop that began before the healing may still be under way. */
+  /** Waits until every broker is healthy. A controlled shutdown that began before healing may still be in progress. */
   async #allWell(): Promise<void> {
     while (!this.brokers.every(({ isWell }) => isWell)) await this.traffic.client.pause(50);
   }
@@ -254,7 +259,7 @@ class SimulatedCluster {
     return untilDone(this.world, run, done, { withinMs, complaint });
   }
 
-  /** Groups that only commit; they have their coordinators in different partitions. */
+  /** Creates two groups that only commit offsets. They map to different partitions of `__consumer_offsets`. */
   #createCommitters(): readonly OffsetCommitter[] {
     const { world } = this;
     const commits = new CommittedOffsets(world);
@@ -304,7 +309,7 @@ class SimulatedCluster {
     });
   }
 
-  /** Topics under one name that are made, moved, written to and deleted while everything else happens. */
+  /** Creates the workload that creates, reassigns, writes to and deletes topics under one name. */
   #createRebornTopics(): RebornTopics | undefined {
     const { world } = this;
     const random = world.random.fork('reborn topics');
@@ -324,18 +329,18 @@ class SimulatedCluster {
     return createTopics({ world: this.world, random: this.#random, controllers }, [
       { name: TRAFFIC_TOPIC, partitions: this.traffic.partitions.length, configs: { ...configs, ...OF_MANY_SEGMENTS } },
       ...(this.#shareGroup?.topics(configs) ?? []),
-      // As a broker would create it on first use, but with the promise of this run.
+      // As a broker would create it on first use, but with this run's durability settings.
       { name: OFFSETS_TOPIC, partitions: OFFSETS_PARTITIONS, configs: { ...configs, ...COMPACTED } },
       ...(this.#transactions?.topics(configs, COMPACTED) ?? []),
     ]);
   }
 
-  /** The newest committed metadata, also while no controller runs. */
+  /** The latest committed metadata image, even while no controller is running. */
   get #image(): MetadataImage {
     return this.#checkers.truth.image;
   }
 
-  /** R3 of the metadata log and P4 of each partition, as far as the files of running nodes go, and R5. */
+  /** Checks R3 on the metadata log, P4 on each partition and R5 on each broker's image, for running nodes. */
   #checkState(): void {
     checkLogMatching(this.world, logsOf(this.controllers.map((node) => [node.endpoint.host, node.log()])));
     checkReplicasMatch(this.world, this.brokers, this.#keptPartitions);

@@ -16,10 +16,10 @@ const PROGRESS_MS = 2_000;
 const CHECK_STATE_EVERY_MS = 1_000;
 
 /**
- * 3 production controllers, 3 to 5 brokers that live and die as the controller sees them, an operator who moves replicas,
- * holds elections and changes configuration, topics created and deleted, histories that must be linearizable, in some runs
- * a rolling upgrade; 13 simulated seconds of faults, then healing: one active controller, every broker unfenced, every
- * partition led, every reassignment ended, a write accepted.
+ * Runs one seed of the `controller` profile: 3 controllers and 3 to 5 fake brokers that start, stop and crash. The
+ * workload has reassignments, leader elections, config changes, linearizable topic operations and sometimes a rolling
+ * upgrade. After 13 simulated seconds of faults and healing, it requires one active controller, no fenced broker, no
+ * offline partition, no pending reassignment and a successful write.
  */
 export async function runControllerSeed(seed: number, options: ProfileOptions = {}): Promise<SeedReport> {
   const world = createWorld(seed, options);

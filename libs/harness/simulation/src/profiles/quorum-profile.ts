@@ -19,9 +19,9 @@ const RECOVERY_MS = 6_000;
 const CHECK_STATE_EVERY_MS = 2_000;
 
 /**
- * 1, 3, 4 or 5 production controllers and up to 3 observers, topics created and deleted through the controllers' RPCs,
- * faults for 14 simulated seconds, then 6 seconds in which everything must come back: one leader, a write accepted, equal
- * images, nothing acknowledged lost.
+ * Runs one seed of the `quorum` profile: 1, 3, 4 or 5 controllers and up to 3 observers, with topics created and
+ * deleted through the controller RPCs. After 14 simulated seconds of faults the quorum has 6 seconds to recover: one
+ * leader, a successful write, equal images, and no acknowledged change lost.
  */
 export async function runQuorumSeed(seed: number, options: ProfileOptions = {}): Promise<SeedReport> {
   const world = createWorld(seed, options);
@@ -31,7 +31,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
   const clockErrors = mix.meanPauseMs > 0 && random.chance(0.4);
   const habits = drawStorageHabits(world);
   const voting = drawVoting(world, random);
-  // Nothing but the servers' own randomness tells the machines apart: they start, send and sync in the same moments.
+  // Identical timing on all machines, so that only the servers' own randomness can break a tie.
   const isEven = choices.setting('even machines', mix.meanPauseMs === 0 && random.chance(0.5), [false]);
   if (isEven) world.network.setLatency({ min: 1, max: 1 });
   const quorum = new SimulatedQuorum({
@@ -74,7 +74,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
         await run(Math.min(CHECK_STATE_EVERY_MS, faultyMs - passedMs));
         quorum.checkState();
         if (mix.meanPauseMs === 0 && quorum.checkers.electionSafety.epochs === 0)
-          world.report('L2 one leader without faults', 'nobody was elected in two seconds');
+          world.report('L2 one leader without faults', 'no leader was elected within two seconds');
       }
       faults.heal();
       operator.stop();
@@ -90,7 +90,7 @@ export async function runQuorumSeed(seed: number, options: ProfileOptions = {}):
   });
 }
 
-/** Who votes, and how that is known. */
+/** Chooses the number of voters and joiners, and whether the voter set is static. */
 function drawVoting({ choices }: World, random: SeededRandom) {
   const joiners = choices.setting('joiners', [0, 0, 0, 1, 2][random.below(5)]!, [0, 1]);
   return {
@@ -101,7 +101,7 @@ function drawVoting({ choices }: World, random: SeededRandom) {
   };
 }
 
-/** Three runs of four have readers. */
+/** Creates the read index clients, which three runs in four have. */
 function drawReaders(world: World, quorum: SimulatedQuorum): IndexReaders {
   const random = world.random.fork('how many readers');
   return new IndexReaders({
@@ -113,7 +113,7 @@ function drawReaders(world: World, quorum: SimulatedQuorum): IndexReaders {
   });
 }
 
-/** Asks again when refused, as a client does: a controller that just took over may know of no broker yet that lives. */
+/** Creates a topic, with retries as a client would: a new active controller may not know of any live broker yet. */
 async function createOnce(world: World, workload: AdminWorkload): Promise<boolean> {
   for (let attempt = 0; attempt < 20; attempt += 1) {
     if (await workload.create(attempt === 0 ? 'after-healing' : `after-healing-${attempt}`)) return true;
@@ -122,7 +122,9 @@ async function createOnce(world: World, workload: AdminWorkload): Promise<boolea
   return false;
 }
 
-/** Liveness: with everything healed a write succeeds within two seconds, and a change of the voters where they change. */
+/**
+ * Checks liveness: after healing, a write succeeds within two seconds, and so does a voter change if the run has them.
+ */
 async function demandProgress(
   world: World,
   {

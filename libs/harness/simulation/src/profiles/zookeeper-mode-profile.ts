@@ -17,19 +17,23 @@ import type { ProfileOptions } from './profile-options';
 const SET_UP_MS = 10_000;
 const FAULTY_MS = 10_000;
 const FAULTY_MS_SIMPLER = [500, 1_000, 2_000, 4_000, 6_000, 8_000];
-/** How much rarer faults are than in a quorum: who died comes back when its session ended, and there must be something to lose. */
+/**
+ * Faults are this much rarer than in the `quorum` profile: a crashed broker rejoins only after its session expires, and
+ * the cluster needs time to build up state that can be lost.
+ */
 const FAULT_PAUSE_FACTOR = 4;
 const CHECK_STATE_EVERY_MS = 1_000;
-/** Longest time after healing until everybody agrees and everything is acknowledged. */
+/** Time limit after healing for brokers and ZooKeeper to agree, and for every batch to be acknowledged. */
 const RECOVERY_MS = 12_000;
 const READ_MS = 2_000;
-/** Longest time from the end of a controller to the next, when somebody watches: who looks now and then needs longer. */
+/** Time limit for a controller failover. It is short enough that only a watch can meet it, not polling. */
 const SUCCESSION_MS = 400;
 
 /**
- * 3 production brokers in ZooKeeper mode at an ensemble of 1 to 3 servers, written to by idempotent producers, with topics
- * made, extended and deleted under the same names and an operator at ZooKeeper; 10 simulated seconds of faults, then
- * healing: brokers and ZooKeeper agree, everything is led and in sync, and a controller that is deposed has a successor.
+ * Runs one seed of the `zookeeper-mode` profile: 3 brokers and 1 to 3 ZooKeeper servers, with idempotent producers,
+ * topics that are created, expanded and deleted under the same names, and an operator who edits ZooKeeper. After 10
+ * simulated seconds of faults and healing, brokers and ZooKeeper must agree, every partition must have a leader and a
+ * full ISR, and a deposed controller must get a successor.
  */
 export async function runZookeeperModeSeed(seed: number, options: ProfileOptions = {}): Promise<SeedReport> {
   const world = createWorld(seed, options);
@@ -73,7 +77,7 @@ class ZookeeperModeRun {
     });
   }
 
-  /** Records, topics and deletions that clients were told are done. */
+  /** Number of acknowledged records, topic creations and topic deletions. */
   get acknowledged(): number {
     return this.#reborn.reduce((sum, { acknowledged }) => sum + acknowledged, this.#traffic?.history.acknowledged ?? 0);
   }
@@ -81,7 +85,7 @@ class ZookeeperModeRun {
   async play(pass: Pass): Promise<void> {
     const { world, cluster } = this;
     const random = this.#random;
-    await this.#until(pass, SET_UP_MS, 'the brokers do not start', cluster.start());
+    await this.#until(pass, SET_UP_MS, 'the brokers did not start', cluster.start());
     const bootstrap = cluster.brokers.map(({ endpoint }) => endpoint);
     const traffic = new RecordTraffic({ world, random, bootstrap, countMax: 2 });
     this.#traffic = traffic;
@@ -95,10 +99,10 @@ class ZookeeperModeRun {
     for (const worker of [traffic, ...reborn, operator]) worker.stop();
     await this.#until(pass, RECOVERY_MS, 'not every batch was acknowledged', Promise.all([producing, working]));
     await this.#agree(pass);
-    await this.#until(pass, RECOVERY_MS, 'nobody can depose a controller', operator.connected());
+    await this.#until(pass, RECOVERY_MS, 'the operator could not connect to ZooKeeper', operator.connected());
     const { epoch } = cluster.writer;
     void operator.depose();
-    await this.#until(pass, SUCCESSION_MS, 'a deposed controller has no successor', this.#isRaised(epoch));
+    await this.#until(pass, SUCCESSION_MS, 'no new controller was elected', this.#isRaised(epoch));
     await this.#agree(pass);
     traffic.stopReading();
     const looks = [traffic, ...reborn].map((worker) => worker.conclude());
@@ -131,7 +135,9 @@ class ZookeeperModeRun {
     cluster.ensemble.settle();
   }
 
-  /** L2: everybody knows what ZooKeeper says, there is one controller, and everything is led and in sync. */
+  /**
+   * Checks L2: waits until all brokers agree with ZooKeeper, there is one controller, and every partition is in sync.
+   */
   async #agree(pass: Pass): Promise<void> {
     const { world, cluster } = this;
     const untilMs = world.time.nowMs() + RECOVERY_MS;
@@ -184,13 +190,13 @@ class ZookeeperModeRun {
   }
 }
 
-/** Crashes, the network's troubles, and processes that stand still for longer than their sessions live. */
+/** Chooses a mix of crashes, network faults and pauses that may exceed the session timeout. */
 function drawMix(random: SeededRandom): FaultMix {
   const mix = drawFaultMix(random, { crashesAndNetworkOnly: true });
   return {
     ...mix,
     meanPauseMs: FAULT_PAUSE_FACTOR * mix.meanPauseMs,
-    // A controller does not outlive a lost answer: with more of them there is none.
+    // A controller resigns after a lost response, so with a higher loss rate there would never be one.
     lossRate: Math.min(mix.lossRate, 0.01),
     pauses: mix.meanPauseMs > 0 && random.chance(0.7),
     crashModes: [...new Set(['keep' as const, ...mix.crashModes])],

@@ -17,15 +17,15 @@ import type { ProfileOptions } from './profile-options';
 const FAULTY_MS = 12_000;
 const FAULTY_MS_SIMPLER = [1_000, 2_000, 4_000, 6_000, 8_000, 10_000];
 const RECOVERY_MS = 5_000;
-/** How much rarer faults are than in a quorum: clients need a while to build what can be lost. */
+/** Faults are this much rarer than in the `quorum` profile: clients need time to build up state that can be lost. */
 const FAULT_PAUSE_FACTOR = 3;
 const DISK_PAUSE_MS = 3_000;
 const CHECK_STATE_EVERY_MS = 2_000;
 
 /**
- * 3 production controllers and 2 or 3 production ZooKeeper shims, whose clients create, write, read and watch the same few
- * znodes, move between the shims, fall silent and come back; 12 simulated seconds of faults, then healing: every client is
- * answered, and when all of them have vanished their sessions end with all that was theirs.
+ * Runs one seed of the `zookeeper` profile: 3 controllers and 2 or 3 ZooKeeper shims. Clients create, write, read and
+ * watch a few shared znodes, switch shims, fall silent and return. After 12 simulated seconds of faults and healing,
+ * every client must get a response; once they have all vanished, their sessions and ephemeral znodes must be gone.
  */
 export async function runZookeeperSeed(seed: number, options: ProfileOptions = {}): Promise<SeedReport> {
   const world = createWorld(seed, options);
@@ -90,7 +90,7 @@ export async function runZookeeperSeed(seed: number, options: ProfileOptions = {
   });
 }
 
-/** Puts a ZooKeeper shim on an observer of the quorum. */
+/** Starts a ZooKeeper shim on an observer of the quorum. */
 function serveShim(
   {
     world,

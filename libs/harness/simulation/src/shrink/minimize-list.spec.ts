@@ -20,11 +20,11 @@ describe('minimizing a list', () => {
     );
   });
 
-  it('leaves a list of which no single item can go, whatever is asked of it', async () => {
+  it('leaves a list from which no single item can be removed, for any dependencies between items', async () => {
     const rules = fc.array(fc.tuple(fc.nat(30), fc.nat(30)), { maxLength: 20 });
     await fc.assert(
       fc.asyncProperty(fc.uniqueArray(fc.nat(30), { minLength: 1 }), rules, async (items, pairs) => {
-        // An item may need another one, as a wake needs a pause; the first item is what fails.
+        // An item may depend on another, as a resume depends on a pause. The first item causes the failure.
         const holds = (some: readonly number[]): boolean =>
           some.includes(items[0]!) &&
           pairs.every(([one, other]) => !items.includes(other) || !some.includes(one) || some.includes(other));
@@ -36,7 +36,7 @@ describe('minimizing a list', () => {
     );
   });
 
-  it('takes few attempts for few items of many', async () => {
+  it('needs few attempts to find a few items among many', async () => {
     let attempts = 0;
     const items = Array.from({ length: 1000 }, (_, index) => index);
     const attempt = needing(new Set([17, 400, 401, 999]));
@@ -45,14 +45,14 @@ describe('minimizing a list', () => {
     expect(attempts).toBeLessThan(100);
   });
 
-  it('goes on from what an attempt says is left', async () => {
+  it('continues from the list that an attempt returns', async () => {
     const items = Array.from({ length: 64 }, (_, index) => index);
     // A run that fails earlier never gets to the rest.
     const left = await minimizeList(items, async (some) => (some.includes(0) ? some.slice(0, 3) : undefined), forever);
     expect(left).toEqual([0]);
   });
 
-  it('stops when its time is over, with what it has by then', async () => {
+  it('stops at the time limit and returns the smallest list so far', async () => {
     let attempts = 0;
     const items = Array.from({ length: 64 }, (_, index) => index);
     const attempt = needing(new Set([63]));

@@ -1,10 +1,10 @@
-/** What is left of these items, or fewer, when what the search looks for is still there; undefined when it is not. */
+/** Tests a candidate list. Resolves to it, or to a subset, if the failure still occurs; otherwise to undefined. */
 export type Attempt<T> = (items: readonly T[]) => Promise<readonly T[] | undefined>;
 
 /**
- * Leaves out as much of a list as it can: ever smaller pieces, each tried from the end to the beginning, until no single
- * item can be left out (delta debugging, Zeller and Hildebrandt 2002, complements only). Stops early when `isOver`. When
- * an attempt only asks whether certain items are there, exactly those are left.
+ * Minimizes a list by removing ever smaller chunks, from the end to the start, until no single item can be removed
+ * (delta debugging, Zeller and Hildebrandt 2002, complements only). Stops early when `isOver` returns true. If the
+ * failure depends only on the presence of certain items, exactly those remain.
  */
 export async function minimizeList<T>(
   items: readonly T[],
@@ -16,7 +16,7 @@ export async function minimizeList<T>(
   while (size > 0 && !isOver()) {
     const before = left.length;
     left = await leaveOutPieces(left, size, attempt, isOver);
-    // Single items again and again: one may have become idle because another has gone.
+    // Repeat the single-item pass: removing one item may have made another unnecessary.
     size = size > 1 ? Math.max(1, Math.min(size >> 1, left.length >> 1)) : left.length < before ? 1 : 0;
   }
   return left;

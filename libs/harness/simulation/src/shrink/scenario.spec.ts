@@ -36,8 +36,8 @@ describe('a scenario in a file', () => {
     ['script', { script: [] }],
     ['script.actions', { script: { settings: {}, actions: [{ atMs: 1, by: 'faults' }] } }],
     ['script.settings', { script: { settings: { voters: { of: 3 } }, actions: [] } }],
-  ])('is refused by name of what is wrong: %s', (what, change) => {
+  ])('is rejected with an error that names the invalid field: %s', (what, change) => {
     const text = JSON.stringify({ ...SCENARIO, ...change });
-    expect(() => parseScenario(text)).toThrow(`the scenario's ${what} is missing or of the wrong kind`);
+    expect(() => parseScenario(text)).toThrow(`the scenario's ${what} is missing or has the wrong type`);
   });
 });

@@ -2,13 +2,13 @@ import { PROFILES, type Profile } from '../profiles';
 import type { Action, Fact, Script } from '../choices/script';
 import type { PlantedBug } from '../planted-bugs';
 
-/** A run without anything drawn but luck, as a file holds it. */
+/** A scripted run as stored in a file. Only timing and ids still come from the seed. */
 export interface Scenario {
   readonly profile: Profile['name'];
-  /** Decides the luck: latencies, ids, election timeouts. */
+  /** Decides what the script leaves open: latencies, ids and election timeouts. */
   readonly seed: number;
   readonly plantedBug?: PlantedBug['bug'];
-  /** What is expected to break. */
+  /** The invariant that the scenario is expected to violate. */
   readonly invariant: string;
   readonly script: Script;
 }
@@ -31,7 +31,7 @@ export function parseScenario(text: string): Scenario {
   };
 }
 
-/** A scenario as JSON, one line per action. */
+/** Formats a scenario as JSON, with one line per action. */
 export function formatScenario({ script, ...scenario }: Scenario): string {
   const { actions, ...rest } = script;
   const lines = actions.map((action) => `    ${JSON.stringify(action)}`);
@@ -65,5 +65,5 @@ function isObject(value: unknown): value is Record<string, unknown> {
 }
 
 function demand(condition: boolean, what: string): asserts condition {
-  if (!condition) throw new Error(`the scenario's ${what} is missing or of the wrong kind`);
+  if (!condition) throw new Error(`the scenario's ${what} is missing or has the wrong type`);
 }

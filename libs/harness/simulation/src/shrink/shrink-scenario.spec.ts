@@ -8,7 +8,7 @@ const SIZES: readonly Setting[] = [
   { name: 'promise', value: 'synced', simpler: [] },
 ];
 
-/** A run as a machine would make it whose defect shows when all of `needed` happen with at least three voters. */
+/** A fake simulation that violates the invariant if all of `needed` happen with at least three voters. */
 function machine(needed: ReadonlySet<number>, isLucky: (seed: number) => boolean = () => true) {
   return async (seed: number, script: Script): Promise<ScenarioRun> => {
     const settings = SIZES.map((setting) => {
@@ -26,7 +26,7 @@ function machine(needed: ReadonlySet<number>, isLucky: (seed: number) => boolean
       const violation = { invariant: 'R1', message: 'two leaders', atMs: action.atMs };
       return { seed, violation, choices: { settings, actions } };
     }
-    // Without luck or what is needed something else breaks: it must not be taken for the same.
+    // Otherwise a different invariant is violated, which the shrinker must not mistake for the original one.
     const violation = { invariant: 'L1', message: 'no progress', atMs: 20_000 };
     return { seed, violation, choices: { settings, actions } };
   };
@@ -45,7 +45,7 @@ async function failedRun(play: ReturnType<typeof machine>, ids: readonly number[
 const isOver = (): boolean => false;
 
 describe('shrinking a failing run', () => {
-  it('finds the smallest story and the simplest settings with the same broken invariant', async () => {
+  it('finds the fewest actions and the simplest settings that violate the same invariant', async () => {
     const subsets = fc.uniqueArray(fc.integer({ min: 0, max: 59 }), { minLength: 1, maxLength: 6 });
     await fc.assert(
       fc.asyncProperty(subsets, async (needed) => {
@@ -64,7 +64,7 @@ describe('shrinking a failing run', () => {
     );
   });
 
-  it('gives a script that gives the run again', async () => {
+  it('returns a script that reproduces the run', async () => {
     const play = machine(new Set([3, 40]));
     const failed = await failedRun(
       play,
@@ -74,7 +74,7 @@ describe('shrinking a failing run', () => {
     expect(await play(run.seed, script)).toEqual(run);
   });
 
-  it('tries other luck with the same story before it takes a choice for needed', async () => {
+  it('tries other seeds before it concludes that a choice is needed', async () => {
     // With all choices the first seed fails; with any left out only seed 3 does.
     const whole = machine(new Set([5]));
     const later = machine(new Set([5]), (seed) => seed === 3);
@@ -90,7 +90,7 @@ describe('shrinking a failing run', () => {
     expect(alone.run.choices.actions).toHaveLength(6);
   });
 
-  it('keeps what it has when its time is over', async () => {
+  it('returns the smallest run so far at the time limit', async () => {
     const play = machine(new Set([5]));
     const failed = await failedRun(
       play,

@@ -3,7 +3,7 @@ import type { SeedReport } from '../seed-report';
 import type { Violation } from '../violation';
 import { minimizeList } from './minimize-list';
 
-/** What a candidate's run must tell. */
+/** The part of a run's report that the shrinker needs. */
 export type ScenarioRun = Pick<SeedReport, 'seed' | 'violation' | 'choices'>;
 
 /** A run that failed. */
@@ -11,15 +11,15 @@ export interface FailedRun extends ScenarioRun {
   readonly violation: Violation;
 }
 
-/** How the search runs candidates and when it gives up. */
+/** Options of `shrinkScenario`. */
 export interface ShrinkOptions {
-  /** Plays a script; `seed` decides the luck that is no choice: latencies, ids, election timeouts. */
+  /** Runs a script. `seed` decides what the script leaves open: latencies, ids and election timeouts. */
   play(seed: number, script: Script): Promise<ScenarioRun>;
-  /** Whether the time for it has passed. */
+  /** Whether the time limit of the search has passed. */
   isOver(): boolean;
   /**
-   * How many other seeds a candidate may try: what was left out changes the timing of everything after it, and with it
-   * whether the same story meets the defect. 2 unless said otherwise.
+   * How many additional seeds a candidate may try; default 2. Removing an action changes the timing of everything after
+   * it, so the same seed may no longer hit the defect.
    */
   readonly otherSeeds?: number;
 }
@@ -27,21 +27,21 @@ export interface ShrinkOptions {
 /** The smallest failing run that was found. */
 export interface Shrunk {
   readonly run: FailedRun;
-  /** As a script it gives this run again. */
+  /** The script that reproduces `run`. */
   readonly script: Script;
-  /** Runs that the search took. */
+  /** Number of runs that the search took. */
   readonly runs: number;
 }
 
-/** How long after the moment of the violation a candidate may still meet it. */
+/** How much later than the original violation a candidate may still reproduce it. */
 const SLACK_MS = 1_000;
 
-/** Choices that a reader has to look at: actions, and settings that are not at their simplest. */
+/** Returns the size of a run: its actions plus the settings that are not at their simplest value. */
 export function countChoices({ settings, actions }: ChoicesMade): number {
   return actions.length + settings.filter((setting) => setting.simpler.length > 0 && !isSimplest(setting)).length;
 }
 
-/** A run's choices as a script; settings at their simplest need no mention. */
+/** Converts a run's choices to a script, omitting settings that are at their simplest value. */
 export function scriptOf({ settings, actions }: ChoicesMade): Script {
   const told = settings.filter((setting) => !isSimplest(setting));
   return { settings: Object.fromEntries(told.map(({ name, value }) => [name, value])), actions };
@@ -52,8 +52,8 @@ function isSimplest({ value, simpler }: Setting): boolean {
 }
 
 /**
- * Looks for a smaller run with the same broken invariant: whole classes of actions left out, settings at simpler
- * values, then pieces of the list left out, until nothing more can be left out or the time is over. Every candidate is a whole run.
+ * Searches for a smaller run that violates the same invariant. It drops whole classes of actions, simplifies settings,
+ * then drops chunks of actions, and repeats until nothing shrinks or time is up. Each candidate is a complete run.
  */
 export async function shrinkScenario(failed: FailedRun, options: ShrinkOptions): Promise<Shrunk> {
   const search = new Search(failed, options);
@@ -88,7 +88,7 @@ class Search {
     return countChoices(this.#best.choices);
   }
 
-  /** Each setting at the simplest value with which the run still fails. */
+  /** Sets each setting to the simplest value with which the run still fails. */
   async simplifySettings(): Promise<void> {
     for (const { name } of this.#best.choices.settings) {
       for (const value of simplerValues(this.#best.choices.settings, name)) {
@@ -98,7 +98,7 @@ class Search {
     }
   }
 
-  /** Everything that one actor does of one kind at once, or all of several. */
+  /** Drops whole classes of actions. A class is one kind of action by one actor. */
   async dropClasses(): Promise<void> {
     const attempt = async (names: readonly string[]): Promise<readonly string[] | undefined> => {
       const actions = this.#best.choices.actions.filter((action) => names.includes(classOf(action)));
@@ -107,7 +107,7 @@ class Search {
     await minimizeList(this.#classes(), attempt, this.options.isOver);
   }
 
-  /** Pieces of what each actor does, in the end action by action. */
+  /** Drops chunks of each actor's actions, down to single actions. */
   async dropActions(): Promise<void> {
     const byActor = (): readonly Action[] =>
       this.#best.choices.actions.toSorted((left, right) => compare(left.by, right.by));
@@ -116,7 +116,7 @@ class Search {
     await minimizeList(byActor(), attempt, this.options.isOver);
   }
 
-  /** The most frequent last, because these are tried first. */
+  /** Returns the action classes, the most frequent last, because `minimizeList` starts at the end. */
   #classes(): readonly string[] {
     const classes = new Map<string, number>();
     for (const action of this.#best.choices.actions) {
@@ -126,7 +126,7 @@ class Search {
     return [...classes].toSorted(([, left], [, right]) => left - right).map(([name]) => name);
   }
 
-  /** Whether the run still fails with these changes; when it does they stay. */
+  /** Whether the run still fails with these changes. If so, they are retained. */
   async #fails(change: Partial<Script>): Promise<boolean> {
     const script = this.#script(change);
     const { seed, violation } = this.#best;

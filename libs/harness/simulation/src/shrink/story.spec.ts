@@ -1,6 +1,6 @@
 import { storyOf } from './story';
 
-it('tells who did what, when, and everything about it', () => {
+it('formats the time, actor, kind and parameters of each action', () => {
   const actions = [
     { atMs: 12.345, by: 'faults', do: 'crash', host: 'controller-101', mode: 'tear', downMs: 1 },
     { atMs: 1000, by: 'faults', do: 'cut', from: 'controller-101', to: 'outside', bothWays: true, forMs: 30 },

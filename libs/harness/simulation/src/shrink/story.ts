@@ -1,6 +1,6 @@
 import type { Action, Fact, Script } from '../choices/script';
 
-/** The actions of a script as lines: when, who, what, and everything about it. */
+/** Formats the actions of a script, one per line: time, actor, kind and parameters. */
 export function storyOf({ actions }: Pick<Script, 'actions'>): readonly string[] {
   const width = Math.max(0, ...actions.map(({ by }) => by.length));
   return actions.map(
@@ -8,7 +8,7 @@ export function storyOf({ actions }: Pick<Script, 'actions'>): readonly string[]
   );
 }
 
-/** Names come first and need no words; everything else says what it is. */
+/** Formats one action: its kind, its string parameters without labels, then the other parameters with labels. */
 function deed({ atMs: _atMs, by: _by, do: what, ...facts }: Action): string {
   const entries = Object.entries(facts);
   const names = entries.filter(([, value]) => typeof value === 'string').map(([, value]) => String(value));

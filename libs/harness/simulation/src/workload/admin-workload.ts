@@ -6,10 +6,10 @@ import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
 
 const CALL_TIMEOUT_MS = 3000;
-/** Topics from which on deletions are as frequent as creations: snapshots stay small, and runs fast. */
+/** From this number of topics on, deletions are as frequent as creations, which keeps snapshots small and runs fast. */
 const TOPICS_MANY = 12;
 
-/** What is certain about a topic name after the calls made so far. `unknown`: a call was answered by silence. */
+/** The known state of a topic name after the calls so far. `unknown`: the last call was not acknowledged. */
 export type Fate = 'created' | 'deleted' | 'unknown';
 
 /** One call of the workload. */
@@ -18,7 +18,7 @@ interface TopicAction {
   readonly topic: string;
 }
 
-/** Creates and deletes topics, one call at a time per name, and remembers what it was told. */
+/** Creates and deletes topics, one call at a time per name, and records the results. */
 export class AdminWorkload {
   readonly fates = new Map<string, Fate>();
   acknowledged = 0;
@@ -33,7 +33,7 @@ export class AdminWorkload {
     this.#stream = world.choices.stream(`admin ${options.label}`);
   }
 
-  /** Works until stopped; failures are expected and only make fates unknown. */
+  /** Runs until stopped. Failed calls are expected and only make a topic's state unknown. */
   async run(): Promise<void> {
     const { label, meanPauseMs } = this.options;
     const random = this.world.random.fork(`admin ${label}`);
@@ -60,7 +60,7 @@ export class AdminWorkload {
     return { do: 'create', topic: `${this.options.label}-${this.#next++}` };
   }
 
-  /** Whether the topic was created for certain. */
+  /** Creates a topic. Resolves to whether the creation was acknowledged. */
   async create(name: string): Promise<boolean> {
     this.fates.set(name, 'unknown');
     const topic = { name, partitions: 2, replicationFactor: 2, assignments: [], configs: [] };
@@ -89,7 +89,7 @@ export class AdminWorkload {
     if (deleteTopicsRpc.decodeResponse(outcome.value).topics[0]?.result.ok === true) this.#settle(name, 'deleted');
   }
 
-  /** R11: what was acknowledged is there, and what was deleted is gone. */
+  /** Checks R11: topics whose creation was acknowledged exist, and those whose deletion was acknowledged do not. */
   checkOutcome(image: MetadataImage): void {
     for (const [name, fate] of this.fates) {
       const exists = image.topicByName(name) !== undefined;

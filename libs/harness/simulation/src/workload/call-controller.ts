@@ -3,16 +3,16 @@ import type { ActiveControllerChannel } from '@milena/raft-driver';
 
 const CALL_TIMEOUT_MS = 2000;
 
-/** The answer, or what is known of a call without one. */
+/** The response of a controller call, or what is known about a call without a response. */
 export type CallOutcome<Response> =
   | { readonly isAnswered: true; readonly answer: Response }
   | {
       readonly isAnswered: false;
-      /** Whether it is certain that nothing was done. */
+      /** Whether the request certainly had no effect. */
       readonly didNothing: boolean;
     };
 
-/** Asks the active controller, whichever it is; the call ends within two seconds. */
+/** Calls the active controller, with a timeout of two seconds. */
 export async function callController<Request, Response>(
   controllers: ActiveControllerChannel,
   rpc: Rpc<Request, Response>,

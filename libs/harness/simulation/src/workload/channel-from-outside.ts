@@ -3,14 +3,14 @@ import type { SeededRandom } from '@milena/platform/testing';
 import { createActiveControllerChannel, type ActiveControllerChannel } from '@milena/raft-driver';
 import type { World } from '../world';
 
-/** Who calls, and whom. */
+/** Options of `channelFromOutside`. */
 export interface ChannelFromOutsideOptions {
   readonly world: World;
   readonly random: SeededRandom;
   readonly controllers: readonly Endpoint[];
 }
 
-/** Calls to the active controller from a host that never crashes and knows no metadata. */
+/** Creates a channel to the active controller from a host that never crashes and has no metadata. */
 export function channelFromOutside({ world, random, controllers }: ChannelFromOutsideOptions): ActiveControllerChannel {
   const { clock, timers } = world.time;
   return createActiveControllerChannel({

@@ -16,21 +16,21 @@ import type { OperatorAction } from './operator-action';
 import { OperatorDraws } from './operator-draws';
 
 const SHARED = { principal: 'User:simulation', validateOnly: false, timeoutMs: 2000 } as const;
-/** Set to values of its own each time. */
+/** The config key that is set to a unique value each time. */
 const UNIQUE_KEY = 'retention.ms';
 
-/** What an operator works with. */
+/** Options of `ClusterOperator`. */
 export interface ClusterOperatorOptions {
   readonly world: World;
   readonly controllers: ActiveControllerChannel;
-  /** Newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   image(): MetadataImage;
   readonly demands: ElectionDemands;
 }
 
 /**
- * An operator who works while everything fails: moves replicas and takes moves back, gives leaderships back, elects
- * uncleanly, changes configuration of topics and of all brokers, forgets brokers.
+ * A simulated operator who works during the faults: starts and cancels reassignments, requests preferred and unclean
+ * leader elections, changes topic and cluster-wide configs, and unregisters brokers.
  */
 export class ClusterOperator {
   readonly configs: ConfigHistory;
@@ -44,7 +44,7 @@ export class ClusterOperator {
     this.#stream = world.choices.stream('cluster operator');
   }
 
-  /** Works until stopped, one thing at a time; failures are expected. */
+  /** Runs one operation at a time until stopped. Failures are expected. */
   async run(): Promise<void> {
     for (;;) {
       const action = await this.#stream.next(

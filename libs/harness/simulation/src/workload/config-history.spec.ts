@@ -14,7 +14,7 @@ function verdict(tell: (history: ConfigHistory) => void): World['violation'] {
   return world.violation;
 }
 
-it('accepts what took effect before it was acknowledged, and what nobody knows about', () => {
+it('accepts a change that is committed before its acknowledgement, and one with an unknown outcome', () => {
   const acknowledged = (history: ConfigHistory): void => {
     history.committed([record('1'), record('7')]);
     history.ended('1', 'acknowledged');
@@ -26,7 +26,7 @@ it('accepts what took effect before it was acknowledged, and what nobody knows a
   expect([acknowledged, unknown].map(verdict)).toEqual([undefined, undefined]);
 });
 
-it('finds an answer before the commit, and an effect after a refusal', () => {
+it('reports an acknowledgement before the commit, and a commit after a rejection', () => {
   expect(verdict((history) => history.ended('1', 'acknowledged'))).toMatchObject({ invariant: 'linearizability' });
   const undead = (history: ConfigHistory): void => {
     history.ended('1', 'nothing done');

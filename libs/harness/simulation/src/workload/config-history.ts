@@ -4,8 +4,8 @@ import type { World } from '../world';
 type Fate = 'asked' | 'acknowledged' | 'nothing done' | 'unknown';
 
 /**
- * Linearizability of configuration, looked at from inside: each value is set once, so the log says when it took effect.
- * What was acknowledged took effect between question and answer; what surely did nothing never takes effect.
+ * Checks that config changes are linearizable. Each value is set only once, so the log shows when it took effect. An
+ * acknowledged change is committed between request and response; a rejected one is never committed.
  */
 export class ConfigHistory {
   readonly #fates = new Map<string, Fate>();
@@ -13,17 +13,17 @@ export class ConfigHistory {
 
   constructor(private readonly world: World) {}
 
-  /** Sets that were acknowledged. */
+  /** Number of acknowledged config changes. */
   get acknowledged(): number {
     return [...this.#fates.values()].filter((fate) => fate === 'acknowledged').length;
   }
 
-  /** A value nobody set before is about to be asked for. */
+  /** Records that a request with a new, unique value is about to be sent. */
   asked(value: string): void {
     this.#fates.set(value, 'asked');
   }
 
-  /** What became of it as far as its caller knows. */
+  /** Checks the outcome of a request as its caller saw it. */
   ended(value: string, fate: Exclude<Fate, 'asked'>): void {
     this.#fates.set(value, fate);
     const isCommitted = this.#committed.has(value);
@@ -33,7 +33,7 @@ export class ConfigHistory {
     if (fate === 'nothing done' && isCommitted) this.#undead(value);
   }
 
-  /** Records that nobody was given before. */
+  /** Checks newly committed records. */
   committed(records: readonly MetadataRecord[]): void {
     for (const record of records) {
       if (record.type !== 'ConfigRecord' || record.value === undefined) continue;
@@ -45,6 +45,6 @@ export class ConfigHistory {
   }
 
   #undead(value: string): void {
-    this.world.report('linearizability', `the value ${value} took effect although its caller was told that it did not`);
+    this.world.report('linearizability', `the value ${value} took effect although its request was rejected`);
   }
 }

@@ -9,13 +9,13 @@ import { ProducerIdBlocks } from './producer-id-blocks';
 import { RollingUpgrade } from './rolling-upgrade';
 import { TopicRegisterClients } from './topic-register-clients';
 
-/** Shape of the workload. */
+/** Options of `ControllerWorkload`. */
 export interface ControllerWorkloadOptions {
   readonly world: World;
   readonly brokers: number;
 }
 
-/** Everybody who asks the controllers for something: brokers, an operator, clients, an upgrade in some runs. */
+/** All clients of the controllers: fake brokers, an operator, admin clients, and in some runs a rolling upgrade. */
 export class ControllerWorkload {
   readonly #world: World;
   readonly #brokerIds: readonly number[];
@@ -38,20 +38,20 @@ export class ControllerWorkload {
     };
   }
 
-  /** What a controller runs when it starts next. */
+  /** Returns the software version that a controller runs at its next start. */
   program(host: string): ControllerProgram {
     const supportedFeatures = this.#upgrade?.featuresOf(host) ?? SUPPORTED_FEATURES;
     return { supportedFeatures, bootstrapRecords: this.#upgrade?.bootstrapRecords ?? [], keys: this.#keys };
   }
 
-  /** Writes that were acknowledged so far. */
+  /** Number of acknowledged writes so far. */
   get acknowledged(): number {
     if (this.#actors === undefined) return 0;
     const { admin, registers, operator, producerIds } = this.#actors;
     return admin.acknowledged + registers.known + operator.configs.acknowledged + producerIds.size;
   }
 
-  /** Where the brokers are. */
+  /** The hosts of the brokers. */
   get hosts(): readonly string[] {
     return this.#brokerIds.map(brokerHost);
   }
@@ -71,7 +71,7 @@ export class ControllerWorkload {
     this.#upgrade?.start(quorum.channel('upgrade'), quorum.nodes);
   }
 
-  /** Nobody asks for anything new; brokers live on, and an upgrade is ended. */
+  /** Stops new operations. The brokers keep running without failures, and an upgrade is completed. */
   settle(): void {
     const { admin, registers, operator, brokers } = this.#running;
     admin.stop();
@@ -85,12 +85,12 @@ export class ControllerWorkload {
     this.#upgrade?.checkState();
   }
 
-  /** A topic once everything is healed; resolves with whether it was created. */
+  /** Creates a topic after healing. Resolves to whether it was created. */
   createAfterHealing(): Promise<boolean> {
     return this.#running.admin.create('after-healing');
   }
 
-  /** With everything healed: what was promised is there, and nothing is left half done. */
+  /** Checks after healing that every acknowledged change is present and that nothing is left half done. */
   checkOutcome(quorum: SimulatedQuorum): void {
     const { admin, registers } = this.#running;
     const { image } = quorum.checkers.truth;
@@ -100,7 +100,7 @@ export class ControllerWorkload {
     this.#upgrade?.checkEnded(image);
   }
 
-  /** Liveness: every broker is unfenced, every partition led, no reassignment under way. */
+  /** Checks liveness: every broker is unfenced, every partition has a leader, and no reassignment is in progress. */
   #checkSettled(quorum: SimulatedQuorum): void {
     const { image } = quorum.checkers.truth;
     const report = (text: string): void => this.#world.report('L1 progress after healing', text);

@@ -4,25 +4,25 @@ import type { ChoiceStream } from '../choices/choice-stream';
 import type { World } from '../world';
 import { ReadIndexClient } from './read-index-client';
 
-/** One question, to the controller on this host. */
+/** One ReadIndex request, to the controller on host `at`. */
 interface ReadAction {
   readonly do: 'ask for the read index';
   readonly at: string;
 }
 
-/** What readers need. */
+/** Options of `IndexReaders`. */
 export interface IndexReadersOptions {
   readonly world: World;
   readonly controllers: readonly Endpoint[];
   readonly readers: number;
   readonly meanPauseMs: number;
-  /** Everything before it is committed, as some leader knows. */
+  /** Returns the highest high watermark that any leader has had. */
   committedEnd(): number;
 }
 
 /**
- * Clients outside, whom no cut between the controllers concerns, that ask for the read index again and again: mostly the
- * controller that answered last, which may be a leader that the others have replaced.
+ * Clients that repeatedly request the read index, unaffected by network partitions between the controllers. They mostly
+ * use the controller that responded last, which may be a deposed leader.
  */
 export class IndexReaders {
   readonly #random: SeededRandom;
@@ -34,7 +34,7 @@ export class IndexReaders {
     this.#streams = Array.from({ length: readers }, (_, reader) => world.choices.stream(`reader ${reader}`));
   }
 
-  /** They ask until stopped. */
+  /** Starts the clients, which run until stopped. */
   start(): void {
     for (const stream of this.#streams) void this.#work(stream);
   }

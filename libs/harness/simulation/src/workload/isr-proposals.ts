@@ -2,7 +2,7 @@ import { isActiveBroker, type MetadataImage, type PartitionState } from '@milena
 import type { Uuid } from '@milena/model';
 import { configuredMinIsr } from '../configured';
 
-/** What a leader wants its in-sync sets to be: its followers fell behind, or have caught up. */
+/** The ISR that a leader proposes: only itself, because its followers lag, or all replicas, because they caught up. */
 export type IsrWish = 'alone' | 'all in sync';
 
 /** One topic of an AlterPartition request, with one partition. */
@@ -21,8 +21,8 @@ export interface TopicProposal {
 }
 
 /**
- * The changes a broker asks for of what it leads in `image`. Members are named with the epochs that the image knows; those
- * that may not join are left out. A leader that is recovering says that it has recovered.
+ * Returns the ISR changes that a broker proposes for the partitions that it leads in `image`. Members carry their
+ * broker epochs from the image, and ineligible ones are left out. A recovering leader reports RECOVERED.
  */
 export function isrProposals(image: MetadataImage, leaderId: number, wish: IsrWish): readonly TopicProposal[] {
   const proposals: TopicProposal[] = [];

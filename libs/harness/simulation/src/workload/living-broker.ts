@@ -29,17 +29,17 @@ const EMPTY_LOG = {
   lastEpoch: -1,
 };
 
-/** What a broker does besides living. Times are virtual milliseconds. */
+/** An action of a fake broker, apart from regular heartbeats. Times are in virtual milliseconds. */
 type BrokerAction =
   | { readonly do: 'fall silent'; readonly forMs: number }
-  /** It is killed and starts again; a request of its former life arrives after `hauntsAfterMs`. */
+  /** The broker is killed and restarts. Requests of its previous incarnation arrive after `hauntsAfterMs`. */
   | { readonly do: 'restart'; readonly hauntsAfterMs: number }
   | { readonly do: 'stop in order'; readonly hauntsAfterMs: number; readonly downMs: number }
-  /** As the leader of one of its partitions, which `rank` from 0 to 1 chooses. */
+  /** The broker proposes an ISR change for one partition that it leads, selected by `rank` from 0 to 1. */
   | { readonly do: 'change isr'; readonly wish: IsrWish; readonly rank: number }
   | { readonly do: 'ask for producer ids' };
 
-/** What a living broker is made from. */
+/** Options of `LivingBroker`. */
 export interface LivingBrokerOptions {
   readonly world: World;
   readonly controllers: ActiveControllerChannel;
@@ -48,31 +48,31 @@ export interface LivingBrokerOptions {
   readonly clusterId: Uuid;
   readonly brokerId: number;
   readonly producerIds: ProducerIdBlocks;
-  /** Newest committed metadata that a node holds, which tells the broker what it leads. */
+  /** Returns the latest committed metadata of any running controller, from which the broker learns what it leads. */
   image(): MetadataImage;
-  /** Newest metadata that was ever committed. */
+  /** Returns the latest metadata that was ever committed. */
   truth(): MetadataImage;
-  /** What the broker's program supports; it starts anew when that changes. */
+  /** Returns the features that the broker's software supports. The broker restarts when they change. */
   features(): readonly SupportedFeature[];
 }
 
 /**
- * A broker as the controller sees it, with nothing behind it: it registers, sends heartbeats, falls silent until it is
- * fenced, is killed or stops in good order, starts again as a new incarnation, asks for producer ids and for changes of the
- * in-sync sets of what it leads. Requests of its former lives arrive late, and none of them may be granted (P13).
+ * A fake broker that only talks to the controller and stores no records. It registers, sends heartbeats, falls silent
+ * until fenced, is killed or shuts down cleanly, restarts as a new incarnation, and requests producer ids and ISR
+ * changes. Requests of its previous incarnations arrive late and must all be rejected (P13).
  */
 export class LivingBroker {
   readonly #random: SeededRandom;
-  /** Decides what it does; ids and what it has seen are luck. */
+  /** The random stream for the broker's actions. Ids and metadata lag come from `#random` and are not scripted. */
   readonly #choices: SeededRandom;
   readonly #stream: ChoiceStream<BrokerAction>;
   readonly #directory: Uuid;
   #epoch: number | undefined;
   #incarnation: Uuid;
-  /** Epoch of the life that ended in good order last, -1 when the last one was killed. */
+  /** Broker epoch of the previous incarnation if it shut down cleanly; -1 if it was killed. */
   #previousEpoch = -1;
   #features: readonly SupportedFeature[];
-  /** What it knows of the metadata: now and then it is behind. */
+  /** The broker's view of the metadata, which sometimes lags. */
   #image: MetadataImage;
   #isDisturbed = true;
 
@@ -98,7 +98,7 @@ export class LivingBroker {
     void this.#live();
   }
 
-  /** From now on it lives on without silence and restarts, and its replicas catch up with those it leads. */
+  /** Stops the broker's failures. From now on it proposes a full ISR for the partitions that it leads. */
   settle(): void {
     this.#isDisturbed = false;
   }
@@ -145,7 +145,7 @@ export class LivingBroker {
     return random.chance(0.2) ? { do: 'ask for producer ids' } : undefined;
   }
 
-  /** A new process; what the old one had sent is still under way. */
+  /** Starts a new incarnation, while requests of the old one are still in flight. */
   #restart(oldEpoch: number | undefined, hauntsAfterMs: number): void {
     this.#incarnation = this.#newId();
     this.#features = this.options.features();
@@ -155,7 +155,7 @@ export class LivingBroker {
     this.options.world.time.timers.after(hauntsAfterMs, () => void this.#haunt(oldEpoch));
   }
 
-  /** Requests of a former life: none may have an effect. */
+  /** Sends requests with the broker epoch of a previous incarnation. All must be rejected. */
   async #haunt(oldEpoch: number): Promise<void> {
     const present = this.#epoch;
     if (present === undefined || present <= oldEpoch) return;
@@ -167,7 +167,7 @@ export class LivingBroker {
       await this.#ask(allocateProducerIdsRpc, identity),
     ];
     if (!heard.some((answer) => answer?.ok === true)) return;
-    const text = `broker ${brokerId} of epoch ${oldEpoch} was heard after its registration with ${present}`;
+    const text = `a request of broker ${brokerId} with epoch ${oldEpoch} was accepted after it registered with ${present}`;
     world.report('P13 broker epoch', text);
   }
 
@@ -191,7 +191,7 @@ export class LivingBroker {
     this.#epoch = answer.value.brokerEpoch;
   }
 
-  /** Whether the epoch is still good; silence counts as yes. */
+  /** Sends a heartbeat. Resolves to whether the broker epoch is still valid; no response counts as valid. */
   async #isHeard(epoch: number): Promise<boolean> {
     const answer = await this.#heartbeat(epoch);
     if (answer === undefined || answer.ok) return true;
@@ -213,7 +213,10 @@ export class LivingBroker {
     });
   }
 
-  /** A controlled shutdown: told that it may stop, it leads nothing any more. Who is never told is killed. */
+  /**
+   * Performs a controlled shutdown and checks that the broker leads no partition once it may stop. A broker that never
+   * gets permission is killed.
+   */
   async #stopInOrder(
     epoch: number,
     { hauntsAfterMs, downMs }: Extract<BrokerAction, { do: 'stop in order' }>,
@@ -231,7 +234,7 @@ export class LivingBroker {
     world.mark('a broker stopped in good order');
     const [led] = truth().hostedPartitions(brokerId, 'leader');
     if (led !== undefined) {
-      const text = `broker ${brokerId} may stop and leads ${led.topic.name}-${led.partition}`;
+      const text = `broker ${brokerId} may shut down but still leads ${led.topic.name}-${led.partition}`;
       world.report('P13 fenced brokers lead nothing', text);
     }
     await this.#pause(downMs);
@@ -243,7 +246,7 @@ export class LivingBroker {
     if (answer?.ok === true) producerIds.given(brokerId, answer.value.firstProducerId, answer.value.count);
   }
 
-  /** As the leader of those of its partitions that are chosen, of all that would change. */
+  /** Sends AlterPartition for the proposed ISR changes that `isChosen` selects. */
   async #changeIsr(
     brokerEpoch: number,
     isChosen: (index: number, count: number) => boolean,
@@ -257,7 +260,7 @@ export class LivingBroker {
     if (answer !== undefined) world.note(`alter partition by ${brokerId}`);
   }
 
-  /** The answer; undefined when there was none. */
+  /** Calls the controller. Resolves to undefined if there was no response. */
   async #ask<Request, Value>(rpc: Rpc<Request, Result<Value>>, request: Request): Promise<Result<Value> | undefined> {
     const outcome = await callController(this.options.controllers, rpc, request);
     return outcome.isAnswered ? outcome.answer : undefined;

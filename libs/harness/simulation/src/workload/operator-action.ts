@@ -1,17 +1,17 @@
-/** One thing an operator does, with everything about it, as a script has it. */
+/** One operation of the simulated operator with all its parameters, as stored in a script. */
 export type OperatorAction =
-  /** Replicas are to be on other brokers, the preferred leader first; without `target` such a move is taken back. */
+  /** Reassigns a partition to `target`, preferred leader first. A null `target` cancels the reassignment. */
   | {
       readonly do: 'move replicas';
       readonly topic: string;
       readonly partition: number;
       readonly target: readonly number[] | null;
     }
-  /** Leaderships are given back to the first replica; of one partition, or where that is needed. */
+  /** Requests a preferred leader election for one partition, or for all if `topic` is null. */
   | { readonly do: 'elect preferred'; readonly topic: string | null; readonly partition: number }
   | { readonly do: 'elect uncleanly'; readonly topic: string; readonly partition: number }
-  /** A key of a topic is set, or of all brokers where `topic` is empty; without a value it is taken away. */
+  /** Sets a topic config, or a cluster-wide one if `topic` is empty. A null `value` deletes it. */
   | { readonly do: 'configure'; readonly topic: string; readonly key: string; readonly value: string | null }
-  /** A key is set to a value that nothing else is ever set to. */
+  /** Sets a topic config to a value that is unique in the run. */
   | { readonly do: 'set once'; readonly topic: string; readonly value: string }
   | { readonly do: 'unregister'; readonly broker: number };

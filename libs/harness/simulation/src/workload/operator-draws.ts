@@ -2,21 +2,21 @@ import type { MetadataImage, PartitionState } from '@milena/metadata';
 import type { SeededRandom } from '@milena/platform/testing';
 import type { OperatorAction } from './operator-action';
 
-/** A partition as the operator sees it. */
+/** A partition and its state in the latest metadata. */
 interface Seen {
   readonly topic: string;
   readonly partition: number;
   readonly state: PartitionState;
 }
 
-/** Draws what an operator does next; each run has some of the kinds only. */
+/** Generates the operator's random actions. Each run enables only some of the kinds. */
 export class OperatorDraws {
   readonly #kinds: readonly (() => OperatorAction | undefined)[];
   #values = 0;
 
   constructor(
     private readonly random: SeededRandom,
-    /** Newest committed metadata. */
+    /** Returns the latest committed metadata image. */
     private readonly image: () => MetadataImage,
   ) {
     this.#kinds = [
@@ -35,7 +35,7 @@ export class OperatorDraws {
     return this.random.below(400);
   }
 
-  /** Undefined when there is nothing to do it to. */
+  /** Returns the next action; undefined if the chosen kind has no target. */
   next(): OperatorAction | undefined {
     return this.#pick(this.#kinds)?.();
   }
@@ -78,7 +78,7 @@ export class OperatorDraws {
 
   #unregister(): OperatorAction | undefined {
     const broker = this.#pick(this.image().brokers())?.id;
-    // Seldom: each time a broker has to register anew.
+    // Do this rarely, because the broker has to register again each time.
     return broker === undefined || !this.random.chance(0.2) ? undefined : { do: 'unregister', broker };
   }
 

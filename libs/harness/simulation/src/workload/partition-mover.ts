@@ -9,7 +9,7 @@ import { callController } from './call-controller';
 const PAUSE_MS_MAX = 2_000;
 const RETRY_MS = 100;
 
-/** Replicas of a partition go to these brokers, the preferred leader first. */
+/** A reassignment of a partition to the brokers `to`, preferred leader first. */
 interface Move {
   readonly do: 'move';
   readonly topic: string;
@@ -17,7 +17,7 @@ interface Move {
   readonly to: readonly number[];
 }
 
-/** What is moved, and among whom. */
+/** Options of `PartitionMover`. */
 export interface PartitionMoverOptions {
   readonly world: World;
   readonly controllers: ActiveControllerChannel;
@@ -25,7 +25,7 @@ export interface PartitionMoverOptions {
   readonly brokerIds: readonly number[];
 }
 
-/** Takes replicas of partitions away from brokers and gives them back while clients use them. */
+/** Reassigns partitions at random while clients use them. */
 export class PartitionMover {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<Move>;
@@ -35,7 +35,7 @@ export class PartitionMover {
     this.#stream = options.world.choices.stream('partition mover');
   }
 
-  /** Works until stopped, one move at a time, whether or not the one before is complete; failures are expected. */
+  /** Requests one reassignment at a time until stopped, without waiting for it to complete. Failures are expected. */
   async run(): Promise<void> {
     for (;;) {
       const move = await this.#stream.next(
@@ -51,7 +51,7 @@ export class PartitionMover {
     this.#stream.end();
   }
 
-  /** Gives every partition a replica on every broker again. */
+  /** Reassigns every partition back to all brokers. */
   async conclude(): Promise<void> {
     const { partitions, brokerIds, world } = this.options;
     for (const partition of partitions) {
@@ -66,11 +66,11 @@ export class PartitionMover {
     const partition = partitions[this.#random.below(partitions.length)];
     const ranked = brokerIds.map((id) => ({ id, rank: this.#random.fraction() }));
     const inOrder = ranked.sort((left, right) => left.rank - right.rank).map(({ id }) => id);
-    // At least two: what one broker has alone no configuration keeps through a power cut.
+    // At least two replicas: no configuration protects a single copy against a power loss.
     return partition && { do: 'move', ...partition, to: inOrder.slice(0, this.#random.chance(0.6) ? 2 : 3) };
   }
 
-  /** Whether the controller took it on. */
+  /** Requests a reassignment. Resolves to whether the controller accepted it. */
   async #move({ topic: name, partition }: TopicPartition, target: readonly number[]): Promise<boolean> {
     const topics = [{ name, partitions: [{ partition, target }] }];
     const how = { principal: 'User:simulation', validateOnly: false, allowReplicationFactorChange: true };

@@ -1,23 +1,23 @@
 import type { World } from '../world';
 
-/** The blocks of producer ids that brokers were given: no id twice, whatever happened between (KIP-730). */
+/** Checks C2: the producer id blocks that brokers are allocated never overlap (KIP-730). */
 export class ProducerIdBlocks {
-  /** By first id: to whom. */
+  /** The broker of each block, by the block's first producer id. */
   readonly #given = new Map<number, number>();
 
   constructor(private readonly world: World) {}
 
-  /** Blocks given so far. */
+  /** Number of blocks allocated so far. */
   get size(): number {
     return this.#given.size;
   }
 
-  /** A broker was told that `count` ids from `first` on are its own. */
+  /** Checks a block of `count` ids, starting at `first`, that was allocated to a broker. */
   given(brokerId: number, first: number, count: number): void {
     for (const [start, owner] of this.#given) {
       if (start >= first + count || first >= start + count) continue;
-      const text = `broker ${brokerId} was given producer ids from ${first} on, broker ${owner} those from ${start} on`;
-      this.world.report('C2 producer ids are given once', text);
+      const text = `broker ${brokerId} got the producer id block at ${first}, which overlaps broker ${owner}'s at ${start}`;
+      this.world.report('C2 producer ids are unique', text);
     }
     this.#given.set(first, brokerId);
   }

@@ -7,7 +7,7 @@ import type { World } from '../world';
 const CALL_TIMEOUT_MS = 2000;
 const HEARTBEAT_PAUSE_MS = 500;
 
-/** Registers a broker id and keeps it alive by heartbeats, so that a quorum without brokers can place replicas. */
+/** Registers a broker id and sends heartbeats for it, so that a quorum without real brokers can place replicas. */
 export function startPseudoBroker(
   world: World,
   controllers: ActiveControllerChannel,
@@ -41,7 +41,7 @@ export function startPseudoBroker(
       principal: 'User:simulation',
       brokerId,
       brokerEpoch,
-      // It applies nothing, so it claims what it must to be unfenced: its own registration.
+      // It applies no metadata, so it reports the lowest offset that gets it unfenced: that of its own registration.
       currentMetadataOffset: brokerEpoch,
       wantFence: false,
       wantShutDown: false,

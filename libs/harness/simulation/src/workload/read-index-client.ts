@@ -3,29 +3,31 @@ import type { Endpoint, Offset } from '@milena/model';
 import type { World } from '../world';
 
 const CALL_TIMEOUT_MS = 1500;
-/** How long a leader may take to make sure that it leads. */
+/** How long a leader may take to confirm its leadership. */
 const READ_TIMEOUT_MS = 1000;
 
 /**
- * A client that asks controllers how far a read must see, and holds each answer against what was committed when it asked: the
- * log up to there must have all that any leader had committed by then (Raft dissertation, section 6.4).
+ * Requests read indexes from controllers and checks each: it must cover everything that any leader had committed when
+ * the request was sent (Raft dissertation, section 6.4).
  */
 export class ReadIndexClient {
-  /** Whoever was told by a leader goes on asking it, until it says that it leads no more. */
+  /** The host that last responded as leader. The client keeps using it until it reports that it is not the leader. */
   #trusted: string | undefined;
 
   constructor(
     private readonly world: World,
-    /** Everything before it is committed, as some leader knows. */
+    /** Returns the highest high watermark that any leader has had. */
     private readonly committedEnd: () => number,
   ) {}
 
-  /** Host of the last controller that answered as a leader, unless it has since said that it is none. */
+  /** The host of the last controller that responded as leader, unless it has since reported that it is not. */
   get trusted(): string | undefined {
     return this.#trusted;
   }
 
-  /** Asks the controller there; undefined when it does not lead, does not know in time, or does not answer. */
+  /**
+   * Requests the read index. Resolves to undefined if the controller is not the leader, times out or does not respond.
+   */
   async ask(endpoint: Endpoint): Promise<Offset | undefined> {
     const { world } = this;
     const end = this.committedEnd();
@@ -40,7 +42,7 @@ export class ReadIndexClient {
     if (readIndex === undefined) return undefined;
     this.#trusted = endpoint.host;
     if (readIndex < end)
-      world.report('linearizability', `${endpoint.host} lets a read see ${readIndex}, ${end} was committed before it`);
+      world.report('linearizability', `${endpoint.host} returned read index ${readIndex}, but ${end} was committed`);
     return readIndex;
   }
 }

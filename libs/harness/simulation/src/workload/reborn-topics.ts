@@ -17,30 +17,30 @@ import { readToEnd } from './records/partition-reader';
 
 const SHARED = { principal: 'User:simulation', timeoutMs: 2_000 } as const;
 const PARTITIONS_MAX = 4;
-/** Their ids are 1, 2, 3. */
+/** Number of brokers; their ids are 1, 2 and 3. */
 const BROKERS = 3;
 
-/** What is done to a name. */
+/** An operation on the topic that currently has the name. */
 type TopicAction =
   | { readonly do: 'create'; readonly partitions: number; readonly replicas: number }
   | { readonly do: 'delete' }
   | { readonly do: 'extend' }
-  /** Two replicas, the preferred leader first, on other brokers or the same. */
+  /** Reassigns a partition to two brokers, preferred leader first. They may be the current ones. */
   | { readonly do: 'move'; readonly partition: number; readonly to: readonly [number, number] }
   | { readonly do: 'write'; readonly partition: number };
 
-/** One topic of several that have the same name in turn. */
+/** One of the topics that have the same name in turn. */
 interface TopicLife {
   partitions: number;
   isMade: boolean;
-  /** Somebody asked for its end. */
+  /** Whether its deletion was requested. */
   isDoomed: boolean;
   isGone: boolean;
-  /** What was acknowledged: partition, offset, value. */
+  /** The acknowledged records. */
   readonly records: [partition: number, offset: number, value: string][];
 }
 
-/** What a name is used with. */
+/** Options of `RebornTopics`. */
 export interface RebornTopicsOptions {
   readonly world: World;
   readonly name: string;
@@ -48,13 +48,13 @@ export interface RebornTopicsOptions {
   readonly bootstrap: readonly Endpoint[];
   readonly configs: Readonly<Record<string, string>>;
   readonly meanPauseMs: number;
-  /** Id of the topic that has the name now. */
+  /** Returns the id of the topic that currently has the name. */
   idNow(): Uuid | undefined;
 }
 
 /**
- * Makes topics under one name, extends and moves them, writes to them and deletes them, again and again. R11: what was made is there
- * until somebody asks for its end. P1: so are its records, whatever becomes of what had the name before.
+ * Repeatedly creates, expands, reassigns, writes to and deletes topics under one name. R11: a created topic exists
+ * until its deletion is requested. P1: so do its records, whatever happens to earlier topics of that name.
  */
 export class RebornTopics {
   acknowledged = 0;
@@ -70,7 +70,7 @@ export class RebornTopics {
     this.#client = new KafkaClient(world, bootstrap, name);
   }
 
-  /** Works until stopped, one thing at a time; failures are expected. */
+  /** Runs one operation at a time until stopped. Failures are expected. */
   async run(): Promise<void> {
     for (;;) {
       const action = await this.#stream.next(
@@ -86,7 +86,7 @@ export class RebornTopics {
     this.#stream.end();
   }
 
-  /** Looks at everything that must be there still, and must not. */
+  /** Checks that created topics and their acknowledged records exist, and that deleted topics do not. */
   async conclude(): Promise<void> {
     const { world, name } = this.options;
     const idNow = this.options.idNow();
@@ -142,7 +142,7 @@ export class RebornTopics {
     }
   }
 
-  /** One that was made without its maker being told is met here first. */
+  /** Returns the state of a topic. A topic whose CreateTopics response was lost is first recorded here. */
   #life(topicId: Uuid): TopicLife {
     const known = this.#lives.get(topicId);
     if (known !== undefined) return known;
@@ -163,7 +163,7 @@ export class RebornTopics {
     Object.assign(this.#life(result.value.topicId), { partitions, isMade: true });
   }
 
-  /** By id, so that a request that is late does no harm to what has the name then. */
+  /** Deletes by topic id, so that a delayed request cannot delete a later topic of the same name. */
   async #delete(topicId: Uuid): Promise<void> {
     const life = this.#life(topicId);
     life.isDoomed = true;

@@ -22,7 +22,7 @@ const FINAL_LEVELS = [
   { name: ELR_FEATURE, level: 1 },
   { name: ZNODES_FEATURE, level: 1 },
 ] as const;
-/** The highest levels of the program before this one. */
+/** The highest feature levels that the old software version supports. */
 const OLD_LEVELS: Readonly<Record<string, number>> = { [METADATA_VERSION_FEATURE]: 28, [ELR_FEATURE]: 0 };
 const OLD_FEATURES = SUPPORTED_FEATURES.filter(({ name }) => name !== ZNODES_FEATURE).map((each) => ({
   ...each,
@@ -30,7 +30,7 @@ const OLD_FEATURES = SUPPORTED_FEATURES.filter(({ name }) => name !== ZNODES_FEA
 }));
 const UPGRADED_WITHIN_MS = 8000;
 
-/** A node is started with the newer program: the host of a controller, or the id of a broker. */
+/** Restarts a node with the new software version. `node` is the host of a controller or the id of a broker. */
 interface UpgradeAction {
   readonly do: 'upgrade';
   readonly node: string;
@@ -43,9 +43,9 @@ interface UpgradedController {
 }
 
 /**
- * A rolling upgrade across levels: every node starts with an older program, in a cluster of the older levels, and is
- * started with the newer one later, one after the other. All the while an operator tries to raise the levels, which must
- * not succeed before every node knows them: no program ever sees a record of a level it does not support.
+ * A rolling upgrade. All nodes start with an old software version and old feature levels, and restart with the new
+ * version one by one. Meanwhile an operator keeps trying to raise the levels, which must fail until every node supports
+ * them. Checks U1: no node ever sees a feature level that it does not support.
  */
 export class RollingUpgrade {
   readonly #random: SeededRandom;
@@ -57,7 +57,7 @@ export class RollingUpgrade {
 
   constructor(
     private readonly world: World,
-    /** Brokers, which start anew by themselves when `featuresOf` says something else. */
+    /** The ids of the brokers, which restart by themselves when `featuresOf` changes. */
     private readonly brokerIds: readonly number[],
   ) {
     this.#random = world.random.fork('rolling upgrade');
@@ -65,12 +65,12 @@ export class RollingUpgrade {
     this.#stream = world.choices.stream('upgrade');
   }
 
-  /** What the program supports that a node runs when it starts next, by host of controllers and id of brokers. */
+  /** Returns the features that a node supports at its next start. `node` is a controller's host or a broker's id. */
   featuresOf(node: string | number): readonly SupportedFeature[] {
     return this.#upgraded.has(`${node}`) ? SUPPORTED_FEATURES : OLD_FEATURES;
   }
 
-  /** What `storage format` leaves for the first active controller. */
+  /** The bootstrap records that `storage format` writes for the first active controller. */
   get bootstrapRecords(): readonly Buffer[] {
     const level = {
       type: 'FeatureLevelRecord',
@@ -80,7 +80,7 @@ export class RollingUpgrade {
     return [Buffer.from(encodeMetadataRecord(level))];
   }
 
-  /** Begins; `nodes` are the controllers, which are watched and restarted. */
+  /** Starts the upgrade. `nodes` are the controllers to check and restart. */
   start(controllers: ActiveControllerChannel, nodes: readonly UpgradedController[]): void {
     this.#nodes = nodes;
     if (this.#stream.isScripted) void this.#follow();
@@ -88,13 +88,13 @@ export class RollingUpgrade {
     void this.#raise(controllers);
   }
 
-  /** Everything runs the newer program from now on. */
+  /** Upgrades all remaining nodes at once. */
   settle(): void {
     this.#stream.end();
     for (const node of this.#names) this.#upgrade(node);
   }
 
-  /** Records that nobody was given before, and the metadata they lead to. */
+  /** Checks newly committed feature levels against the features of the registered brokers. */
   committed(records: readonly MetadataRecord[], after: MetadataImage): void {
     for (const record of records) {
       if (record.type !== 'FeatureLevelRecord') continue;
@@ -102,7 +102,7 @@ export class RollingUpgrade {
     }
   }
 
-  /** Held against what every running controller has been given. */
+  /** Checks the feature levels in each running controller's image against what its software supports. */
   checkState(): void {
     for (const { machine, controller } of this.#nodes) {
       const seen = machine.isRunning ? controller?.committedImage() : undefined;
@@ -110,7 +110,7 @@ export class RollingUpgrade {
     }
   }
 
-  /** Liveness: with everything healed and upgraded the levels were raised. */
+  /** Checks liveness: after healing and the upgrade, all feature levels have been raised. */
   checkEnded(image: MetadataImage): void {
     this.#stopped = true;
     for (const { name, level } of FINAL_LEVELS) {
@@ -145,7 +145,7 @@ export class RollingUpgrade {
   #upgrade(node: string): void {
     if (this.#upgraded.has(node)) return;
     const machine = this.#nodes.find((each) => each.machine.host === node)?.machine;
-    // The older program ends first: what it was given is held against what it supports until then.
+    // Stop the old process first, so that its image is only ever checked against the old features.
     const wasRunning = machine?.isRunning === true;
     machine?.crash('keep');
     this.#upgraded.add(node);
@@ -174,7 +174,7 @@ export class RollingUpgrade {
     for (const [name, level] of image.features()) {
       const range = features.find((feature) => feature.name === name);
       if (range !== undefined && level <= range.maxLevel) continue;
-      this.world.report('U1 no level beyond a program', `${node} does not know level ${level} of ${name}`);
+      this.world.report('U1 no unsupported feature level', `${node} does not support level ${level} of ${name}`);
     }
   }
 }

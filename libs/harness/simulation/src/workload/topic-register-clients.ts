@@ -13,35 +13,35 @@ const CLIENTS = 4;
 const INPUTS = ['create', 'delete', 'describe'] as const;
 const NAMES = ['register-a', 'register-b', 'register-c'];
 
-/** One call of a client, to the controller on this host. */
+/** One operation of a client, sent to the controller on host `at`. */
 interface RegisterAction {
   readonly do: TopicInput;
   readonly topic: string;
   readonly at: string;
 }
 
-/** A description: what the log says of the name before the read index that was answered. */
+/** A describe operation. Its result is the topic's state at the read index that the controller returned. */
 interface TopicRead {
   readonly readIndex: number;
   readonly invokedAt: number;
   readonly returnedAt: number;
 }
 
-/** What the clients are held against. */
+/** The committed state that the clients' histories are checked against. */
 export interface TopicRegisterFacts {
-  /** Everything before it is committed, as some leader knows. */
+  /** Returns the highest high watermark that any leader has had. */
   committedEnd(): number;
-  /** What the committed records before `end` say; undefined when that is not kept any more. */
+  /** Returns the image of the committed records before `end`; undefined if it is no longer retained. */
   before(end: number): MetadataImage | undefined;
 }
 
-/** An answer, or whether the call surely did nothing. */
+/** The result of a call or, without one, whether the call certainly had no effect. */
 type Outcome = { readonly output: TopicOutput } | { readonly output: undefined; readonly didNothing: boolean };
 
 /**
- * Clients that create, delete and describe the same few names at any controller, without retries, and the history of what
- * they were told: it must be linearizable. A description asks a controller for the read index and then sees no more of the
- * log than that allows: the least that a gateway may answer.
+ * Clients that create, delete and describe a few shared topic names at any controller, without retries. Their history
+ * must be linearizable. A describe requests the read index and sees the log only up to it, which is the oldest state
+ * that a gateway may return.
  */
 export class TopicRegisterClients {
   readonly #histories = new Map<string, Operation<TopicInput, TopicOutput>[]>(NAMES.map((name) => [name, []]));
@@ -64,7 +64,7 @@ export class TopicRegisterClients {
     for (const stream of this.#streams) stream.end();
   }
 
-  /** Operations whose outcome is known. */
+  /** Number of writes whose outcome is known. */
   get known(): number {
     let known = 0;
     for (const history of this.#histories.values())
@@ -72,7 +72,7 @@ export class TopicRegisterClients {
     return known;
   }
 
-  /** Linearizability of admin writes and reads, name by name. */
+  /** Checks that the history of each topic name is linearizable. */
   check(): void {
     for (const [name, writes] of this.#histories) {
       const history = [...writes, ...this.#descriptions(name)];
@@ -122,7 +122,10 @@ export class TopicRegisterClients {
     this.#histories.get(topic)?.push({ input, output: outcome.output, invokedAt, returnedAt });
   }
 
-  /** The descriptions of a name, looked up when all is committed that was; those of a past that is not kept are left out. */
+  /**
+   * Resolves the describe operations of a name against the committed log, omitting those whose image is no longer
+   * retained.
+   */
   #descriptions(name: string): readonly Operation<TopicInput, TopicOutput>[] {
     return (this.#reads.get(name) ?? []).flatMap(({ readIndex, invokedAt, returnedAt }) => {
       const image = this.facts.before(readIndex);

@@ -4,21 +4,21 @@ import type { SeededRandom } from '@milena/platform/testing';
 import type { World } from '../world';
 import { channelFromOutside } from './channel-from-outside';
 
-/** A topic whose replicas the controller places, three of each partition. */
+/** A topic to create, with replication factor 3 and replicas placed by the controller. */
 export interface TopicOfCluster {
   readonly name: string;
   readonly partitions: number;
   readonly configs: Readonly<Record<string, string>>;
 }
 
-/** Who creates, and where. */
+/** Options of `createTopics`. */
 export interface TopicCreation {
   readonly world: World;
   readonly random: SeededRandom;
   readonly controllers: readonly Endpoint[];
 }
 
-/** Creates topics over the controllers' RPC; resolves once there are brokers enough to hold them and all of them are there. */
+/** Creates topics through the controller RPC, retrying until there are enough brokers and all topics exist. */
 export async function createTopics(
   { world, random, controllers }: TopicCreation,
   topics: readonly TopicOfCluster[],

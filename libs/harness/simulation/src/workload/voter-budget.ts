@@ -4,19 +4,21 @@ import type { ControllerNode } from '../nodes/controller-node';
 import { voterName, type LoggedVoters } from '../voters-in-log';
 import type { World } from '../world';
 
-/** How long a request whose outcome is unknown may still be carried out: pauses, cuts and the leader's own patience. */
+/**
+ * How long a request with an unknown outcome may still take effect, given pauses, partitions and the leader's timeout.
+ */
 const UNSURE_MS = 15_000;
 
-/** What counts of a controller: who it is as a voter, and what is on its disk. */
+/** The parts of a controller that `VoterBudget` needs: its voter identity and the state of its disk. */
 export type BudgetedNode = Pick<ControllerNode, 'asVoter' | 'isWhole' | 'votersOnDisk'>;
 
 /**
- * What an operator may do to the voters so that nothing more is lost than what Raft bears: each voter set that rules, or may
- * yet rule, keeps a majority whose disks are there, whatever becomes of the changes under way. A controller that lacks
- * something may be becoming a voter with it: what rots under its process nobody has noticed.
+ * Limits voter removals and disk losses to what Raft tolerates: every voter set that is or may come into effect keeps a
+ * majority with intact disks, whatever the outcome of the changes in progress. A non-voter that lacks data counts too,
+ * because it may be joining while its corruption is still undetected.
  */
 export class VoterBudget {
-  /** Voters whose removal may yet be carried out, and until when. */
+  /** Voters whose removal may still take effect, and until when. */
   readonly #unsure = new Map<string, number>();
 
   constructor(
@@ -26,8 +28,8 @@ export class VoterBudget {
   ) {}
 
   /**
-   * The newest committed voter set and those that are not committed, as far as any log has them; the newest last. That a
-   * log has a set below the committed end says nothing: it may be a tail of an older epoch, which the next leader cuts off.
+   * The latest committed voter set, followed by the uncommitted sets of all logs, oldest first. Other sets below the
+   * committed end are ignored: they may be in a divergent tail, which the next leader truncates.
    */
   get sets(): readonly LoggedVoters[] {
     const all = this.nodes.flatMap((node) => node.votersOnDisk()).toSorted((left, right) => left.offset - right.offset);
@@ -38,46 +40,46 @@ export class VoterBudget {
     ];
   }
 
-  /** Whether the disk of this voter is still there, as it was when it became one. */
+  /** Whether the voter's disk has not been replaced. */
   isIntact(voter: VoterEntry): boolean {
     return this.nodes.some((node) => voterName(node.asVoter) === voterName(voter));
   }
 
-  /** The removal of a voter was asked for, and is not known to be done or refused. */
+  /** Records that the removal of a voter was requested and its outcome is unknown. */
   isUnsure(voter: VoterEntry): void {
     this.#unsure.set(voterName(voter), this.world.time.nowMs() + UNSURE_MS);
   }
 
-  /** That removal is done, or refused for good. */
+  /** Records that the removal of a voter has completed or was definitely rejected. */
   isSettled(voter: VoterEntry): void {
     this.#unsure.delete(voterName(voter));
   }
 
-  /** Whether the quorum bears that this voter is removed. */
+  /** Whether the quorum tolerates the removal of this voter. */
   mayRemove(voter: VoterEntry): boolean {
     const name = voterName(voter);
     return this.sets.every(({ voters }) => this.#survives(voters.filter((each) => voterName(each) !== name)));
   }
 
-  /** Whether the quorum bears that what this controller has on its disk is lost. */
+  /** Whether the quorum tolerates the loss of this controller's disk. */
   mayLose(node: BudgetedNode): boolean {
     const name = voterName(node.asVoter);
     return this.sets.every(({ voters }) => {
-      // Who is no voter may be becoming one this moment.
+      // A non-voter may be becoming a voter right now.
       const grown = voters.some((each) => voterName(each) === name) ? voters : [...voters, { ...node.asVoter, ...NEW }];
       return this.#survives(grown, name);
     });
   }
 
-  /** Whether the disk of this voter is still there, and has all that the voter ever acknowledged. */
+  /** Whether the voter's disk still exists and has everything that the voter ever acknowledged. */
   #isWhole(voter: VoterEntry): boolean {
     return this.nodes.some((node) => node.isWhole && voterName(node.asVoter) === voterName(voter));
   }
 
   /**
-   * Whether a majority is left of `voters` without `lost`, be the removals that are not known to be done done or not. Who is
-   * only about to become a voter does not count: what it followed meanwhile may forbid it the vote that is needed of it, and
-   * it does not know that it may stand itself.
+   * Whether `voters` keep a majority without `lost`, whether or not the pending removals take effect. A voter whose
+   * addition is uncommitted does not count: the log that it has fetched may prevent it from granting the needed vote,
+   * and it may not know that it can be a candidate itself.
    */
   #survives(voters: readonly VoterEntry[], lost?: string): boolean {
     const nowMs = this.world.time.nowMs();

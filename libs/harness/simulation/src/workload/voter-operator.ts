@@ -11,35 +11,37 @@ import type { World } from '../world';
 import { VoterBudget } from './voter-budget';
 import { VoterRpcs } from './voter-rpcs';
 
-/** How often the operator looks after a healing whether something is left to do. */
+/** How often the operator checks for remaining repairs after healing. */
 const ATTEMPTS = 50;
-/** Answers after which a change is certainly not carried out any more. */
+/** Errors after which a voter change certainly does not take effect. */
 const REFUSED: ReadonlySet<ErrorName> = new Set(['VOTER_NOT_FOUND', 'DUPLICATE_VOTER', 'INVALID_REQUEST']);
 
-/** One thing an operator does. */
+/** One action of the voter operator. */
 export type OperatorAction =
   | { readonly do: 'add voter'; readonly id: number }
   | { readonly do: 'remove voter'; readonly id: number }
-  /** A controller gets an empty disk, formatted to join. */
+  /** Gives a controller an empty disk, formatted for joining the quorum. */
   | { readonly do: 'replace disk'; readonly id: number }
   | { readonly do: 'replace observer disk'; readonly id: number }
-  /** The voters of the configuration become voters of the log. */
+  /** Upgrades `kraft.version` to 1, which writes the static voters to the log. */
   | { readonly do: 'raise kraft.version' };
 
-/** What an operator looks after. */
+/** Options of `VoterOperator`. */
 export interface VoterOperatorOptions {
   readonly world: World;
   readonly quorum: SimulatedQuorum;
   readonly controllers: ActiveControllerChannel;
   readonly meanPauseMs: number;
-  /** Whether it changes the voters and their disks; otherwise only disks of observers, and voters whose disk is refused. */
+  /**
+   * Whether the operator changes voters and their disks at will. Otherwise it replaces only observer disks and corrupt
+   * disks.
+   */
   readonly changesVoters: boolean;
 }
 
 /**
- * Adds and removes voters, the leader too, and replaces disks, those that are refused above all, as an operator who knows what
- * the quorum bears; not waiting for one change before asking for the next, and not knowing what became of those that nobody
- * answered.
+ * A simulated operator who adds and removes voters, including the leader, and replaces disks, corrupt ones first,
+ * within what the quorum tolerates. It does not wait for one change before the next, and some outcomes stay unknown.
  */
 export class VoterOperator {
   readonly #random: SeededRandom;
@@ -55,7 +57,7 @@ export class VoterOperator {
     this.#budget = new VoterBudget(world, quorum.nodes, quorum.checkers.voterChanges);
   }
 
-  /** Works until stopped. */
+  /** Runs until stopped. */
   async run(): Promise<void> {
     for (;;) {
       const action = await this.#stream.next(
@@ -71,30 +73,33 @@ export class VoterOperator {
     this.#stream.end();
   }
 
-  /** Whether the quorum bears that something on the disk of this machine is lost. */
+  /** Whether the quorum tolerates a loss of data on this machine's disk. */
   bears(machine: Machine): boolean {
     const node = this.options.quorum.nodes.find((each) => each.machine === machine);
-    // Nobody counts on what an observer has.
+    // No commit depends on an observer.
     return node === undefined || this.#budget.mayLose(node);
   }
 
   /**
-   * With everything healed: disks that are refused are replaced, and unless the voters change anyway lost voters are followed
-   * by those on the new disks.
+   * Repairs the quorum after healing. Replaces the disks that nodes refused to start on and, unless `changesVoters` is
+   * set, replaces the lost voters with the nodes on the new disks.
    */
   async makeWhole(): Promise<void> {
     const { quorum, world, changesVoters } = this.options;
     for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
       const refused = [...this.#replaceable, ...quorum.observers].filter(({ machine }) => machine.decay.isRefused);
       for (const node of refused) void this.#replace(node);
-      const mending = changesVoters ? undefined : this.#mending();
-      if (mending?.do === 'remove voter') await this.#removeById(mending.id);
-      if (mending?.do === 'add voter') await this.#add(mending.id);
+      const repair = changesVoters ? undefined : this.#nextRepair();
+      if (repair?.do === 'remove voter') await this.#removeById(repair.id);
+      if (repair?.do === 'add voter') await this.#add(repair.id);
       await new Promise<void>((resolve) => world.time.timers.after(100, resolve));
     }
   }
 
-  /** With everything healed: a controller that does not vote is made a voter, or else a follower is removed. True when done. */
+  /**
+   * Makes one voter change after healing: removes a lost voter, adds a non-voter, or removes a follower. True on
+   * success.
+   */
   async changeOnce(): Promise<boolean> {
     const { nodes } = this.options.quorum;
     for (let attempt = 0; attempt < 10; attempt += 1) {
@@ -113,13 +118,15 @@ export class VoterOperator {
     return false;
   }
 
-  /** Controllers that may get another disk: on it a static voter would be taken for the one that it was. */
+  /**
+   * The controllers whose disks may be replaced. A static voter on an empty disk would be mistaken for its former self.
+   */
   get #replaceable(): readonly ControllerNode[] {
     const { nodes, isStatic } = this.options.quorum;
     return isStatic ? [] : nodes;
   }
 
-  /** The voters that rule, or will when the last change is committed. */
+  /** The latest voter set, whether committed or not. */
   get #ruling(): readonly VoterEntry[] {
     return this.#budget.sets.at(-1)?.voters ?? [];
   }
@@ -131,7 +138,7 @@ export class VoterOperator {
     if (quorum.isStatic && this.#random.chance(0.1)) return { do: 'raise kraft.version' };
     const refused = this.#replaceable.find(({ machine }) => machine.decay.isRefused);
     if (refused !== undefined && this.#random.chance(0.5)) return { do: 'replace disk', id: refused.nodeId };
-    if (!changesVoters && this.#random.chance(0.7)) return this.#mending() ?? ofObserver;
+    if (!changesVoters && this.#random.chance(0.7)) return this.#nextRepair() ?? ofObserver;
     if (!changesVoters || this.#random.chance(0.1)) return ofObserver;
     const ruling = this.#ruling;
     const lost = ruling.filter((voter) => !this.#budget.isIntact(voter));
@@ -147,8 +154,8 @@ export class VoterOperator {
     return node && this.#budget.mayLose(node) ? { do: 'replace disk', id: node.nodeId } : undefined;
   }
 
-  /** What makes a controller vote again whose disk was replaced. */
-  #mending(): OperatorAction | undefined {
+  /** Returns the next step that makes a controller with a replaced disk a voter again. */
+  #nextRepair(): OperatorAction | undefined {
     const { nodes } = this.options.quorum;
     if (!nodes.some(({ hasNewDisk }) => hasNewDisk)) return undefined;
     const ruling = this.#ruling;
@@ -160,7 +167,7 @@ export class VoterOperator {
 
   #addition(ruling: readonly VoterEntry[]): OperatorAction | undefined {
     const { nodes } = this.options.quorum;
-    // Now and then one that votes already: that must be refused.
+    // Sometimes pick a node that is already a voter, which must be rejected.
     const candidates = this.#random.chance(0.9) ? nodes.filter(({ nodeId }) => !isAmong(ruling, nodeId)) : nodes;
     const node = this.#pick(candidates);
     return node && { do: 'add voter', id: node.nodeId };
@@ -171,7 +178,7 @@ export class VoterOperator {
     return { do: 'remove voter', id: voter.voterId };
   }
 
-  /** What a script has made too much for the quorum is not done. */
+  /** Performs an action, unless it is from a script and the quorum would no longer tolerate it. */
   #perform(action: OperatorAction): void {
     const { quorum } = this.options;
     switch (action.do) {
@@ -210,7 +217,7 @@ export class VoterOperator {
   async #add(id: number): Promise<boolean> {
     const { quorum, world } = this.options;
     const node = quorum.nodes.find(({ nodeId }) => nodeId === id);
-    // One that is being formatted has no directory yet.
+    // A node that is being formatted has no directory id yet.
     if (node === undefined || node.directoryId === '') return false;
     const error = await this.#rpcs.add(node);
     if (error === 'NONE' && node.hasNewDisk) world.mark('a voter came back with another disk');

@@ -14,14 +14,14 @@ import { callController } from './call-controller';
 
 const CALL_TIMEOUT_MS = 2_000;
 
-/** Whom voters are changed for. */
+/** Options of `VoterRpcs`. */
 export interface VoterRpcsOptions {
   readonly world: World;
   readonly quorum: SimulatedQuorum;
   readonly controllers: ActiveControllerChannel;
 }
 
-/** The calls that change the voters, from outside. */
+/** Sends the RPCs that change the voter set, from the `outside` host. */
 export class VoterRpcs {
   readonly #channel: QuorumLeaderChannel;
 
@@ -35,7 +35,7 @@ export class VoterRpcs {
     });
   }
 
-  /** AddVoter of a controller on the disk it has, answered when it is committed. */
+  /** Sends AddVoter for a controller with its current directory id. The response comes once the change is committed. */
   add({ nodeId: id, directoryId, endpoint }: ControllerNode): Promise<ErrorName> {
     return this.#ask(addVoterRpc, {
       type: 'addVoter',
@@ -47,13 +47,16 @@ export class VoterRpcs {
     });
   }
 
-  /** RemoveVoter. */
+  /** Sends RemoveVoter. */
   remove({ voterId: id, directoryId }: Pick<FirstVoter, 'voterId' | 'directoryId'>): Promise<ErrorName> {
     const { clusterId } = this.options.quorum;
     return this.#ask(removeVoterRpc, { type: 'removeVoter', clusterId, voter: { id, directoryId } });
   }
 
-  /** Makes the voters of the configuration voters of the log; resolves with whether they were told to be. */
+  /**
+   * Upgrades `kraft.version` to 1, which writes the static voters to the log. Resolves to whether that was
+   * acknowledged.
+   */
   async raiseKraftVersion(): Promise<boolean> {
     const outcome = await callController(this.options.controllers, updateFeaturesRpc, {
       principal: 'User:simulation',

@@ -2,7 +2,7 @@ import type { WatchEvent } from '@milena/zookeeper';
 import type { World } from '../../world';
 import type { Watched, ZnodeHistory } from './znode-history';
 
-/** Where a client notes a watch, which decides what it asks the next server for: `exist` for znodes that were not there. */
+/** The SetWatches list in which a client keeps a watch. `exist` is for znodes that did not exist. */
 export type WatchList = 'data' | 'exist' | 'child';
 
 const WATCHED: Readonly<Record<WatchList, Watched>> = { data: 'znode', exist: 'znode', child: 'children' };
@@ -14,11 +14,11 @@ const LISTS: Readonly<Record<string, readonly WatchList[]>> = {
 };
 
 /**
- * Z5: a watch fires once for the first change behind what its client read, before the client sees anything as new as that
- * change; also when it moves to another server meanwhile.
+ * Checks Z5: a watch fires once, for the first change after the read that set it, and before the client sees any state
+ * as new as that change. This also holds if the client reconnects to another server.
  */
 export class ArmedWatches {
-  /** By list and path: the zxid behind which a change must be told. */
+  /** By list and path: the zxid after which a change must trigger the watch. */
   readonly #armed: Readonly<Record<WatchList, Map<string, number>>> = {
     data: new Map(),
     exist: new Map(),
@@ -32,12 +32,12 @@ export class ArmedWatches {
     private readonly client: string,
   ) {}
 
-  /** A read at a zxid set a watch. */
+  /** Records a watch that was set by a read at `zxid`. */
   arm(list: WatchList, path: string, zxid: number): void {
     this.#armed[list].set(path, zxid);
   }
 
-  /** The watches are about to be set at another server: what to ask it for. Undefined when there are none. */
+  /** Returns the watches to send to a new server in SetWatches; undefined if there are none. */
   catchUp(): Record<WatchList, string[]> | undefined {
     const { data, exist, child } = this.#armed;
     if (data.size + exist.size + child.size === 0) return undefined;
@@ -45,7 +45,10 @@ export class ArmedWatches {
     return { data: [...data.keys()], exist: [...exist.keys()], child: [...child.keys()] };
   }
 
-  /** They are set: a znode that came and went meanwhile is not told of, as in ZooKeeper. */
+  /**
+   * Records that SetWatches has completed. As in ZooKeeper, a znode that was created and deleted while the client was
+   * disconnected triggers no event.
+   */
   caughtUp(zxid: number): void {
     this.#isCatchingUp = false;
     for (const path of this.#armed.exist.keys()) {
@@ -58,24 +61,24 @@ export class ArmedWatches {
     for (const list of Object.values(this.#armed)) list.clear();
   }
 
-  /** The client was told of an event. */
+  /** Checks a watch event that the client received. */
   told({ type, path }: WatchEvent): void {
     const lists = (LISTS[type] ?? []).filter((list) => this.#armed[list].has(path));
     const isTrue = lists.some((list) => this.#missed(list, path) !== undefined);
     for (const list of lists) this.#armed[list].delete(path);
-    // A deletion that was missed is told for each list that has the path.
+    // A missed deletion triggers one event for each list that contains the path.
     if (isTrue || (this.#isCatchingUp && type === 'NodeDeleted')) return;
-    const why = lists.length === 0 ? 'does not wait for it' : 'knew that already';
-    this.world.report('Z5 watches', `${this.client} is told ${type} of ${path}, and ${why}`);
+    const why = lists.length === 0 ? 'has no such watch' : 'had already seen that change';
+    this.world.report('Z5 watches', `${this.client} received ${type} for ${path}, but ${why}`);
   }
 
-  /** The client sees what was there at a zxid: everything up to it must have been told. */
+  /** Checks that the client has received the watch events of all changes up to `zxid`, which it has now seen. */
   checkTold(zxid: number): void {
     for (const list of ['data', 'exist', 'child'] as const) {
       for (const [path, since] of this.#armed[list]) {
         const missed = this.#missed(list, path);
         if (missed === undefined || missed > zxid) continue;
-        const text = `${this.client} sees ${zxid} and was not told that ${path} (${list}, read at ${since}) changed at ${missed}`;
+        const text = `${this.client} saw zxid ${zxid}, but its ${list} watch on ${path} (set at ${since}) missed the change at ${missed}`;
         this.world.report('Z5 watches', text);
       }
     }

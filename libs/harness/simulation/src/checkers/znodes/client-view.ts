@@ -5,14 +5,14 @@ import type { World } from '../../world';
 import { ArmedWatches } from './armed-watches';
 import { parentOf, type ZnodeHistory, type ZnodeState } from './znode-history';
 
-/** A change that a client asks for. */
+/** A write request of a ZooKeeper client. */
 export type ZnodeWrite =
-  /** `isNumbered`: the path is only how it begins, the server adds a number. */
+  /** With `isNumbered` the znode is sequential: the server appends a number to the path. */
   | { readonly kind: 'create'; readonly path: string; readonly data: string; readonly isNumbered: boolean }
   | { readonly kind: 'set'; readonly path: string; readonly data: string; readonly version: number }
   | { readonly kind: 'delete'; readonly path: string };
 
-/** A read that a client asks for. */
+/** A read request of a ZooKeeper client. */
 export interface ZnodeRead {
   readonly of: 'existence' | 'data' | 'children';
   readonly path: string;
@@ -20,13 +20,13 @@ export interface ZnodeRead {
 }
 
 /**
- * What one client is told, held against the committed records. Z1: a write takes effect between question and answer, a refused
- * one is refused for something that was so in that time. Z3: an answer says what was there at its zxid, and no answer is older
- * than one before it, whichever server gives it.
+ * Checks the responses to one ZooKeeper client against the committed records. Z1: a write takes effect between request
+ * and response, and the reason for a rejection was true in that interval. Z3: a response shows the state at its zxid,
+ * and zxids never decrease, even across servers.
  */
 export class ClientView {
   readonly watches: ArmedWatches;
-  /** The newest zxid that the client has seen. */
+  /** The highest zxid that the client has seen. */
   zxid = 0;
 
   constructor(
@@ -37,20 +37,20 @@ export class ClientView {
     this.watches = new ArmedWatches(world, history, client);
   }
 
-  /** The client begins anew, with another session. */
+  /** Resets the view when the client starts a new session. */
   forget(): void {
     this.zxid = 0;
     this.watches.forget();
   }
 
-  /** An answer came. */
+  /** Checks the zxid of a response, and that no watch event up to that zxid is missing. */
   sees({ zxid }: Pick<ZookeeperReply, 'zxid'>): void {
-    if (zxid < this.zxid) this.#report('Z3 reads', `is answered as of ${zxid} after ${this.zxid}`);
+    if (zxid < this.zxid) this.#report('Z3 reads', `got a response with zxid ${zxid} after ${this.zxid}`);
     this.zxid = zxid;
     this.watches.checkTold(zxid);
   }
 
-  /** A change was answered; `committed` is the newest zxid that was there when it was asked for. */
+  /** Checks the response to a write. `committed` is the latest zxid at the time of the request. */
   written(write: ZnodeWrite, committed: number, reply: ZookeeperReply): void {
     this.sees(reply);
     const { zxid, error } = reply;
@@ -59,11 +59,11 @@ export class ClientView {
     if (isRight && (isDone ? zxid > committed : zxid >= committed)) return;
     const outcome = isDone ? 'done' : errorName(error);
     const was = JSON.stringify(this.history.at(write.path, zxid));
-    const text = `is told at ${zxid}: ${outcome}, of ${JSON.stringify(write)} asked for at ${committed}; there is ${was}`;
+    const text = `got ${outcome} at zxid ${zxid} for ${JSON.stringify(write)} sent at ${committed}; the znode is ${was}`;
     this.#report('Z1 writes', text);
   }
 
-  /** A read was answered; `committed` is the newest zxid that it must see. */
+  /** Checks the response to a read. `committed` is the lowest zxid that the read may reflect. */
   read({ of, path, watch }: ZnodeRead, committed: number, reply: ZookeeperReply): void {
     this.sees(reply);
     const { zxid, error } = reply;
@@ -71,9 +71,9 @@ export class ClientView {
     const children = of === 'children' && state !== undefined ? this.history.childrenAt(path, zxid).join() : undefined;
     const expected = state === undefined ? 'NoNode' : (children ?? stateText(state, of === 'data' ? state.data : ''));
     const found = error === 0 ? answerText(of, reply) : errorName(error);
-    if (found !== expected) this.#report('Z3 reads', `reads ${found} of ${path} at ${zxid}, where ${expected} is`);
-    if (zxid < committed)
-      this.#report('Z3 reads', `reads as of ${zxid} behind a sync, when ${committed} was committed`);
+    if (found !== expected)
+      this.#report('Z3 reads', `read ${found} from ${path} at zxid ${zxid}, expected ${expected}`);
+    if (zxid < committed) this.#report('Z3 reads', `read at zxid ${zxid} after a sync, but ${committed} was committed`);
     if (!watch) return;
     if (error === 0) this.watches.arm(of === 'children' ? 'child' : 'data', path, zxid);
     else if (of === 'existence') this.watches.arm('exist', path, zxid);
@@ -128,5 +128,5 @@ function statText({ version, czxid, mzxid, ephemeralOwner }: ZnodeStat, data: st
 
 function stateText({ version, czxid, mzxid, sessionId }: Omit<ZnodeState, 'data'>, data: string): string {
   const owner = sessionId === undefined ? '' : ` of session ${sessionId}`;
-  return `"${data}" version ${version}, made at ${czxid}, changed at ${mzxid}${owner}`;
+  return `"${data}" version ${version}, czxid ${czxid}, mzxid ${mzxid}${owner}`;
 }

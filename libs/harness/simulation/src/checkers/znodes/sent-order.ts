@@ -1,18 +1,18 @@
 import type { MetadataRecord } from '@milena/metadata';
 import type { World } from '../../world';
 
-/** Z2: what a client writes takes effect in the order in which it was sent, and once at most; whatever it was told. */
+/** Checks Z2: a client's writes take effect in the order sent and at most once, whatever responses it received. */
 export class SentOrder {
   readonly #last = new Map<string, number>();
 
   constructor(private readonly world: World) {}
 
-  /** The data of the client's write with this number. */
+  /** Returns the znode data that identifies write `number` of `client`. */
   static value(client: string, number: number): string {
     return `${client}:${number}`;
   }
 
-  /** A record that nobody was given before. */
+  /** Checks a newly committed record. */
   committed(record: MetadataRecord): void {
     if (record.type !== 'ZnodeTransactionRecord') return;
     for (const change of record.changes) {

@@ -4,14 +4,17 @@ import { parentOf } from './znode-history';
 
 const NUMBER = /\d{10}$/;
 
-/** Z7: the numbers that znodes get below one parent grow as long as it is there, also when those before them are gone. */
+/**
+ * Checks Z7: the sequence numbers under one parent increase for as long as the parent exists, even if earlier children
+ * are deleted.
+ */
 export class SequenceNumbers {
-  /** The newest number by parent. */
+  /** The last sequence number, by parent path. */
   readonly #last = new Map<string, number>();
 
   constructor(private readonly world: World) {}
 
-  /** A record that nobody was given before. */
+  /** Checks a newly committed record. */
   committed(record: MetadataRecord): void {
     if (record.type !== 'ZnodeTransactionRecord') return;
     for (const { kind, path } of record.changes) {
@@ -27,6 +30,6 @@ export class SequenceNumbers {
     const last = this.#last.get(parent);
     this.#last.set(parent, Number(text));
     if (last === undefined || Number(text) > last) return;
-    this.world.report('Z7 sequence numbers', `${path} was made after number ${last}`);
+    this.world.report('Z7 sequence numbers', `${path} was created after sequence number ${last}`);
   }
 }

@@ -15,7 +15,7 @@ const NO_STAT: ZnodeStat = {
   ...{ ephemeralOwner: 0n, dataLength: 0, numChildren: 0 },
 };
 
-/** A log whose first record begins the session of a client, which is told things. */
+/** A fixture: a log whose first record opens a client's session, and the checkers of that client. */
 class Scene {
   readonly world: World = createWorld(1);
   readonly checkers: ZnodeCheckers;
@@ -29,7 +29,7 @@ class Scene {
     this.commit({ type: 'ZookeeperSessionRecord', timeoutMs: 3_000, attachment: 1 });
   }
 
-  /** Gives the zxid. */
+  /** Commits a record and returns its zxid. */
   commit(record: MetadataRecord): number {
     const provenance = { ...emptyImage.provenance, offset: this.#zxid as never };
     this.#observe([record], { ...emptyImage, provenance } as never);
@@ -66,25 +66,25 @@ const NO_NODE: Reply = { kind: 'error', error: 'NoNode' };
 const create = { kind: 'create', path: '/a', data: 'ann:1', isNumbered: false } as const;
 const exists = { of: 'existence', path: '/a', watch: true } as const;
 
-/** What happens, and the invariant that it breaks. */
+/** Test scenarios, each with the invariant that it violates, if any. */
 const STORIES: readonly (readonly [name: string, verdict: string | undefined, story: (scene: Scene) => void])[] = [
   [
-    'a write is told as done when it is',
+    'a write is acknowledged after it took effect',
     undefined,
     (scene) => scene.ann.written(create, 1, reply(scene.make('/a'), { kind: 'path', path: '/a' })),
   ],
   [
-    'a write is told as done that another did',
+    'a write is acknowledged with the zxid of another write',
     'Z1',
     (scene) => scene.ann.written(create, 1, reply(scene.make('/a', 'bob:1'), { kind: 'path', path: '/a' })),
   ],
   [
-    'a write is refused for what was not so',
+    'a write is rejected for a false reason',
     'Z1',
     (scene) => scene.ann.written(create, 1, reply(1, { kind: 'error', error: 'NodeExists' })),
   ],
   [
-    'a write is done although the version was another',
+    'a write succeeds despite a version mismatch',
     'Z1',
     (scene) => {
       const committed = scene.make('/a');
@@ -111,12 +111,12 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a read behind a sync is older than the sync',
+    'a read after a sync is older than the sync',
     'Z3',
     (scene) => scene.ann.read(exists, scene.make('/b'), reply(1, NO_NODE)),
   ],
   [
-    'an ephemeral znode is made for a session that is over',
+    'an ephemeral znode is created for an ended session',
     'Z4',
     (scene) => {
       scene.end();
@@ -124,7 +124,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'an ephemeral znode is seen behind the end of its session',
+    'an ephemeral znode is seen after the end of its session',
     'Z3',
     (scene) => {
       const made = scene.make('/a', 'ann:1', SESSION);
@@ -140,7 +140,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a session ends that its client left',
+    'a session ends that its client closed',
     undefined,
     (scene) => {
       scene.checkers.lives.heard(SESSION, 0, 3_000);
@@ -148,13 +148,9 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
       scene.end();
     },
   ],
+  ['a live session is reported as expired', 'Z4', (scene) => scene.checkers.lives.toldExpired(SESSION)],
   [
-    'a client is told that its session expired, which lives',
-    'Z4',
-    (scene) => scene.checkers.lives.toldExpired(SESSION),
-  ],
-  [
-    'a watch tells of a change before it is seen, once',
+    'a watch fires once, before the change is seen',
     undefined,
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
@@ -164,7 +160,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a watch does not tell of a change before it is seen',
+    'a watch does not fire before the change is seen',
     'Z5',
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
@@ -172,7 +168,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a watch tells twice',
+    'a watch fires twice',
     'Z5',
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
@@ -182,7 +178,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a watch that moves does not tell of a znode that came and went',
+    'a restored watch does not fire for a znode that was created and deleted',
     undefined,
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
@@ -194,7 +190,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a watch that moves does not tell of a znode that came',
+    'a restored watch does not fire for a znode that was created',
     'Z5',
     (scene) => {
       scene.ann.read(exists, 0, reply(1, NO_NODE));
@@ -205,7 +201,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'a number is given again',
+    'a sequence number is reused',
     'Z7',
     (scene) => {
       scene.make('/a/n-0000000003', 'ann:1');
@@ -214,7 +210,7 @@ const STORIES: readonly (readonly [name: string, verdict: string | undefined, st
     },
   ],
   [
-    'numbers begin again below another parent of the same name',
+    'sequence numbers restart under a re-created parent',
     undefined,
     (scene) => {
       scene.make('/a/n-0000000003', 'ann:1');

@@ -5,13 +5,13 @@ import { SequenceNumbers } from './sequence-numbers';
 import { SessionLives } from './session-lives';
 import { ZnodeHistory } from './znode-history';
 
-/** What watches ZooKeeper's clients, one of each for a run. */
+/** The checkers that all ZooKeeper clients of a run share. */
 export interface ZnodeCheckers {
   readonly history: ZnodeHistory;
   readonly lives: SessionLives;
 }
 
-/** Checkers that see every record as it is committed. */
+/** Creates the ZooKeeper checkers and subscribes them to every committed record. */
 export function createZnodeCheckers(world: World, truth: Pick<MetadataTruth, 'watch'>): ZnodeCheckers {
   const history = new ZnodeHistory(world);
   const lives = new SessionLives(world);

@@ -1,48 +1,48 @@
 import type { MetadataRecord, ZnodeTransactionRecord } from '@milena/metadata';
 import type { World } from '../../world';
 
-/** What a znode is from some zxid on. */
+/** The state of a znode from a given zxid on. */
 export interface ZnodeState {
   readonly data: string;
   readonly version: number;
   readonly czxid: number;
   readonly mzxid: number;
-  /** Whose end is its end. */
+  /** The session that owns the znode, if it is ephemeral. */
   readonly sessionId: number | undefined;
 }
 
-/** What a watch is about: a znode, or which children it has. */
+/** The target of a watch: the znode itself or its list of children. */
 export type Watched = 'znode' | 'children';
 
 interface Moment {
   readonly zxid: number;
-  /** Undefined from the moment on at which it was deleted. */
+  /** Undefined if the znode was deleted at this zxid. */
   readonly state: ZnodeState | undefined;
 }
 
 type Change = ZnodeTransactionRecord['changes'][number];
 
 /**
- * What the committed records say of each znode at every zxid, worked out apart from the servers' own image. Z4: ephemeral
- * znodes begin while their session lives, and end with it.
+ * The state of each znode at every zxid, computed from the committed records independently of the servers' image.
+ * Checks Z4: an ephemeral znode is created only in a live session and is deleted when the session ends.
  */
 export class ZnodeHistory {
   readonly #moments = new Map<string, Moment[]>();
-  /** zxids at which a child came or went, by the parent's path. */
+  /** The zxids at which a child was created or deleted, by parent path. */
   readonly #childChanges = new Map<string, number[]>();
-  /** Ephemeral znodes of each session that lives. */
+  /** The ephemeral znodes of each live session. */
   readonly #sessions = new Map<number, Set<string>>();
-  /** Of the newest record that concerned clients. */
+  /** The zxid of the latest session or znode record. */
   lastZxid = 0;
 
   constructor(private readonly world: World) {}
 
-  /** Sessions that live. */
+  /** The live sessions, each with the paths of its ephemeral znodes. */
   get sessions(): ReadonlyMap<number, ReadonlySet<string>> {
     return this.#sessions;
   }
 
-  /** A record that nobody was given before. */
+  /** Applies a newly committed record. */
   committed(record: MetadataRecord, offset: number): void {
     const zxid = offset + 1;
     switch (record.type) {
@@ -62,12 +62,12 @@ export class ZnodeHistory {
     this.lastZxid = zxid;
   }
 
-  /** A znode as it was at a zxid. */
+  /** Returns the state of a znode at `zxid`; undefined if it did not exist. */
   at(path: string, zxid: number): ZnodeState | undefined {
     return this.#moments.get(path)?.findLast((moment) => moment.zxid <= zxid)?.state;
   }
 
-  /** Names of the children that a znode had at a zxid, in order. */
+  /** Returns the sorted names of a znode's children at `zxid`. */
   childrenAt(path: string, zxid: number): readonly string[] {
     const isChild = (other: string): boolean => parentOf(other) === path && this.at(other, zxid) !== undefined;
     return [...this.#moments.keys()]
@@ -76,7 +76,7 @@ export class ZnodeHistory {
       .toSorted();
   }
 
-  /** zxid of the first change behind another that somebody who watches must hear of. */
+  /** Returns the zxid of the first change after `after` that must trigger a watch. */
   firstChange(watched: Watched, path: string, after: number): number | undefined {
     const own = this.#moments.get(path) ?? [];
     const concerning = watched === 'znode' ? own : own.filter(({ state }) => state === undefined);
@@ -93,7 +93,7 @@ export class ZnodeHistory {
       const { sessionId } = change.lifetime;
       const owned = sessionId === undefined ? undefined : this.#sessions.get(sessionId);
       if (sessionId !== undefined && owned === undefined) {
-        this.world.report('Z4 sessions', `${path} was made at ${zxid} for session ${sessionId}, which is over`);
+        this.world.report('Z4 sessions', `${path} was created at zxid ${zxid} for the ended session ${sessionId}`);
       }
       owned?.add(path);
       this.#put(path, zxid, { data: `${change.data}`, version: 0, czxid: zxid, mzxid: zxid, sessionId });
@@ -114,7 +114,7 @@ export class ZnodeHistory {
   }
 }
 
-/** Path of the parent; empty for the root. */
+/** Returns the parent path; the root is the empty string. */
 export function parentOf(path: string): string {
   return path.slice(0, path.lastIndexOf('/'));
 }

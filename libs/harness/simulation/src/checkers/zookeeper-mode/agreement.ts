@@ -8,7 +8,10 @@ import {
 import { NO_NODE, ZERO_UUID } from '@milena/model';
 import { ClusterZnodes, loadCluster } from '@milena/zookeeper-controller';
 
-/** What is not the same everywhere, or not as it is to be when nothing is wrong; undefined when everything is. */
+/**
+ * Describes the first sign that the cluster has not converged: a broker that is down or whose metadata differs from
+ * ZooKeeper, or an offline or under-replicated partition. Returns undefined if there is none.
+ */
 export function disagreement(
   znodes: ZnodesImage,
   chroot: string,
@@ -17,7 +20,7 @@ export function disagreement(
   const { records } = loadCluster(clusterIn(znodes, chroot), () => ZERO_UUID);
   const inZookeeper = topicsIn(records).join('\n');
   for (const [broker, image] of images) {
-    if (image === undefined) return `broker ${broker} does not run`;
+    if (image === undefined) return `broker ${broker} is not running`;
     const known = topicsIn(imageRecords(image)).join('\n');
     if (known !== inZookeeper) return `broker ${broker} knows\n${known}\nZooKeeper says\n${inZookeeper}`;
     const unfenced = image.brokers().filter(({ fenced }) => !fenced);
@@ -31,7 +34,7 @@ export function disagreement(
   );
 }
 
-/** The znodes of a cluster, as a controller reads them. */
+/** Returns the znodes below the chroot, as a controller reads them. */
 function clusterIn(znodes: ZnodesImage, chroot: string): ClusterZnodes {
   const paths = [...znodes.paths()].filter((path) => path.startsWith(`${chroot}/`)).sort();
   return new ClusterZnodes(
@@ -42,7 +45,7 @@ function clusterIn(znodes: ZnodesImage, chroot: string): ClusterZnodes {
   );
 }
 
-/** Topics and partitions as text, but for directories, which ZooKeeper does not know. */
+/** Returns topics and partitions as sorted strings, without log directories, which ZooKeeper does not store. */
 function topicsIn(records: Iterable<MetadataRecord>): readonly string[] {
   const texts: string[] = [];
   for (const record of records) {

@@ -5,20 +5,20 @@ import type { WrittenPartitions } from './written-partitions';
 const FOLDER = /\/([^/]+)-(\d+)$/;
 const TOPIC_ID = /^topic_id: (\S+)$/m;
 
-/** K4: no replica of a live topic is put away, whatever was meant for a topic that had its name before. */
+/** Checks K4: no broker deletes a replica of a live topic, even if an earlier topic of the same name was deleted. */
 export class KeptReplicas {
   constructor(
     private readonly world: World,
     private readonly written: WrittenPartitions,
   ) {}
 
-  /** A broker is about to give a file or folder another name than `path`. */
+  /** Checks a rename of the file or directory `path`, before the broker performs it. */
   renames(broker: number, disk: MemoryDisk, path: string): void {
     const [, topic, partition] = FOLDER.exec(path) ?? [];
     const topicId = topic === undefined ? undefined : TOPIC_ID.exec(textOf(disk, `${path}/partition.metadata`))?.[1];
     if (topic === undefined || topicId === undefined) return;
     if (!this.written.isKept(broker, topic, topicId, Number(partition))) return;
-    this.world.report('K4 replicas of live topics', `broker ${broker} puts away ${topic}-${partition} of ${topicId}`);
+    this.world.report('K4 replicas of live topics', `broker ${broker} deletes ${topic}-${partition} (id ${topicId})`);
   }
 }
 

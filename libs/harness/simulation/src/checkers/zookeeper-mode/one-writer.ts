@@ -5,35 +5,35 @@ import type { World } from '../../world';
 import { isControllers } from './znode-place';
 
 /**
- * K1: /controller_epoch grows by one each time, and whoever raised it last is the only one that changes what is the
- * controller's, but for operators, who do as they like.
+ * Checks K1: /controller_epoch increases by one each time, and only the session that last increased it writes
+ * controller-owned znodes. Operator sessions are exempt.
  */
 export class OneWriter {
   readonly #operators = new Set<number>();
-  #reigning: { readonly epoch: number; readonly session: number | undefined } | undefined;
+  #active: { readonly epoch: number; readonly session: number | undefined } | undefined;
 
   constructor(private readonly world: World) {}
 
-  /** The newest controller epoch. */
+  /** The latest controller epoch. */
   get epoch(): number {
-    return this.#reigning?.epoch ?? 0;
+    return this.#active?.epoch ?? 0;
   }
 
-  /** The session is somebody's who may write anything. */
+  /** Exempts an operator's session, which may write any znode. */
   permit(session: number): void {
     this.#operators.add(session);
   }
 
-  /** Sees each transaction; paths are below the chroot. */
+  /** Checks one ZooKeeper transaction. Paths are relative to the chroot. */
   changed(changes: readonly ZnodeChange[], session: number | undefined): void {
     if (session !== undefined && this.#operators.has(session)) return;
     for (const change of changes) {
       if (change.path === CONTROLLER_EPOCH_PATH && change.kind === 'data') this.#raised(change.data, session);
-      else if (this.#reigning !== undefined && this.#reigning.session !== session && isControllers(change.path)) {
-        const { epoch } = this.#reigning;
+      else if (this.#active !== undefined && this.#active.session !== session && isControllers(change.path)) {
+        const { epoch } = this.#active;
         this.world.report(
           'K1 one controller writes',
-          `${change.path} was changed by another than that of epoch ${epoch}`,
+          `${change.path} was not written by the controller of epoch ${epoch}`,
         );
       }
     }
@@ -44,6 +44,6 @@ export class OneWriter {
     if (epoch !== this.epoch + 1) {
       this.world.report('K1 one controller writes', `/controller_epoch went from ${this.epoch} to ${epoch}`);
     }
-    this.#reigning = { epoch, session };
+    this.#active = { epoch, session };
   }
 }

@@ -3,16 +3,16 @@ import { NO_NODE } from '@milena/model';
 import type { World } from '../../world';
 import type { WrittenPartitions } from './written-partitions';
 
-/** What a broker has been told in its present life. */
+/** The metadata last seen in a broker's current incarnation. */
 interface Told {
-  /** Changes with each start of its process. */
+  /** Identifies the incarnation: changes with each start of the broker process. */
   readonly life: unknown;
   readonly image: MetadataImage;
 }
 
 /**
- * K3: a broker knows of partitions only what ZooKeeper said, and never goes back: not to an older controller, not behind
- * what it was told, not to an older leader of a partition.
+ * Checks K3: a broker's partition state is one that was written to ZooKeeper, and it never goes back to an older
+ * controller epoch, metadata offset or leader epoch.
  */
 export class ToldBrokers {
   readonly #told = new Map<number, Told>();
@@ -22,7 +22,7 @@ export class ToldBrokers {
     private readonly written: WrittenPartitions,
   ) {}
 
-  /** Looks at the metadata that a broker goes by. */
+  /** Checks a broker's current metadata image. */
   look(broker: number, life: unknown, image: MetadataImage): void {
     const told = this.#told.get(broker);
     if (told?.image === image) return;
@@ -30,7 +30,10 @@ export class ToldBrokers {
     const before = told !== undefined && told.life === life ? told.image : undefined;
     const [was, is] = [before?.provenance, image.provenance];
     if (was !== undefined && (is.epoch < was.epoch || is.offset < was.offset)) {
-      this.#report(broker, `went from ${was.offset} of controller ${was.epoch} to ${is.offset} of ${is.epoch}`);
+      this.#report(
+        broker,
+        `went back from offset ${was.offset} (epoch ${was.epoch}) to ${is.offset} (epoch ${is.epoch})`,
+      );
     }
     for (const { id, partitions: states } of topicsOf(image)) {
       for (const [partition, state] of states.entries()) {
@@ -44,7 +47,10 @@ export class ToldBrokers {
     }
   }
 
-  /** Who came back, or has yet to tell of it, leads nothing: so a controller reads it, before it writes so. */
+  /**
+   * Checks that a partition state was written to ZooKeeper. The leader and ISR members may be missing: a controller
+   * treats a restarted or unregistered broker as removed before it writes that.
+   */
   #checkWritten(
     broker: number,
     name: string,
@@ -57,10 +63,10 @@ export class ToldBrokers {
       (leader === written.leader || leader === NO_NODE) &&
       isr.every((id) => written.isr.includes(id));
     if (isWritten) return;
-    const said = `${leader} in epoch ${leaderEpoch} with ${isr.join()}`;
+    const said = `leader ${leader}, leader epoch ${leaderEpoch}, ISR ${isr.join()}`;
     this.#report(
       broker,
-      `believes ${said} to lead ${name} at ${partitionEpoch}, ZooKeeper: ${JSON.stringify(written)}`,
+      `has ${said} for ${name} at version ${partitionEpoch}, but ZooKeeper had ${JSON.stringify(written)}`,
     );
   }
 

@@ -4,48 +4,51 @@ import { readPartitionStateBody, readTopicBody, type PartitionStateBody } from '
 import type { World } from '../../world';
 import { partitionAt, topicAt } from './znode-place';
 
-/** A topic as ZooKeeper has it. */
+/** A topic as stored in ZooKeeper. */
 interface WrittenTopic {
   readonly id: Uuid;
   readonly replicas: readonly (readonly number[])[];
 }
 
-/** What ZooKeeper said of partitions at each version of their states. K2: the leader epoch of a partition only grows, and has one leader. */
+/**
+ * Records every version of each partition state znode. Checks K2: a partition's leader epoch never decreases, and each
+ * leader epoch has one leader.
+ */
 export class WrittenPartitions {
-  /** Topics that are there, by name. */
+  /** The existing topics, by name. */
   readonly #topics = new Map<string, WrittenTopic>();
-  /** By topic id and partition; the index is the version. */
+  /** Partition states by topic id and partition, indexed by znode version. */
   readonly #states = new Map<string, PartitionStateBody[]>();
-  /** Replicas that were taken from a broker: `broker topic-id partition`. */
+  /** Replicas that were reassigned away from a broker, as `broker topic-id partition`. */
   readonly #moved = new Set<string>();
 
   constructor(private readonly world: World) {}
 
-  /** The id of the topic that has a name; undefined when there is none. */
+  /** Returns the id of the topic with this name; undefined if there is none. */
   topicId(name: string): Uuid | undefined {
     return this.#topics.get(name)?.id;
   }
 
-  /** Where the states of all partitions are, below the chroot. */
+  /** Returns the paths of all partition state znodes, relative to the chroot. */
   statePaths(): readonly string[] {
     return [...this.#topics].flatMap(([name, { replicas }]) =>
       replicas.map((_, partition) => `/brokers/topics/${name}/partitions/${partition}/state`),
     );
   }
 
-  /** What the state of a partition said at a version; undefined when it never had that. */
+  /** Returns a partition's state at a znode version; undefined if that version was never written. */
   state(topicId: Uuid, partition: number, version: number): PartitionStateBody | undefined {
     return this.#states.get(`${topicId}-${partition}`)?.[version];
   }
 
-  /** Whether a broker has had a replica of a partition of a live topic ever since there is one. */
+  /** Whether the topic exists, and the broker has a replica of the partition that was never reassigned away. */
   isKept(broker: number, name: string, topicId: Uuid, partition: number): boolean {
     const topic = this.#topics.get(name);
     if (topic?.id !== topicId || this.#moved.has(`${broker} ${topicId} ${partition}`)) return false;
     return topic.replicas[partition]?.includes(broker) === true;
   }
 
-  /** Sees each transaction; paths are below the chroot. */
+  /** Applies one ZooKeeper transaction. Paths are relative to the chroot. */
   changed(changes: readonly ZnodeChange[]): void {
     for (const change of changes) {
       const [topic, state] = [topicAt(change.path), partitionAt(change.path)];
@@ -76,7 +79,7 @@ export class WrittenPartitions {
     if (before === undefined) return;
     const { leader, leaderEpoch } = before;
     const isOlder = after.leaderEpoch < leaderEpoch;
-    // A controller that found a leader gone may write something else of the partition before anybody is elected.
+    // A controller that found the leader dead may write the partition state without a leader before it elects one.
     const isSameLeader = after.leader === leader || after.leader === NO_NODE;
     if (!isOlder && (isSameLeader || after.leaderEpoch > leaderEpoch)) return;
     const [was, is] = [`${leader} in epoch ${leaderEpoch}`, `${after.leader} in epoch ${after.leaderEpoch}`];

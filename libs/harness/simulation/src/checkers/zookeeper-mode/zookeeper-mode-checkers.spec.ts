@@ -34,7 +34,7 @@ function assignment(topicId: string, replicas: readonly number[]): Buffer {
   return topicBody({ topicId, assignment: [{ replicas, addingReplicas: [], removingReplicas: [] }] });
 }
 
-/** What ZooKeeper said of a partition that broker 1 leads, then 2. */
+/** Returns the recorded history of a partition that is led by broker 1, then by broker 2. */
 function written(world = createWorld(1)) {
   const partitions = new WrittenPartitions(world);
   partitions.changed([create('/brokers/topics/events', assignment(ID, [1, 2])), create(STATE_PATH, state(1, 0))]);
@@ -47,12 +47,12 @@ describe('K1, one controller writes', () => {
   const topic = [create('/config/topics/events', Buffer.from('{}'))];
 
   it.each([
-    ['the one that raised the epoch last', [epoch(1), 7, topic, 7, epoch(2), 8, topic, 8], undefined],
-    ['who was deposed', [epoch(1), 7, epoch(2), 8, topic, 7], 'K1 one controller writes'],
-    ['two of one epoch', [epoch(1), 7, epoch(1), 8], 'K1 one controller writes'],
+    ['the controller that raised the epoch last', [epoch(1), 7, topic, 7, epoch(2), 8, topic, 8], undefined],
+    ['a deposed controller', [epoch(1), 7, epoch(2), 8, topic, 7], 'K1 one controller writes'],
+    ['two controllers in one epoch', [epoch(1), 7, epoch(1), 8], 'K1 one controller writes'],
     ['a broker that registers', [epoch(1), 7, [create('/brokers/ids/3', Buffer.from('{}'))], 9], undefined],
     ['an operator', [epoch(1), 7, topic, 99], undefined],
-  ])('judges %s', (_what, history, verdict) => {
+  ])('checks %s', (_what, history, verdict) => {
     const world = createWorld(1);
     const writer = new OneWriter(world);
     writer.permit(99);
@@ -69,7 +69,7 @@ describe('K2, leader epochs grow', () => {
     ['the same leader with another ISR', state(2, 1), undefined],
     ['an older epoch', state(2, 0), 'K2 leader epochs grow'],
     ['another leader in the same epoch', state(1, 1), 'K2 leader epochs grow'],
-  ])('judges %s', (_what, next, verdict) => {
+  ])('checks %s', (_what, next, verdict) => {
     const { world, partitions } = written();
     partitions.changed([write(STATE_PATH, next)]);
     expect(world.violation?.invariant).toBe(verdict);
@@ -100,14 +100,14 @@ describe('K3, brokers know what was written', () => {
     return world.violation?.invariant;
   }
 
-  it('bears what was so once, what has no leader yet, and a broker that begins anew', () => {
+  it('accepts a state that was once written, a state without a leader, and a restarted broker', () => {
     expect(verdict([1, told()])).toBeUndefined();
     expect(verdict([1, told({ leader: -1 })])).toBeUndefined();
     const former = told({ leader: 1, leaderEpoch: 0, partitionEpoch: 0 }, 5);
     expect(verdict([1, told()], [2, former])).toBeUndefined();
   });
 
-  it('finds what was never so, and a broker that goes back', () => {
+  it('reports a state that was never written, and a broker that goes back to older metadata', () => {
     const broken = 'K3 brokers know what was written';
     expect(verdict([1, told({ leader: 1 })])).toBe(broken);
     expect(verdict([1, told({ partitionEpoch: 2 })])).toBe(broken);
@@ -127,7 +127,7 @@ describe('K4, replicas of live topics stay', () => {
     return world.violation?.invariant;
   }
 
-  it('finds one that is put away, and bears the end of one of a former topic or of another broker', () => {
+  it('reports a deleted replica, unless it belongs to an earlier topic or to another broker', () => {
     expect(verdict(1, ID)).toBe('K4 replicas of live topics');
     expect(verdict(1, OTHER_ID)).toBeUndefined();
     expect(verdict(3, ID)).toBeUndefined();

@@ -18,11 +18,11 @@ export interface ClassicMemberOptions extends Omit<GroupMemberOptions, 'owners' 
   /** `group.instance.id` of a static member (KIP-345), otherwise null. */
   readonly groupInstanceId: string | null;
   readonly generations: Generations;
-  /** The newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
 }
 
-/** One process of a member. */
+/** The state of one incarnation of a member. */
 interface Incarnation {
   memberId: string;
   /** Undefined while the member has to join. */
@@ -67,17 +67,17 @@ export class ClassicMember {
     this.#isStopped = true;
   }
 
-  /** The process is killed, and a new one starts. */
+  /** Simulates killing the process and starting a new one. */
   die(): void {
     this.#incarnation = { memberId: '', assigned: undefined };
   }
 
-  /** The process is paused. When it resumes it commits offsets before it sends a heartbeat. */
+  /** Pauses the process. When it resumes, it commits offsets before it sends a heartbeat. */
   fallSilent(forMs: number): void {
     this.#silentUntilMs = this.options.world.time.nowMs() + forMs;
   }
 
-  /** The process leaves the group, and a new one starts. */
+  /** Leaves the group and starts a new incarnation. */
   async leave(): Promise<void> {
     const { memberId } = this.#incarnation;
     const { group: groupId, groupInstanceId } = this.options;
@@ -137,7 +137,7 @@ export class ClassicMember {
     return { errorCode, partitions: assignment.partitions };
   }
 
-  /** G1 and G2 for a stale generation; G7 for a static member that was replaced within its generation. */
+  /** Sends zombie requests to check G1 and G2 with a stale generation, and G7 with a replaced static member's id. */
   async #sendZombieRequests(current: Membership): Promise<void> {
     const { world, group, groupInstanceId } = this.options;
     const former = this.#former;
@@ -153,7 +153,7 @@ export class ClassicMember {
     }
   }
 
-  /** Whether the commit succeeded. */
+  /** Commits the next offset. Resolves to whether the commit succeeded. */
   async #commit(membership: Membership, partition: number): Promise<boolean> {
     const { world, group, topic, commits, generations, nextOffset } = this.options;
     const committedOffset = nextOffset(partition);

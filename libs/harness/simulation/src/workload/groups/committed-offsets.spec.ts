@@ -19,7 +19,7 @@ it('accepts the last acknowledged offset, a later one, and one whose outcome was
   expect(commits.acknowledged).toBe(2);
 });
 
-it('forgives another coordinator that it answers from the past, until the final look', () => {
+it('tolerates a stale offset from another coordinator, except in the final check', () => {
   const { commits, found } = setUp();
   commits.committed('g', 1, 1);
   commits.committed('g', 2, 2);
@@ -29,7 +29,7 @@ it('forgives another coordinator that it answers from the past, until the final 
   expect(found()).toMatch('G3');
 });
 
-it.each([-1, 1])('finds that an acknowledged offset has become %i', (offset) => {
+it.each([-1, 1])('reports an acknowledged offset that has become %i', (offset) => {
   const { commits, found } = setUp();
   commits.committed('g', 1, 1);
   commits.committed('g', 2, 1);

@@ -1,58 +1,61 @@
 import type { World } from '../../world';
 
-/** What one client knows of the commits of one group to one partition. */
+/** The known offset commits of one group for one partition. */
 interface KnownCommits {
-  /** The last offset that was acknowledged, and who did it. */
+  /** The last acknowledged offset, and the broker that acknowledged it. */
   acknowledged: { readonly offset: number; readonly nodeId: number } | undefined;
-  /** Offsets of commits whose outcome nobody knows: they may be carried out at any later time. */
+  /** Offsets of commits with an unknown outcome, which may take effect at any later time. */
   readonly uncertain: Set<number>;
 }
 
 /**
- * What groups were told of their commits. G3, G4: a committed offset never goes back, and a fetch after an acknowledged commit
- * gives at least its offset; only a commit whose outcome was unknown may show up later. A coordinator that lost its
- * partition and does not know it yet may answer from the past, as in Kafka: only answers of the one that acknowledged count
- * while faults are about, and those of anybody in the end.
+ * Checks G3 and G4: a committed offset never goes back, and OffsetFetch after an acknowledged commit returns at least
+ * that offset, unless a commit with an unknown outcome took effect late. As in Kafka, a deposed coordinator may respond
+ * from stale state, so during faults only responses from the broker that acknowledged are checked; at the end, any
+ * response is.
  */
 export class CommittedOffsets {
   readonly #known = new Map<string, KnownCommits>();
 
   constructor(private readonly world: World) {}
 
-  /** Commits acknowledged so far. */
+  /** Number of acknowledged commits so far. */
   acknowledged = 0;
 
-  /** A coordinator said that a commit is done. */
+  /** Records a commit that the coordinator on `nodeId` acknowledged. */
   committed(group: string, offset: number, nodeId: number): void {
     this.acknowledged += 1;
     this.#of(group).acknowledged = { offset, nodeId };
   }
 
-  /** Nobody knows whether a commit is done, or ever will be. */
+  /** Records a commit whose outcome is unknown. */
   uncertain(group: string, offset: number): void {
     this.#of(group).uncertain.add(offset);
   }
 
-  /** Whoever commits is another one from now on: what the former one asked for must not be carried out any more (G2). */
+  /** Records that the partition has a new owner. Pending commits of the former owner must not take effect (G2). */
   takenOver(group: string): void {
     this.#of(group).uncertain.clear();
   }
 
-  /** A coordinator answered a fetch that was sent after everything noted so far; -1 for no offset. */
+  /** Checks the response to an OffsetFetch that was sent after all commits recorded so far; -1 means no offset. */
   fetched(group: string, offset: number, nodeId: number): void {
     if (this.#of(group).acknowledged?.nodeId === nodeId) this.#check(group, offset, `broker ${nodeId}`);
   }
 
-  /** The final look, with nothing under way any more. */
+  /** Checks the final offset, when no request is in flight. */
   concludes(group: string, offset: number): void {
-    this.#check(group, offset, 'the final look');
+    this.#check(group, offset, 'the final check');
   }
 
   #check(group: string, offset: number, by: string): void {
     const { acknowledged, uncertain } = this.#of(group);
     if (acknowledged === undefined || offset >= acknowledged.offset || uncertain.has(offset)) return;
     const told = `${acknowledged.offset} was acknowledged by broker ${acknowledged.nodeId}`;
-    this.world.report('G3 committed offset never goes back', `${group} is at ${offset} by ${by}; ${told}`);
+    this.world.report(
+      'G3 committed offset never goes back',
+      `${group} is at offset ${offset} according to ${by}; ${told}`,
+    );
   }
 
   #of(group: string): KnownCommits {

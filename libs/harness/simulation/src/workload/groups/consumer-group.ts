@@ -13,22 +13,22 @@ import { PartitionOwners } from './partition-owners';
 const GROUP = 'members';
 const NAMES = ['m0', 'm1', 'm2'];
 const PAUSE_MS_MAX = 3_000;
-/** Longer than a session lasts. */
+/** How long a member stays silent: longer than the session timeout. */
 const SILENT_MS = 2 * GROUP_SESSION_MS;
 
-/** A group whose members come and go. */
+/** Options of `ConsumerGroup`. */
 export interface ConsumerGroupOptions extends Pick<GroupMemberOptions, 'world' | 'bootstrap' | 'topic'> {
   /** `group.protocol` of the members. */
   readonly protocol: 'consumer' | 'classic';
-  /** The newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
   readonly partitions: number;
   readonly commits: CommittedOffsets;
-  /** Whether a broker coordinates the group, by the newest metadata. */
+  /** Whether a broker is the group's coordinator according to the latest metadata. */
   readonly isCoordinator: (group: string, nodeId: number) => boolean;
 }
 
-/** What happens to one of the members. */
+/** A failure of one group member. */
 interface MemberAction {
   readonly do: 'die' | 'leave' | 'fall silent';
   readonly member: number;
@@ -36,7 +36,7 @@ interface MemberAction {
 
 const ACTIONS = ['die', 'leave', 'fall silent'] as const;
 
-/** Consumers of the KIP-848 or the classic protocol that share the partitions of a topic, die, leave and come back. */
+/** A consumer group on one topic, with the KIP-848 or the classic protocol, whose members crash, leave and rejoin. */
 export class ConsumerGroup {
   readonly #owners: PartitionOwners;
   readonly #members: readonly (GroupMember | ClassicMember)[];
@@ -68,13 +68,16 @@ export class ConsumerGroup {
     this.#running = Promise.all([...this.#members.map((member) => member.run()), this.#disturb()]);
   }
 
-  /** From now on everybody stays, and is heard of. */
+  /** Stops the failures: from now on all members stay and send heartbeats. */
   stop(): void {
     this.#stream.end();
     for (const member of this.#members) member.fallSilent(0);
   }
 
-  /** G5: resolves once all members are in one epoch and have all partitions between them, a commit succeeds, and offsets are where they were. */
+  /**
+   * Checks G5: resolves once all members have the same epoch and together own all partitions, a commit has succeeded,
+   * and the committed offsets have been verified.
+   */
   async conclude(): Promise<void> {
     const { partitions, commits, topic, bootstrap } = this.options;
     const client = this.#client('last look');

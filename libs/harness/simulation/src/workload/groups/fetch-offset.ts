@@ -3,13 +3,15 @@ import type { TopicPartition } from '@milena/model';
 import type { CoordinatorLookup } from '../../clients/coordinator-lookup';
 import type { KafkaClient } from '../../clients/kafka-client';
 
-/** Whose offset is asked for. */
+/** A group and the partition whose committed offset is fetched. */
 export interface GroupPlace {
   readonly group: string;
   readonly partition: TopicPartition;
 }
 
-/** Where a group stands, -1 for nowhere, and who says so; undefined when nobody could. */
+/**
+ * Sends OffsetFetch. Resolves to the offset (-1 for none) and the broker that responded, or to undefined on failure.
+ */
 export async function fetchOffset(
   client: KafkaClient,
   lookup: CoordinatorLookup,
@@ -28,7 +30,7 @@ export async function fetchOffset(
   return undefined;
 }
 
-/** The same, as often as it takes. */
+/** Fetches a group's committed offset, retrying until that succeeds. */
 export async function fetchOffsetAtLast(...where: Parameters<typeof fetchOffset>): Promise<number> {
   for (;;) {
     const found = await fetchOffset(...where);

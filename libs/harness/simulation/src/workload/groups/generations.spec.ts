@@ -18,7 +18,7 @@ it('accepts a commit that was sent before the next generation began', () => {
   expect(found()).toBeUndefined();
 });
 
-it('finds a commit of a stale generation, even if a deposed coordinator has confirmed that generation', () => {
+it('reports a commit of a stale generation, even if a deposed coordinator has confirmed that generation', () => {
   const { generations, sync, found } = setUp();
   sync(2, 'second');
   sync(1, 'first');
@@ -27,13 +27,13 @@ it('finds a commit of a stale generation, even if a deposed coordinator has conf
   expect(found()).toMatch('G2');
 });
 
-it('finds two assignments in one generation', () => {
+it('reports two assignments in one generation', () => {
   const { sync, found } = setUp();
   sync(1, 'second');
   expect(found()).toMatch('G1');
 });
 
-it('finds an assignment of another generation', () => {
+it('reports an assignment of another generation', () => {
   const { sync, found } = setUp();
   sync(2, 'second', 3);
   expect(found()).toMatch('G1');

@@ -9,7 +9,7 @@ export interface Membership {
 /** What the leader of a classic group assigns to one member. */
 export interface Assignment {
   readonly generationId: number;
-  /** Names the leader's SyncGroup request: the assignments of one request are disjoint. */
+  /** Identifies the leader's SyncGroup request. The assignments within one request are disjoint. */
   readonly source: string;
   readonly partitions: readonly number[];
 }
@@ -28,7 +28,7 @@ export class Generations {
     private readonly group: string,
   ) {}
 
-  /** SyncGroup succeeded. */
+  /** Checks the assignment from a successful SyncGroup. */
   synced({ memberId, generationId }: Membership, assignment: Assignment): void {
     const source = this.#sources.get(generationId) ?? assignment.source;
     this.#sources.set(generationId, source);

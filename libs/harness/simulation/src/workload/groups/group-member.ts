@@ -9,10 +9,10 @@ import type { PartitionOwners } from './partition-owners';
 
 const BEAT_MS = 150;
 const LET_GO_MS = 200;
-/** Longer than a run: who is slow to let go of a partition is not given up for it. */
+/** Longer than a run, so that no member is fenced for revoking a partition slowly. */
 const REBALANCE_TIMEOUT_MS = 60_000;
 
-/** What all members of a group have in common. */
+/** Options of `GroupMember`. */
 export interface GroupMemberOptions {
   readonly world: World;
   readonly client: KafkaClient;
@@ -24,25 +24,29 @@ export interface GroupMemberOptions {
   readonly partitions: number;
   readonly owners: PartitionOwners;
   readonly commits: CommittedOffsets;
-  /** An offset higher than all before, whoever commits it. */
+  /** Returns an offset that is higher than any that a member has committed to the partition. */
   readonly nextOffset: (partition: number) => number;
-  /** Whether a broker coordinates the group, by the newest metadata: one that does no more may answer from the past. */
+  /**
+   * Whether a broker is the coordinator according to the latest metadata. A deposed one may respond from stale state.
+   */
   readonly isCoordinator: (nodeId: number) => boolean;
 }
 
-/** Errors after which a member has to join anew. */
+/** Errors after which a member must rejoin the group. */
 const FENCED: ReadonlySet<ErrorName> = new Set<ErrorName>(['UNKNOWN_MEMBER_ID', 'FENCED_MEMBER_EPOCH']);
 
-/** One life of a member: another one has another id. */
+/** One incarnation of a member, with a member id of its own. */
 interface Life {
   readonly memberId: string;
   epoch: number;
   partitions: ReadonlySet<number>;
-  /** It has to say everything again: what it has changed, or an answer was lost. */
+  /**
+   * Whether the next heartbeat must include all fields, because the owned partitions changed or a response was lost.
+   */
   hasNews: boolean;
 }
 
-/** A consumer of the KIP-848 protocol that commits ever larger offsets to the partitions it is given. */
+/** A KIP-848 consumer that commits increasing offsets for its assigned partitions. */
 export class GroupMember {
   readonly #lookup: CoordinatorLookup;
   #lives = 0;
@@ -55,7 +59,7 @@ export class GroupMember {
     this.#life = this.#nextLife();
   }
 
-  /** Whether it is in the group, and in which epoch. */
+  /** The member epoch; 0 while the member is not in the group. */
   get epoch(): number {
     return this.#life.epoch;
   }
@@ -72,18 +76,18 @@ export class GroupMember {
     this.#isStopped = true;
   }
 
-  /** Its process ends without a word, and another one begins. */
+  /** Simulates killing the process and starting a new one. */
   die(): void {
     this.#letGo(this.#life, new Set());
     this.#life = this.#nextLife();
   }
 
-  /** It sends no heartbeats for so long, and goes on working: others are given what it has. */
+  /** Sends no heartbeats for `forMs` but keeps committing, while its partitions are reassigned to other members. */
   fallSilent(forMs: number): void {
     this.#silentUntilMs = this.options.world.time.nowMs() + forMs;
   }
 
-  /** It says that it leaves; later it comes back as another one. */
+  /** Leaves the group, and later rejoins with a new member id. */
   async leave(): Promise<void> {
     const { memberId, epoch } = this.#life;
     this.die();
@@ -116,7 +120,7 @@ export class GroupMember {
     if (life !== this.#life) return;
     const error = answer === undefined ? undefined : errorName(answer.errorCode);
     const assigned = answer?.assignment?.topicPartitions[0]?.partitions;
-    world.logger.debug('heartbeat answered', {
+    world.logger.debug('heartbeat response', {
       host: memberId,
       memberEpoch,
       error,
@@ -182,7 +186,7 @@ export class GroupMember {
     }
   }
 
-  /** Partitions that it is to let go of it still works on for a moment. */
+  /** Applies a new assignment. Revoking partitions takes a moment, during which the member still owns them. */
   async #takeIn(life: Life, assigned: readonly { readonly partitions: readonly number[] }[]): Promise<void> {
     const partitions = new Set(assigned.flatMap((ofTopic) => ofTopic.partitions));
     if ([...life.partitions].some((partition) => !partitions.has(partition)))
@@ -190,7 +194,7 @@ export class GroupMember {
     this.#letGo(life, partitions);
   }
 
-  /** Has only these partitions from now on. */
+  /** Sets the owned partitions to `kept` and revokes the others. */
   #letGo(life: Life, kept: ReadonlySet<number>): void {
     const gone = [...life.partitions].filter((partition) => !kept.has(partition));
     for (const partition of gone) this.options.owners.letsGo(life.memberId, partition);

@@ -7,23 +7,23 @@ import type { World } from '../../world';
 import type { CommittedOffsets } from './committed-offsets';
 import { fetchOffset, fetchOffsetAtLast } from './fetch-offset';
 
-/** A group with one consumer that assigns its partition itself. */
+/** Options of `OffsetCommitter`: a group with one consumer that assigns its partition manually. */
 export interface OffsetCommitterOptions {
   readonly world: World;
   readonly client: KafkaClient;
   readonly group: string;
   readonly partition: TopicPartition;
-  /** Brokers that can be asked for the coordinator. */
+  /** The brokers to send FindCoordinator to. */
   readonly bootstrap: readonly Endpoint[];
   readonly commits: CommittedOffsets;
 }
 
-/** A commit of the next offset, or a look at the last one. */
+/** An OffsetCommit of the next offset, or (`look`) an OffsetFetch. */
 interface GroupAction {
   readonly do: 'commit' | 'look';
 }
 
-/** Commits ever larger offsets of one partition for one group, looks at them now and then, and finds the next coordinator. */
+/** Commits increasing offsets for one group and partition, sometimes fetches them, and follows coordinator changes. */
 export class OffsetCommitter {
   readonly #stream: ChoiceStream<GroupAction>;
   readonly #lookup: CoordinatorLookup;
@@ -35,7 +35,7 @@ export class OffsetCommitter {
     this.#lookup = new CoordinatorLookup({ ...options, key: options.group, keyType: 'group' });
   }
 
-  /** Works until stopped. */
+  /** Runs until stopped. */
   run(): void {
     this.#running = this.#run();
   }
@@ -58,7 +58,7 @@ export class OffsetCommitter {
     this.#stream.end();
   }
 
-  /** The final look, then one more commit, as often as it takes until both went well. */
+  /** Checks the final offset and commits once more, retrying each until it succeeds. */
   async conclude(): Promise<void> {
     const { client, commits, group } = this.options;
     await this.#running;

@@ -1,16 +1,16 @@
 import type { World } from '../../world';
 
-/** Who has a partition. */
+/** The member that owns a partition. */
 interface Owner {
   readonly memberId: string;
   readonly sinceMs: number;
-  /** Until then nobody else may be given it, unless the member lets it go; virtual milliseconds. */
+  /** Virtual time until which no other member may be assigned the partition, unless the owner revokes it. */
   untilMs: number;
 }
 
 /**
- * Who has the partitions of a group, by what its coordinator answered. G1: nobody is given one that another member has and may
- * still have heard nothing of its end. G2: nobody commits to one that another member has been given.
+ * Tracks partition ownership from the coordinator's responses. G1: a partition is not assigned while another member
+ * owns it and that member's session may still be valid. G2: no member commits to a partition that another owns.
  */
 export class PartitionOwners {
   readonly #owners = new Map<number, Owner>();
@@ -20,12 +20,12 @@ export class PartitionOwners {
     private readonly group: string,
   ) {}
 
-  /** Partitions that somebody has. */
+  /** Number of partitions that have an owner. */
   get count(): number {
     return this.#owners.size;
   }
 
-  /** A member was told that it has a partition, and nobody else until then; true when it had it not before. */
+  /** Records that a member owns a partition exclusively until `untilMs`. Returns true if it is a new owner. */
   has(memberId: string, partition: number, untilMs: number): boolean {
     const nowMs = this.world.time.nowMs();
     const owner = this.#owners.get(partition);
@@ -34,25 +34,26 @@ export class PartitionOwners {
       return false;
     }
     if (owner !== undefined && owner.untilMs > nowMs) {
-      const text = `${this.group}: ${memberId} is given partition ${partition}, which ${owner.memberId} has`;
+      const text = `${this.group}: ${memberId} is assigned partition ${partition}, which ${owner.memberId} owns`;
       this.world.report('G1 one owner of a partition', text);
     } else if (owner !== undefined) this.world.mark('a partition was taken from a silent member');
     this.#owners.set(partition, { memberId, sinceMs: nowMs, untilMs });
     return true;
   }
 
-  /** A member has let go of a partition, or is gone. */
+  /** Records that a member has revoked a partition or has crashed. */
   letsGo(memberId: string, partition: number): void {
     if (this.#owners.get(partition)?.memberId === memberId) this.#owners.delete(partition);
   }
 
-  /** A commit that a member asked for at `askedMs` was carried out. */
+  /** Checks a successful commit that a member sent at `askedMs`. */
   committed(memberId: string, partition: number, askedMs: number): void {
     const owner = this.#owners.get(partition);
     if (owner === undefined || owner.memberId === memberId || owner.sinceMs > askedMs) return;
-    // The owner may have been given up, and this one be the next, told so by a coordinator that was deposed meanwhile.
+    // The owner's session may have expired, and a since deposed coordinator may have assigned the partition to this
+    // member.
     if (owner.untilMs <= this.world.time.nowMs()) return;
-    const text = `${this.group}: ${memberId} commits to partition ${partition}, which ${owner.memberId} has`;
+    const text = `${this.group}: ${memberId} commits to partition ${partition}, which ${owner.memberId} owns`;
     this.world.report('G2 former members commit nothing', text);
   }
 }

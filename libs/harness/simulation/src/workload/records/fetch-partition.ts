@@ -3,10 +3,13 @@ import type { TopicPartition } from '@milena/model';
 import type { KafkaClient } from '../../clients/kafka-client';
 
 const FETCH_BYTES = 64 * 1024;
-/** Kafka's numbers. */
+/** Kafka's `isolation_level` values. */
 const ISOLATION = { uncommitted: 0, committed: 1 } as const;
 
-/** What the leader of a partition answers to a fetch, and the leader epoch it was asked in; undefined when nobody could answer. */
+/**
+ * Fetches a partition from its leader. Resolves to the response and the request's leader epoch, or undefined on
+ * failure.
+ */
 export async function fetchPartition(
   client: KafkaClient,
   { topic, partition }: TopicPartition,

@@ -16,10 +16,10 @@ import type { ProducedHistory } from './produced-history';
 
 const PRODUCE_TIMEOUT_MS = 1_000;
 const BATCH_RECORDS_MAX = 3;
-/** A broker remembers five batches of a producer: what is sent again must be among them. */
+/** Maximum batches in flight. A broker remembers a producer's last five, and a retried batch must be among them. */
 const BATCHES_MAX = 4;
 
-/** Answers after which the same batch is sent again: it was not taken, or nobody knows. */
+/** Errors after which the batch is retried: it was not appended, or the outcome is unknown. */
 const RETRIED: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'NOT_LEADER_OR_FOLLOWER',
   'LEADER_NOT_AVAILABLE',
@@ -33,7 +33,7 @@ const RETRIED: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'KAFKA_STORAGE_ERROR',
 ]);
 
-/** Who produces, where to, and where it is written down. */
+/** Options of `IdempotentProducer`. */
 export interface IdempotentProducerOptions {
   readonly world: World;
   readonly client: KafkaClient;
@@ -42,16 +42,16 @@ export interface IdempotentProducerOptions {
   readonly history: ProducedHistory;
   /** Longest pause between two batches of a partition. */
   readonly pauseMsMax: number;
-  /** Most records in a batch; 3 by default. */
+  /** Maximum records per batch; 3 by default. */
   readonly batchRecordsMax?: number;
 }
 
-/** What is sent to a partition at one time. */
+/** The batches that are sent to a partition at one time. */
 interface ProduceAction {
   readonly do: 'produce';
-  /** Of each batch. */
+  /** Number of records in each batch. */
   readonly records: number;
-  /** Sent one behind the other without waiting for answers; 1 when left out. */
+  /** Number of batches, sent without waiting for responses; 1 by default. */
   readonly batches?: number;
 }
 
@@ -66,14 +66,15 @@ interface Identity {
 }
 
 /**
- * An idempotent producer with acks=all: up to four batches under way per partition, sent again with the same sequences until
- * they are answered. Values are `name:n`, n being also the record's sequence, so that every record is unique.
+ * An idempotent producer with acks=all and up to four batches in flight per partition, which it retries with the same
+ * sequence numbers until they are acknowledged. Values are `name:n`, where n is the record's sequence number, so every
+ * record is unique.
  */
 export class IdempotentProducer {
   readonly #random: SeededRandom;
-  /** Next sequence by position in `partitions`. */
+  /** The next sequence number of each partition, indexed like `partitions`. */
   readonly #next: number[];
-  /** By position in `partitions`. */
+  /** The action stream of each partition, indexed like `partitions`. */
   readonly #streams: readonly ChoiceStream<ProduceAction>[];
 
   constructor(private readonly options: IdempotentProducerOptions) {
@@ -84,7 +85,10 @@ export class IdempotentProducer {
     );
   }
 
-  /** Produces to every partition until stopped. Ends when what is under way then, and one more batch for each, is answered. */
+  /**
+   * Produces to every partition until stopped. Resolves when the batches in flight, and one more each, are
+   * acknowledged.
+   */
   async run(): Promise<void> {
     const identity = await this.#identity();
     await Promise.all(this.#streams.map((stream, index) => this.#produceTo(index, stream, identity)));
@@ -129,7 +133,7 @@ export class IdempotentProducer {
   async #produceOnce(index: number, { records, batches = 1 }: ProduceAction, identity: Identity): Promise<void> {
     const topicPartition = this.options.partitions[index];
     if (topicPartition === undefined) return;
-    // A broker that knows nothing of a producer takes any first sequence, also that of a batch behind a refused one.
+    // Send the first batch alone: a broker accepts any first sequence from a new producer, even after a rejected batch.
     const count = this.#next[index] === 0 ? 1 : batches;
     let left: readonly Batch[] = Array.from({ length: count }, () => this.#nextBatch(index, records, identity));
     for (;;) {
@@ -140,7 +144,7 @@ export class IdempotentProducer {
     }
   }
 
-  /** Sends batches one behind the other; those that must be sent again. */
+  /** Sends the batches without waiting in between. Resolves to those that must be retried. */
   async #sendAll(topicPartition: TopicPartition, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const { world, name, history } = this.options;
     const answers = await Promise.all(batches.map(({ records }) => this.#send(topicPartition, records)));
@@ -148,14 +152,14 @@ export class IdempotentProducer {
     for (const [at, batch] of batches.entries()) {
       const answer = answers[at];
       const { values } = batch;
-      world.logger.debug('produce answered', { host: name, ...topicPartition, values, ...answer });
-      // Behind a batch that was not taken there is a gap.
+      world.logger.debug('produce response', { host: name, ...topicPartition, values, ...answer });
+      // A batch that was not appended leaves a sequence gap before the following ones.
       const isBehindGap = unacknowledged.length > 0 && answer?.error === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
       if (answer?.error === 'NONE') history.acked(topicPartition, answer.baseOffset, values, name);
       else if (answer === undefined || isBehindGap || RETRIED.has(answer.error)) unacknowledged.push(batch);
       else {
         const { topic, partition } = topicPartition;
-        world.report('T1 idempotent produce', `${topic}-${partition}: ${values.join()} was answered ${answer.error}`);
+        world.report('T1 idempotent produce', `${topic}-${partition}: ${values.join()} failed with ${answer.error}`);
       }
     }
     return unacknowledged;

@@ -4,14 +4,14 @@ import type { KafkaClient } from '../../clients/kafka-client';
 import type { World } from '../../world';
 import { fetchPartition } from './fetch-partition';
 
-/** What one fetch brought. */
+/** The result of one Fetch request. */
 export interface FetchedRecords {
   readonly highWatermark: number;
-  /** By offset, in order. */
+  /** Record values by offset, in offset order. */
   readonly values: ReadonlyMap<number, string>;
 }
 
-/** Reads a partition from its leader through the Kafka protocol; undefined when nobody could answer. */
+/** Fetches a partition from its leader and checks P2 and P7. Resolves to undefined on failure. */
 export async function fetchFrom(
   world: World,
   client: KafkaClient,
@@ -23,7 +23,7 @@ export async function fetchFrom(
   const values = new Map<number, string>();
   for (const { header, bytes } of batchesOf(found.records ?? Buffer.alloc(0))) {
     if (header.partitionLeaderEpoch > found.currentLeaderEpoch) {
-      const text = `asked in epoch ${found.currentLeaderEpoch}, sent records of ${header.partitionLeaderEpoch}`;
+      const text = `a fetch in epoch ${found.currentLeaderEpoch} returned records of ${header.partitionLeaderEpoch}`;
       world.report('P7 former leader epochs are fenced', `${topicPartitionName({ topic, partition })}: ${text}`);
     }
     for (const { offset, value } of decodeRecords(bytes)) {
@@ -37,8 +37,8 @@ export async function fetchFrom(
 }
 
 /**
- * Reads a partition from its first record to its end, by offset; asks until all of it was told. A new leader may not know yet how
- * much is committed: `endMin` is waited for.
+ * Reads a partition from offset 0 to its high watermark, with retries, and returns the values by offset. A new leader's
+ * high watermark may lag, so it also waits until it has read up to `endMin`.
  */
 export async function readToEnd(
   world: World,

@@ -21,7 +21,7 @@ it('accepts a log that holds what was acknowledged and read, and more of unknown
 
 it.each([
   ['an acknowledged record is missing', 'P1', ['a:0']],
-  ['another record stands in its place', 'P1', ['a:0', 'b:0']],
+  ['a different record is at its offset', 'P1', ['a:0', 'b:0']],
 ])('finds that %s', (_what, invariant, values) => {
   const { history, found } = setUp();
   history.acked(AT, 0, ['a:0', 'a:1'], 'a');
@@ -29,27 +29,27 @@ it.each([
   expect(found()).toMatch(invariant);
 });
 
-it('finds that a record which was read is gone', () => {
+it('reports a record that was read and is later missing', () => {
   const { history, found } = setUp();
   history.read(AT, 0, 'a:0', 'consumer');
   history.concludes(AT, log());
   expect(found()).toMatch('P1');
 });
 
-it('finds two records acknowledged at one offset, as two leaders of one epoch would', () => {
+it('reports two records acknowledged at one offset, as two leaders of one epoch would cause', () => {
   const { history, found } = setUp();
   history.acked(AT, 5, ['a:0'], 'a');
   history.acked(AT, 5, ['b:0'], 'b');
   expect(found()).toMatch('P3');
 });
 
-it('finds an offset that is none', () => {
+it('reports a negative offset', () => {
   const { history, found } = setUp();
   history.acked(AT, -1, ['a:0'], 'a');
   expect(found()).toMatch('P14');
 });
 
-it('finds one record read at two offsets', () => {
+it('reports one record read at two offsets', () => {
   const { history, found } = setUp();
   history.read(AT, 1, 'a:0', 'consumer');
   history.read(AT, 2, 'a:0', 'consumer');
@@ -61,7 +61,7 @@ it.each([
   ['a repetition', ['a:0', 'a:0']],
   ['a wrong order', ['a:1', 'a:0']],
   ['a late start', ['b:0', 'a:1']],
-])('finds %s in the sequences of a producer', (_what, values) => {
+])('reports %s in the sequence numbers of a producer', (_what, values) => {
   const { history, found } = setUp();
   history.concludes(AT, log(...values));
   expect(found()).toMatch('T1');

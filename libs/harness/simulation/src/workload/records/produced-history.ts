@@ -2,11 +2,12 @@ import { topicPartitionName, type TopicPartition } from '@milena/model';
 import type { World } from '../../world';
 
 /**
- * What producers were told and what anybody read, offset by offset. P1: what was acknowledged is read at its offset; P3:
- * what was read once is read by everybody; P7, P14: no offset is given twice, none is negative; T1: no value has two places.
+ * Checks acknowledged and consumed records, offset by offset. P1: an acknowledged record is read at its offset. P3: all
+ * readers see the same record at an offset. P7, P14: no offset is assigned twice or is negative. T1: no value appears
+ * at two offsets.
  */
 export class ProducedHistory {
-  /** By partition, then offset: the value that must stand there for ever, and who said so. */
+  /** By partition and offset: the value that must stay there, and who first reported it. */
   readonly #known = new Map<string, Map<number, { readonly value: string; readonly by: string }>>();
   /** By partition, then value: the offset it was seen at. */
   readonly #places = new Map<string, Map<string, number>>();
@@ -15,22 +16,22 @@ export class ProducedHistory {
 
   constructor(
     private readonly world: World,
-    /** Somebody was told of records that end at `end`: acknowledged, or read. */
+    /** Called when a client has seen the records before `end`, in an acknowledgement or a fetch. */
     private readonly onTold: (topicPartition: TopicPartition, end: number) => void = () => undefined,
   ) {}
 
-  /** Records acknowledged so far. */
+  /** Number of acknowledged records so far. */
   get acknowledged(): number {
     let sum = 0;
     for (const values of this.#acknowledged.values()) sum += values.size;
     return sum;
   }
 
-  /** A producer was told that its records stand from `baseOffset` on. */
+  /** Checks an acknowledgement of `values`, starting at `baseOffset`. */
   acked(topicPartition: TopicPartition, baseOffset: number, values: readonly string[], producer: string): void {
     const name = topicPartitionName(topicPartition);
     if (baseOffset < 0)
-      this.world.report('P14 offset of an acknowledgement', `${name}: ${producer} was told ${baseOffset}`);
+      this.world.report('P14 offset of an acknowledgement', `${name}: ${producer} got base offset ${baseOffset}`);
     this.onTold(topicPartition, baseOffset + values.length);
     const acknowledged = this.#acknowledged.get(name) ?? new Set<string>();
     this.#acknowledged.set(name, acknowledged);
@@ -40,13 +41,13 @@ export class ProducedHistory {
     });
   }
 
-  /** A reader found a value at an offset below the high watermark. */
+  /** Checks a value that a consumer read at an offset below the high watermark. */
   read(topicPartition: TopicPartition, offset: number, value: string, reader: string): void {
     this.onTold(topicPartition, offset + 1);
     this.#observe(topicPartitionName(topicPartition), offset, value, reader);
   }
 
-  /** The final look at a partition, from its first to its last record. */
+  /** Checks the final contents of a partition against everything that was acknowledged or read. */
   concludes(topicPartition: TopicPartition, values: ReadonlyMap<number, string>): void {
     const name = topicPartitionName(topicPartition);
     for (const [offset, { value, by }] of this.#known.get(name) ?? []) {
@@ -75,7 +76,7 @@ export class ProducedHistory {
       this.world.report('T1 no duplicate', `${name}: "${value}" at ${place} and at ${offset} (${by})`);
   }
 
-  /** T1: per producer, what stands in the log is 0, 1, 2 ... in this order, without a gap or a repetition. */
+  /** Checks T1: each producer's records appear in the log as 0, 1, 2 ..., without gaps or duplicates. */
   #checkSequences(name: string, values: ReadonlyMap<number, string>): void {
     const next = new Map<string, number>();
     for (const offset of [...values.keys()].sort((left, right) => left - right)) {
@@ -85,7 +86,7 @@ export class ProducedHistory {
       if (Number(sequence) === expected) continue;
       this.world.report(
         'T1 contiguous sequences',
-        `${name}: ${producer}:${sequence} at ${offset} where ${expected} belongs`,
+        `${name}: ${producer}:${sequence} at offset ${offset}, expected sequence ${expected}`,
       );
       return;
     }

@@ -7,21 +7,23 @@ import { readToEnd } from './partition-reader';
 import { ProducedHistory } from './produced-history';
 import { TailingConsumer } from './tailing-consumer';
 
-/** Topic that the traffic goes through. */
+/** The topic that the producers and consumers use. */
 export const TRAFFIC_TOPIC = 'events';
 
-/** What the traffic of a run is drawn for. */
+/** Options of `RecordTraffic`. */
 export interface RecordTrafficOptions {
   readonly world: World;
   readonly random: SeededRandom;
   readonly bootstrap: readonly Endpoint[];
-  /** Most partitions, and most producers. */
+  /** Upper limit for the number of partitions and for the number of producers. */
   readonly countMax: number;
-  /** A client was told of records that end at `end`: acknowledged, or read. */
+  /** Called when a client has seen the records before `end`, in an acknowledgement or a fetch. */
   readonly onTold?: (topicPartition: TopicPartition, end: number) => void;
 }
 
-/** Idempotent producers with acks=all to some partitions, a consumer of each, and what they were told. */
+/**
+ * The main record workload: idempotent producers with acks=all, one consumer per partition, and their checked history.
+ */
 export class RecordTraffic {
   readonly history: ProducedHistory;
   readonly partitions: readonly TopicPartition[];
@@ -51,12 +53,12 @@ export class RecordTraffic {
     await producing;
   }
 
-  /** Nothing new is produced. */
+  /** Stops the producers from creating new batches. */
   stop(): void {
     for (const producer of this.#producers) producer.stop();
   }
 
-  /** Resolves when every replica of these partitions is in sync, as brokers tell clients. */
+  /** Resolves when Metadata responses show `replicas` ISR members for each of the partitions. */
   async allInSync(partitions: readonly TopicPartition[], replicas: number): Promise<void> {
     const topics = [...new Set(partitions.map(({ topic }) => topic))];
     for (;;) {
@@ -72,7 +74,7 @@ export class RecordTraffic {
     for (const consumer of this.#consumers) consumer.stop();
   }
 
-  /** Reads every partition and holds it against what anybody was told. */
+  /** Reads every partition and checks it against everything that was acknowledged or read. */
   async conclude(): Promise<void> {
     for (const partition of this.partitions) {
       this.history.concludes(partition, await readToEnd(this.options.world, this.client, partition));

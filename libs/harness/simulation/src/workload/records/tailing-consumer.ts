@@ -4,7 +4,7 @@ import type { World } from '../../world';
 import { fetchFrom } from './partition-reader';
 import type { ProducedHistory } from './produced-history';
 
-/** What a consumer reads. */
+/** Options of `TailingConsumer`. */
 export interface TailingConsumerOptions {
   readonly world: World;
   readonly client: KafkaClient;
@@ -13,7 +13,7 @@ export interface TailingConsumerOptions {
   readonly history: ProducedHistory;
 }
 
-/** Reads one partition from its start as it grows, and writes down what it saw: nobody may ever see anything else. */
+/** Tails one partition from its start and records every value in the history, which checks it against other reads. */
 export class TailingConsumer {
   #position = 0;
   #stopped = false;

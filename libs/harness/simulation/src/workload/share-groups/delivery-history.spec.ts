@@ -28,7 +28,7 @@ it.each([
   ['a release', undefined, 'release', {}],
   ['a release, with the same delivery count', 'SH3', 'release', { deliveryCount: 1 }],
   ['a release, beyond the limit', 'SH3', 'release', { deliveryCount: 4 }],
-] as const)('judges a delivery after %s: %s', (_what, invariant, type, change) => {
+] as const)('checks a delivery after %s: %s', (_what, invariant, type, change) => {
   const { history, acknowledge, found } = setUp();
   acknowledge(type);
   history.delivered([{ ...SECOND, ...change }]);
@@ -46,14 +46,14 @@ it.each([
   ['while the lock is held', 'SH2', {}],
   ['when the lock may have expired', undefined, { receivedMs: 980 }],
   ['by the next leader', undefined, { leaderEpoch: 5 }],
-] as const)('judges a delivery to another member %s: %s', (_what, invariant, change) => {
+] as const)('checks a delivery to another member %s: %s', (_what, invariant, change) => {
   const { history, acknowledge, found } = setUp();
   history.delivered([{ ...SECOND, ...change }]);
   acknowledge('accept', { isConfirmed: false, sentMs: 2_000 });
   expect(found()).toBe(invariant);
 });
 
-it('finds a last attempt that includes other records', () => {
+it('reports a last attempt that includes other records', () => {
   const { history, found } = setUp();
   history.delivered([
     { ...SECOND, deliveryCount: 3 },
@@ -65,7 +65,7 @@ it('finds a last attempt that includes other records', () => {
 it.each([
   [1, 'SH6'],
   [2, undefined],
-])('judges a released record that finished after %d lost fetches: %s', (lostFetches, invariant) => {
+])('checks a released record that finished after %d lost fetches: %s', (lostFetches, invariant) => {
   const { history, acknowledge, found } = setUp();
   acknowledge('release');
   for (let lost = 0; lost < lostFetches; lost += 1) history.fetchLost(0);
@@ -78,7 +78,7 @@ it.each([
   ['reject', 'notDeadLettered', 'SH7'],
   ['accept', 'deadLettered', 'SH7'],
   ['accept', 'notDeadLettered', undefined],
-] as const)('judges a record after a %s that is %s: %s', (type, outcome, invariant) => {
+] as const)('checks a record after a %s that is %s: %s', (type, outcome, invariant) => {
   const { history, acknowledge, found } = setUp();
   acknowledge(type);
   history[outcome](0, 7);

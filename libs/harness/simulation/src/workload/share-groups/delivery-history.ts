@@ -33,7 +33,7 @@ export interface AcknowledgementResponse {
   readonly sentMs: number;
   /** Whether the partition had no error. */
   readonly isConfirmed: boolean;
-  /** The newest committed leader epoch of the partition when the response arrived. */
+  /** The latest committed leader epoch of the partition when the response arrived. */
   readonly newestLeaderEpoch: number;
 }
 
@@ -66,7 +66,7 @@ export class DeliveryHistory {
     private readonly limits: DeliveryLimits,
   ) {}
 
-  /** A ShareFetch response delivered these records of one partition. */
+  /** Checks the records of one partition that a ShareFetch response delivered. */
   delivered(deliveries: readonly Delivery[]): void {
     const { deliveryCountLimit } = this.limits;
     for (const delivery of deliveries) {
@@ -86,17 +86,19 @@ export class DeliveryHistory {
     }
   }
 
-  /** A ShareFetch request for the partition got no response. */
+  /** Records that a ShareFetch request for the partition got no response. */
   fetchLost(partition: number): void {
     this.#lostFetches.set(partition, (this.#lostFetches.get(partition) ?? 0) + 1);
   }
 
-  /** A consumer is about to send these acknowledgements. */
+  /** Records acknowledgements that a consumer is about to send. */
   acknowledging(acknowledgements: readonly Acknowledgement[]): void {
     for (const { delivery, type } of acknowledgements) this.#record(delivery.partition, delivery.offset).sent.add(type);
   }
 
-  /** The broker responded to an acknowledgement. The share session still existed, so no disconnect has released the record. */
+  /**
+   * Checks the response to an acknowledgement. The share session still existed, so no disconnect released the record.
+   */
   acknowledged(acknowledgement: Acknowledgement, response: AcknowledgementResponse): void {
     const { partition, offset, memberId, sentMs, receivedMs, leaderEpoch } = acknowledgement.delivery;
     const { deliveries, confirmations } = this.#record(partition, offset);
@@ -110,7 +112,7 @@ export class DeliveryHistory {
     confirmations.push({ ...acknowledgement, newestLeaderEpoch, atMs: this.world.time.nowMs() });
   }
 
-  /** SH6: the share-partition start offset has passed the record. */
+  /** Checks SH6 for a record that the share-partition start offset has passed. */
   finished(partition: number, offset: number): void {
     const { sent, deliveries } = this.#record(partition, offset);
     if (sent.has('accept') || this.#mayBeArchived(partition, offset)) return;
@@ -118,13 +120,13 @@ export class DeliveryHistory {
     this.#report('SH6 no record is skipped', { partition, offset }, text);
   }
 
-  /** SH7: the dead-letter topic has an entry for the record. */
+  /** Checks SH7 for a record that has an entry in the dead-letter topic. */
   deadLettered(partition: number, offset: number): void {
     if (this.#mayBeArchived(partition, offset)) return;
     this.#report('SH7 dead letters', { partition, offset }, 'dead-lettered, but neither rejected nor at the limit');
   }
 
-  /** SH7: the record finished while the dead-letter topic was available, and that topic has no entry for it. */
+  /** Checks SH7 for a record that finished while the dead-letter topic was available but has no entry in it. */
   notDeadLettered(partition: number, offset: number): void {
     if (this.#record(partition, offset).sent.has('accept')) return;
     this.#report('SH7 dead letters', { partition, offset }, 'neither accepted nor dead-lettered');

@@ -11,7 +11,7 @@ const RETRY_MS = 100;
 const PROCESSING_MS_MAX = 100;
 /** The chance that a consumer fails after a ShareFetch response with records. */
 const FAILURE_RATE = 0.06;
-/** The same when the consumer holds all record locks of a partition. */
+/** The chance that a consumer fails while it holds all record locks of a partition. */
 const FAILURE_RATE_AT_LOCK_LIMIT = 0.4;
 const MAX_RECORDS = [5, 30, 500, 500] as const;
 /** A consumer always releases a poison record; their offsets are this far apart. */
@@ -29,20 +29,22 @@ interface ConsumerFailure {
 
 const FAILURES = ['crash', 'vanish', 'leave', 'stall', 'stall'] as const;
 
-/** A consumer and its group. */
+/** Options of `ShareConsumer`. */
 export interface ShareConsumerOptions extends ShareGroupContext {
   readonly name: string;
   readonly brokers: readonly BrokerNode[];
   readonly limits: DeliveryLimits & { readonly recordLocksMax: number };
-  /** The share of the records, 0 to 1, that the consumer releases. It rejects a fifth as many. */
+  /** The fraction of records, 0 to 1, that the consumer releases. It rejects a fifth as many. */
   readonly releaseRate: number;
 }
 
-/** One process of a consumer, with a member id of its own. */
+/** One incarnation of a share consumer, with a member id of its own. */
 interface Incarnation {
   readonly memberId: string;
   readonly membership: ShareMembership;
-  /** For heartbeats and metadata: their timeouts must not close the connection of a share session. */
+  /**
+   * The client for heartbeats and metadata, separate so that their timeouts do not close a share session's connection.
+   */
   readonly control: KafkaClient;
   readonly client: KafkaClient;
   readonly sessions: Map<BrokerNode, ShareSession>;
@@ -52,7 +54,9 @@ interface Incarnation {
 /** A share consumer (KIP-932) that accepts, releases and rejects records, and sometimes fails while it holds some. */
 export class ShareConsumer {
   readonly #random: SeededRandom;
-  /** Separate from `#random`: a run from a script draws no failures, and must draw everything else alike. */
+  /**
+   * Separate from `#random`: a scripted run generates no failures, yet must get the same values for everything else.
+   */
   readonly #failureRandom: SeededRandom;
   readonly #failures: ChoiceStream<ConsumerFailure>;
   #isHealed = false;
@@ -138,7 +142,7 @@ export class ShareConsumer {
     await client.pause(failure.forMs);
   }
 
-  /** Undefined if the incarnation has ended. */
+  /** Returns the share session with a broker, creating it if needed; undefined if the incarnation has ended. */
   #session(incarnation: Incarnation, broker: BrokerNode): ShareSession | undefined {
     const { memberId, control, client, sessions, isAlive } = incarnation;
     const topicId = control.topicId(this.options.topic);

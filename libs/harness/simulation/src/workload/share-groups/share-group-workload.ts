@@ -25,15 +25,15 @@ const PRODUCE_PAUSE_MS_MAX = 1_500;
 /** The producer that writes to the healed cluster. */
 const LAST_PRODUCER = 'last';
 
-/** What the workload needs of its cluster. */
+/** Options of `ShareGroupWorkload`. */
 export interface ShareGroupWorkloadOptions {
   readonly world: World;
   readonly brokers: readonly BrokerNode[];
-  /** The newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
 }
 
-/** A share group (KIP-932) with small limits, its topic and a producer. The workload draws only from random streams of its own. */
+/** A share group (KIP-932) with small limits, its topic and a producer. It uses only random streams of its own. */
 export class ShareGroupWorkload {
   /** Every partition that the workload uses, including the share coordinator's. */
   readonly partitions: readonly TopicPartition[];
@@ -131,7 +131,7 @@ export class ShareGroupWorkload {
     for (const consumer of this.#consumers) consumer.heal();
   }
 
-  /** SH8: resolves when the share-partition start offsets have reached the ends of the logs, and then checks every record. */
+  /** Checks SH8: waits until the share-partition start offsets reach the log end offsets, then checks every record. */
   async conclude(): Promise<void> {
     await this.#producing;
     // A broker does not retry a failed state write by itself: the acknowledgements of these records cause the next one.
@@ -172,7 +172,10 @@ export class ShareGroupWorkload {
     }
   }
 
-  /** Like Kafka, a broker archives a record without a dead letter if it cannot write one: only the last records must have theirs. */
+  /**
+   * Checks SH7. Like Kafka, a broker archives a record without a dead letter if it cannot write one, so only the
+   * records produced after healing must have theirs.
+   */
   async #checkDeadLetters(logs: readonly ReadonlyMap<number, string>[]): Promise<void> {
     const letters = await readDeadLetters(this.#admin, DEAD_LETTER_TOPIC);
     for (const { partition, offset, value } of letters) {

@@ -24,7 +24,7 @@ export interface ShareGroupContext {
   readonly newestLeaderEpoch: (partition: number) => number;
 }
 
-/** The two ends of a share session. */
+/** Options of `ShareSession`. */
 export interface ShareSessionOptions extends ShareGroupContext {
   readonly client: KafkaClient;
   readonly broker: Pick<BrokerNode, 'endpoint' | 'nodeId' | 'image'>;
@@ -32,7 +32,7 @@ export interface ShareSessionOptions extends ShareGroupContext {
   readonly topicId: Uuid;
 }
 
-/** What one ShareFetch request asks for. */
+/** The size limits of one ShareFetch request. */
 export interface FetchSize {
   readonly maxRecords: number;
   /** `share.acquire.mode`: 0 completes the last batch, 1 keeps to `maxRecords` (KIP-1206). */
@@ -123,7 +123,7 @@ export class ShareSession {
     }
   }
 
-  /** SH5: the response contains every acquired record, with the value that was produced at its offset. */
+  /** Checks SH5: the response contains every acquired record, with the value that was produced at its offset. */
   #delivered(
     { partitionIndex: partition, records, acquiredRecords }: FetchedPartition,
     request: Pick<Delivery, 'sentMs' | 'leaderEpoch'>,

@@ -37,6 +37,6 @@ it.each([
     'T7',
     { highWatermark: 3, lastStableOffset: 1, nextOffset: 2, offsets: [1] },
   ],
-])('finds %s', (_what, invariant, fetch) => {
+])('reports %s', (_what, invariant, fetch) => {
   expect(check(fetch)).toMatch(invariant);
 });

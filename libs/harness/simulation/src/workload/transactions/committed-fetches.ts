@@ -31,7 +31,9 @@ export class CommittedFetches {
     this.#fetches.push(fetch);
   }
 
-  /** `log`: all batches of the partition, one record in each, once no transaction is open. */
+  /**
+   * Checks all recorded fetches against `log`: all batches of the partition, one record each, with no transaction open.
+   */
   conclude(log: readonly FetchedBatch[]): void {
     const transactions = transactionsOf(log);
     const committed = transactions.flatMap(({ offsets, marker }) => (marker?.marker === 'commit' ? offsets : []));

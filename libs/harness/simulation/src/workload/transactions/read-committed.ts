@@ -12,7 +12,7 @@ export interface FetchedBatch {
   readonly marker: 'commit' | 'abort' | undefined;
 }
 
-/** What one fetch of committed transactions brought. */
+/** The result of one `read_committed` Fetch request. */
 export interface FetchedTransactions {
   readonly values: readonly string[];
   /** The offsets of `values`. */
@@ -26,8 +26,8 @@ export interface FetchedTransactions {
 }
 
 /**
- * Reads committed transactions as clients do: records of an aborted one are left out from its first offset to its marker.
- * Undefined when nobody could answer.
+ * Fetches with `read_committed` as a client does, dropping the records of an aborted transaction from its first offset
+ * to its marker. Resolves to undefined on failure.
  */
 export async function fetchCommitted(
   client: KafkaClient,

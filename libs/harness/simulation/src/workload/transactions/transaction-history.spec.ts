@@ -6,7 +6,7 @@ function setUp() {
   return { history: new TransactionHistory(world), found: () => world.violation?.invariant };
 }
 
-it('accepts what was committed, nothing of what was aborted, and either of what nobody knows', () => {
+it('accepts committed records, absent aborted records, and either for an unknown outcome', () => {
   const { history, found } = setUp();
   history.begins(['a:0', 'a:1'])('committed');
   history.begins(['a:2', 'a:3'])('aborted');
@@ -22,10 +22,10 @@ it.each([
   ['half of a transaction', 'T4', 'open', ['a:0']],
   ['half of a committed one', 'T4', 'committed', ['a:1']],
   ['an aborted one', 'T5', 'aborted', ['a:0', 'a:1']],
-  ['a value that nobody wrote', 'T5', 'open', ['b:0']],
+  ['a value that no producer wrote', 'T5', 'open', ['b:0']],
   ['a value twice', 'T1', 'committed', ['a:0', 'a:1', 'a:0']],
   ['nothing of a committed one', 'T11', 'committed', []],
-] as const)('finds %s', (_what, invariant, outcome, values) => {
+] as const)('reports %s', (_what, invariant, outcome, values) => {
   const { history, found } = setUp();
   const ends = history.begins(['a:0', 'a:1']);
   if (outcome !== 'open') ends(outcome);
@@ -33,7 +33,7 @@ it.each([
   expect(found()).toMatch(invariant);
 });
 
-it('finds that something was read before its transaction was aborted', () => {
+it('reports a record that was read before its transaction was aborted', () => {
   const { history, found } = setUp();
   const ends = history.begins(['a:0', 'a:1']);
   history.read('a:0', 'reader');
@@ -42,7 +42,7 @@ it('finds that something was read before its transaction was aborted', () => {
   expect(found()).toMatch('T5');
 });
 
-it('finds that something was read which is gone in the end', () => {
+it('reports a record that was read and is missing in the end', () => {
   const { history, found } = setUp();
   history.begins(['a:0', 'a:1']);
   history.read('a:0', 'reader');

@@ -1,20 +1,20 @@
 import type { World } from '../../world';
 
-/** How a transaction ended, as its producer was told. */
+/** The outcome of a transaction, as its producer saw it. */
 type Outcome = 'open' | 'committed' | 'aborted';
 
 /** Records of one transaction, in all partitions. */
 interface Written {
   readonly values: readonly string[];
   outcome: Outcome;
-  /** Somebody who reads committed transactions saw something of it. */
+  /** Whether a `read_committed` consumer has seen any of its records. */
   isRead: boolean;
 }
 
 /**
- * What producers were told of their transactions, and what readers of committed ones saw. T4: a transaction is read whole or
- * not at all; T5: nothing of an aborted one is ever read, nor anything before its producer decided; T11: what a producer is
- * told is what the logs say.
+ * Checks what `read_committed` consumers read against the outcomes that producers saw. T4: a transaction is read
+ * completely or not at all. T5: no record is read from a transaction that is aborted or not yet decided. T11: the
+ * outcome that a producer saw matches the logs.
  */
 export class TransactionHistory {
   readonly #transactions = new Set<Written>();
@@ -26,22 +26,22 @@ export class TransactionHistory {
     return [...this.#transactions].filter(({ outcome }) => outcome === 'committed').length;
   }
 
-  /** A producer is about to write these values, each of them unique; the answer tells how it ended. */
+  /** Records a transaction that is about to write these unique values. Call the returned function with its outcome. */
   begins(values: readonly string[]): (outcome: Exclude<Outcome, 'open'>) => void {
     const written: Written = { values, outcome: 'open', isRead: false };
     this.#transactions.add(written);
     for (const value of values) this.#byValue.set(value, written);
     return (outcome) => {
       written.outcome = outcome;
-      if (outcome === 'aborted' && written.isRead) this.#reportAborted(values.join(), 'somebody');
+      if (outcome === 'aborted' && written.isRead) this.#reportAborted(values.join(), 'a consumer');
     };
   }
 
-  /** Somebody who reads committed transactions saw a value while the run went on. */
+  /** Checks a value that a `read_committed` consumer read. */
   read(value: string, reader: string): void {
     const written = this.#byValue.get(value);
     if (written === undefined) {
-      this.world.report('T5 no aborted read', `${reader} read ${value}, which nobody wrote`);
+      this.world.report('T5 no aborted read', `${reader} read ${value}, which no producer wrote`);
       return;
     }
     written.isRead = true;
@@ -52,7 +52,7 @@ export class TransactionHistory {
     this.world.report('T5 no aborted read', `${reader} read ${what}, whose transaction was aborted`);
   }
 
-  /** Everything that readers of committed transactions find in the end, each value as often as it stands there. */
+  /** Checks the final `read_committed` contents of all partitions. `values` includes any duplicates. */
   concludes(values: readonly string[]): void {
     const found = new Map<string, number>();
     for (const value of values) {
@@ -62,12 +62,12 @@ export class TransactionHistory {
     for (const { values: written, outcome, isRead } of this.#transactions) {
       const counts = written.map((value) => found.get(value) ?? 0);
       const twice = written.find((_, index) => (counts[index] ?? 0) > 1);
-      if (twice !== undefined) this.world.report('T1 no duplicate', `${twice} stands ${found.get(twice)} times`);
+      if (twice !== undefined) this.world.report('T1 no duplicate', `${twice} appears ${found.get(twice)} times`);
       const there = counts.filter((count) => count > 0).length;
       if (there > 0 && there < written.length) {
         this.world.report('T4 atomic transactions', `of ${written.join()} only ${there} can be read`);
       } else if (outcome === 'committed' && there === 0) {
-        this.world.report('T11 outcome as told', `${written.join()} was committed and cannot be read`);
+        this.world.report('T11 outcome matches the response', `${written.join()} was committed and cannot be read`);
       } else if (isRead && there === 0) {
         this.world.report('T5 no aborted read', `${written.join()} was read before, and is gone`);
       }

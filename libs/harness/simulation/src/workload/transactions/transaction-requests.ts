@@ -22,7 +22,7 @@ const API_VERSIONS = {
 
 const TRANSACTION_TIMEOUT_MS = 5_000;
 
-/** The producer that sends the requests. */
+/** Options of `TransactionRequests`. */
 export interface TransactionRequestsOptions {
   readonly world: World;
   readonly client: KafkaClient;
@@ -33,7 +33,7 @@ export interface TransactionRequestsOptions {
   /** The partitions of one topic that every transaction writes to. Offsets are committed for the first one. */
   readonly partitions: readonly [TopicPartition, ...TopicPartition[]];
   readonly bootstrap: readonly Endpoint[];
-  /** The newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
 }
 

@@ -14,23 +14,23 @@ const WRITTEN = [
   { topic: TOPIC, partition: 0 },
   { topic: TOPIC, partition: 1 },
 ] as const;
-/** Transactions span segments, and so the transaction indexes and producer snapshots of several segments. */
+/** Rolls segments often, so that transactions span several segments, transaction indexes and producer snapshots. */
 const SEGMENT_MS = '2500';
 /** How far the consumer seeks back now and then, so that a fetch begins inside a transaction. */
 const REWIND_OFFSETS_MAX = 12;
 
-/** What the workload needs of its cluster. */
+/** Options of `TransactionWorkload`. */
 export interface TransactionWorkloadOptions {
   readonly world: World;
   readonly bootstrap: readonly Endpoint[];
-  /** The newest committed metadata. */
+  /** Returns the latest committed metadata image. */
   readonly image: () => MetadataImage;
 }
 
-/** Producers that write to several partitions in transactions, and somebody who reads committed ones all the while. */
+/** Transactional producers that write to several partitions, and a `read_committed` consumer that tails them. */
 export class TransactionWorkload {
   readonly written: readonly TopicPartition[] = WRITTEN;
-  /** Where the coordinators of transactions write. */
+  /** The partitions of `__transaction_state`. */
   readonly state: readonly TopicPartition[] = [{ topic: STATE_TOPIC, partition: 0 }];
   readonly #history: TransactionHistory;
   readonly #producers: readonly TransactionalProducer[];
@@ -62,7 +62,7 @@ export class TransactionWorkload {
     );
   }
 
-  /** Topics to create, with what the run promises of durability, and how the coordinators' one is compacted. */
+  /** Returns the topics to create, with the run's durability `configs`, plus `compacted` for `__transaction_state`. */
   topics(configs: TopicOfCluster['configs'], compacted: TopicOfCluster['configs']): readonly TopicOfCluster[] {
     return [
       { name: TOPIC, partitions: WRITTEN.length, configs: { ...configs, 'segment.ms': SEGMENT_MS } },
@@ -81,7 +81,7 @@ export class TransactionWorkload {
     for (const producer of this.#producers) producer.stop();
   }
 
-  /** T7, and a look at everything: resolves once no transaction is open, whoever began it. */
+  /** Checks T7: resolves once no transaction is open, then checks all records and fetches. */
   async conclude(): Promise<void> {
     const values: string[] = [];
     for (const { partition, fetches } of this.#partitions) {

@@ -28,7 +28,7 @@ it.each([
   },
 );
 
-it('finds a pending offset that is returned', () => {
+it('reports a pending offset that is returned', () => {
   const { offsets, found } = setUp();
   offsets.fetched(2, { isLatest: false });
   expect(found()).toMatch('no transaction committed it');

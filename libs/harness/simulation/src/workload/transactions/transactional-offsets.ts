@@ -18,12 +18,12 @@ export class TransactionalOffsets {
     private readonly group: string,
   ) {}
 
-  /** TxnOffsetCommit succeeded. */
+  /** Records a successful TxnOffsetCommit. */
   pending(offset: number): void {
     this.#pending = { offset, wasIgnored: false };
   }
 
-  /** The open transaction ended. */
+  /** Records the end of the open transaction. */
   ended(outcome: 'committed' | 'aborted'): void {
     const pending = this.#pending;
     this.#pending = undefined;
@@ -34,7 +34,10 @@ export class TransactionalOffsets {
     if (pending.wasIgnored) this.#report(`a stable offset was returned while ${pending.offset} was pending`);
   }
 
-  /** OffsetFetch returned an offset. `isLatest`: the current coordinator responded to a request with `require_stable`. */
+  /**
+   * Checks an offset from OffsetFetch. `isLatest`: the current coordinator responded to a request with
+   * `require_stable`.
+   */
   fetched(offset: number, { isLatest }: { readonly isLatest: boolean }): void {
     if (!this.#committed.has(offset)) this.#report(`offset ${offset} was returned, but no transaction committed it`);
     if (!isLatest) return;

@@ -10,12 +10,14 @@ import {
 import { TransactionalOffsets } from './transactional-offsets';
 import { sendZombieRequests, type Zombie } from './zombie-producer';
 
-/** Who writes, where to, and where it is written down. */
+/** Options of `TransactionalProducer`. */
 export interface TransactionalProducerOptions extends TransactionRequestsOptions {
   readonly history: TransactionHistory;
 }
 
-/** A record for each partition, and how it is to end; a producer that gives up is followed by another of its id. */
+/**
+ * One transaction with a record for each partition. With `given up`, a new producer takes over the transactional id.
+ */
 interface TransactAction {
   readonly do: 'transact';
   readonly ends: 'commit' | 'abort' | 'given up';
@@ -25,7 +27,7 @@ interface TransactAction {
   readonly withSecondBatch?: boolean;
 }
 
-/** Answers that end a transaction without its producer. */
+/** Errors that mean that the producer cannot continue its transaction. */
 const FATAL: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'INVALID_PRODUCER_EPOCH',
   'INVALID_PRODUCER_ID_MAPPING',
@@ -110,7 +112,7 @@ export class TransactionalProducer {
     return outcome;
   }
 
-  /** Whether all values are in the transaction. */
+  /** Writes one value to each partition. Resolves to whether all are in the transaction. */
   async #write(identity: Identity, values: readonly string[]): Promise<boolean> {
     const { world, version, partitions } = this.options;
     const writes = partitions.map((partition, index) =>
@@ -126,7 +128,7 @@ export class TransactionalProducer {
     return (await Promise.all(writes.map((write) => this.#succeeds(write)))).every(Boolean);
   }
 
-  /** Whether the offset is in the transaction. */
+  /** Adds an offset commit to the transaction. Resolves to whether that succeeded. */
   async #sendOffset(identity: Identity, offset: number): Promise<boolean> {
     const requests = this.#requests;
     if (this.options.version === 1 && !(await this.#succeeds(() => requests.addOffsets(identity)))) return false;
@@ -135,7 +137,7 @@ export class TransactionalProducer {
     return isSent;
   }
 
-  /** Whether the current coordinator returned an offset. */
+  /** Sends OffsetFetch and checks the result. Resolves to whether the current coordinator returned an offset. */
   async #fetchOffset(requireStable: boolean): Promise<boolean> {
     const fetched = await this.#requests.offsetFetch(requireStable);
     if (fetched?.error !== 'NONE') return false;
@@ -157,19 +159,22 @@ export class TransactionalProducer {
     if (zombie !== undefined) await sendZombieRequests(this.options, this.#requests, zombie);
   }
 
-  /** Ends the transaction, however often that takes: repeated, the request has the same outcome. */
+  /** Ends the transaction, with retries. EndTxn is idempotent, so a retry has the same outcome. */
   async #end(identity: Identity, outcome: 'commit' | 'abort'): Promise<'committed' | 'aborted'> {
     const { error, next } = await this.#retry(() => this.#requests.endTxn(identity, outcome === 'commit'));
     if (error === 'NONE') {
       this.#identity = this.options.version === 1 ? await this.#bumpEpoch(identity) : next;
       return outcome === 'commit' ? 'committed' : 'aborted';
     }
-    // It lasted too long, and was aborted: had it been committed, the answer would have been the first one's.
+    // The transaction timed out and was aborted. Had it been committed, the retry would have succeeded.
     this.#identity = undefined;
     return 'aborted';
   }
 
-  /** Undefined if the producer is fenced, as it is when it retries at a new coordinator: the last epoch is not persisted. */
+  /**
+   * Bumps the epoch. Resolves to undefined if fenced, as on a retry at a new coordinator: the last epoch is not
+   * persisted.
+   */
   async #bumpEpoch(identity: Identity): Promise<Identity | undefined> {
     const { error, next } = await this.#retry(() => this.#requests.initProducerId(identity));
     return error === 'NONE' ? next : undefined;

@@ -10,28 +10,28 @@ import { ZookeeperSession } from '../../clients/zookeeper-session';
 import { pickOne } from '../../faults/pick-one';
 import type { World } from '../../world';
 
-/** Few, so that clients meet; a parent among them. */
+/** Only a few paths, one of them a parent, so that clients conflict. */
 const PATHS = ['/a', '/a/x', '/a/y', '/b'] as const;
-/** Whose numbered children are a queue. */
+/** The znode whose sequential children form a queue. */
 const QUEUE = '/a';
 const FLAGS = { ephemeral: 1, numbered: 2 };
 const SILENT_MS_MAX = 4_000;
 
-/** What a client does. Times are virtual milliseconds. */
+/** An action of a ZooKeeper client. Times are in virtual milliseconds. */
 type ClientAction =
   | { readonly do: 'create'; readonly path: string; readonly isEphemeral: boolean }
-  /** `isChecked`: only if nobody else has changed it since it was read. */
+  /** With `isChecked`, the write is conditional on the version that the client last saw. */
   | { readonly do: 'set'; readonly path: string; readonly isChecked: boolean }
   | { readonly do: 'delete'; readonly path: string }
   | { readonly do: 'join queue'; readonly isEphemeral: boolean }
-  /** Deletes the first znode of the queue, as far as the client knows it. */
+  /** Deletes the first znode of the queue, according to the client's view. */
   | { readonly do: 'take from queue' }
   | ({ readonly do: 'read'; readonly isSynced: boolean } & ZnodeRead)
   | { readonly do: 'move'; readonly to: string }
   | { readonly do: 'fall silent'; readonly forMs: number }
   | { readonly do: 'end session' };
 
-/** Who the client is and whom it can ask. */
+/** Options of `ZookeeperClient`. */
 export interface ZookeeperClientOptions {
   readonly world: World;
   readonly name: string;
@@ -42,8 +42,8 @@ export interface ZookeeperClientOptions {
 }
 
 /**
- * An application's client of ZooKeeper: it creates, writes, reads and watches a few znodes that others use too, and does not
- * wait for one answer before it asks for the next.
+ * A simulated ZooKeeper application: it creates, writes, reads and watches a few znodes that other clients use too, and
+ * pipelines its requests.
  */
 export class ZookeeperClient {
   readonly #random: SeededRandom;
@@ -51,7 +51,7 @@ export class ZookeeperClient {
   readonly #view: ClientView;
   readonly #session: ZookeeperSession;
   #written = 0;
-  /** Requests that were answered. */
+  /** Number of requests that got a response. */
   acknowledged = 0;
 
   constructor(private readonly options: ZookeeperClientOptions) {
@@ -62,7 +62,7 @@ export class ZookeeperClient {
     this.#session = new ZookeeperSession({ ...options, view: this.#view, lives: checkers.lives });
   }
 
-  /** Works until stopped. */
+  /** Runs until stopped. */
   async run(): Promise<void> {
     void this.#session.keep();
     for (;;) {
@@ -79,7 +79,7 @@ export class ZookeeperClient {
     this.#stream.end();
   }
 
-  /** With everything healed: reads every znode as it is now. False when somebody does not answer. */
+  /** After healing, syncs and reads every znode. Resolves to false if a request gets no response. */
   async conclude(): Promise<boolean> {
     for (const path of PATHS) {
       const isRead = await this.#read({ of: 'data', path, watch: false }, true);

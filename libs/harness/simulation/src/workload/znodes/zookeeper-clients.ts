@@ -6,19 +6,22 @@ import { ZookeeperClient } from './zookeeper-client';
 
 const TIMEOUT_MS = [1_500, 2_000, 3_000] as const;
 const TIMEOUT_MS_MAX = 3_000;
-/** Longest time after healing until every client is answered. */
+/** Time limit after healing for every client to get its responses. */
 const ANSWERED_MS = 2_000;
-/** Longest time until the end of a session is in the log: shims speak for a client for a third of its timeout after its last word. */
+/**
+ * Time limit for a session's end to be committed. Shims renew a session for a third of its timeout after the last
+ * packet.
+ */
 const ENDED_MS = (4 / 3) * TIMEOUT_MS_MAX + 1_000;
 
-/** Clients of one run. */
+/** Options of `ZookeeperClients`. */
 export interface ZookeeperClientsOptions {
   readonly world: World;
   readonly shims: readonly Endpoint[];
   readonly checkers: ZnodeCheckers;
 }
 
-/** All ZooKeeper clients of a run, and what becomes of them in the end. */
+/** All ZooKeeper clients of a run, with their final checks. */
 export class ZookeeperClients {
   readonly #clients: readonly ZookeeperClient[];
 
@@ -29,7 +32,7 @@ export class ZookeeperClients {
     const count = world.choices.setting('clients', 2 + random.below(4), [1, 2, 3]);
     this.#clients = Array.from({ length: count }, (_, index) => {
       const timeoutMs = TIMEOUT_MS[random.below(TIMEOUT_MS.length)] ?? TIMEOUT_MS_MAX;
-      // Some are told of one shim alone, and cannot turn to another when it can do nothing for them.
+      // Some clients know only one shim, and cannot fail over when it is unavailable.
       const shims = random.chance(0.3) ? [pickOne(random, all)] : all;
       return new ZookeeperClient({ ...options, shims, name: `client-${index}`, timeoutMs, meanPauseMs });
     });
@@ -43,25 +46,27 @@ export class ZookeeperClients {
     for (const client of this.#clients) void client.run();
   }
 
-  /** They ask for nothing more, and keep their sessions. */
+  /** Stops sending requests. The sessions stay open. */
   stop(): void {
     for (const client of this.#clients) client.stop();
   }
 
-  /** With everything healed: each of them is answered, and when they have vanished nothing of their sessions is left. */
+  /**
+   * Checks after healing that every client gets responses, and that all sessions end once the clients have vanished.
+   */
   async conclude(run: (forMs: number) => Promise<void>): Promise<void> {
     const { world, checkers } = this.options;
     let answered = 0;
     for (const client of this.#clients) void client.conclude().then((isDone) => (answered += isDone ? 1 : 0));
     await run(ANSWERED_MS);
     if (answered < this.#clients.length) {
-      const text = `${answered} of ${this.#clients.length} ZooKeeper clients were answered within ${ANSWERED_MS} ms`;
+      const text = `${answered} of ${this.#clients.length} ZooKeeper clients got responses within ${ANSWERED_MS} ms`;
       world.report('L1 progress after healing', text);
     }
     for (const client of this.#clients) client.vanish();
     await run(ENDED_MS);
     for (const [id, ephemerals] of checkers.history.sessions) {
-      const text = `session ${id} lives on without its client, with ${[...ephemerals].join(', ') || 'nothing'}`;
+      const text = `session ${id} outlived its client; ephemeral znodes: ${[...ephemerals].join(', ') || 'none'}`;
       world.report('Z4 sessions', text);
     }
   }

@@ -7,27 +7,27 @@ import type { OneWriter } from '../../checkers/zookeeper-mode/one-writer';
 import type { ChoiceStream } from '../../choices/choice-stream';
 import type { World } from '../../world';
 
-/** What somebody does with a shell at ZooKeeper. */
+/** A manual change that an operator makes in a ZooKeeper shell. */
 type OperatorAction =
-  /** Deletes /controller, so that another one is elected and reads everything anew. */
+  /** Deletes /controller, so that a new controller is elected and reloads all state. */
   | { readonly do: 'depose the controller' }
-  /** Writes the states of all partitions by hand, and later has everything read anew. */
+  /** Rewrites the state znodes of all partitions, and forces a controller election after `afterMs`. */
   | { readonly do: 'edit the states'; readonly afterMs: number };
 
-/** What the operator works with. */
+/** Options of `ZookeeperOperator`. */
 export interface ZookeeperOperatorOptions {
   readonly world: World;
   readonly meanPauseMs: number;
   readonly writer: OneWriter;
   openSession(): NodeSession;
-  /** Paths of partition states, below the chroot. */
+  /** Returns the paths of the partition state znodes, relative to the chroot. */
   states(): readonly string[];
 }
 
 const EDIT_MS_MAX = 3_000;
 const RETRY_MS = 100;
 
-/** An operator who knows the znodes, and how Kafka's brokers are made to look at them again. */
+/** A simulated operator who edits Kafka's znodes directly and forces controller elections to reload them. */
 export class ZookeeperOperator {
   readonly #random: SeededRandom;
   readonly #stream: ChoiceStream<OperatorAction>;
@@ -38,7 +38,7 @@ export class ZookeeperOperator {
     this.#stream = options.world.choices.stream('zookeeper operator');
   }
 
-  /** Works until stopped; what was begun is ended. */
+  /** Runs until stopped, completing the action in progress. */
   async run(): Promise<void> {
     for (;;) {
       const action = await this.#stream.next(
@@ -54,7 +54,7 @@ export class ZookeeperOperator {
     this.#stream.end();
   }
 
-  /** Deletes /controller, however long that takes. */
+  /** Deletes /controller, retrying until that succeeds. */
   async depose(): Promise<void> {
     for (;;) {
       const deleted = await (await this.connected()).ask(callTo.delete(CONTROLLER_PATH));
@@ -81,7 +81,7 @@ export class ZookeeperOperator {
     }
   }
 
-  /** The same leader in a later epoch. */
+  /** Raises the leader epoch in a partition state znode, keeping the leader. */
   async #edit(path: string): Promise<void> {
     const session = await this.connected();
     const found = await session.ask(callTo.getData(path));
@@ -89,10 +89,10 @@ export class ZookeeperOperator {
     const { leaderEpoch, ...state } = readPartitionStateBody(found.value.data);
     const data = partitionStateBody({ ...state, leaderEpoch: leaderEpoch + 2 }, this.options.writer.epoch);
     const written = await session.ask(callTo.setData(path, data, found.value.stat.version));
-    if (!written.ok) this.options.world.logger.debug('a state was not edited', { path, why: written.error });
+    if (!written.ok) this.options.world.logger.debug('failed to edit partition state', { path, why: written.error });
   }
 
-  /** Resolves to a session that was answered a moment ago. */
+  /** Resolves to a session that has just received a response. */
   async connected(): Promise<NodeSession> {
     for (;;) {
       if (this.#session?.isOver !== false) this.#session = this.options.openSession();
