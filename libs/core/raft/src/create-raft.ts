@@ -22,13 +22,13 @@ import { dismissVoterChange } from './voters/voter-changes';
 import type { VoterSet } from './voters/voter-set';
 
 /**
- * Makes one replica of the metadata log.
+ * Creates the Raft state machine of one replica of the metadata log (KIP-595).
  *
- * The protocol in short. A voter that misses its leader asks with a pre-vote Vote whether it would win, then with
- * a Vote in a new epoch. The winner tells the voters with BeginQuorumEpoch. Replicas pull records with Fetch, whose offset
- * acknowledges what came before; so nothing but fetches moves the high watermark, and a leader that nobody fetches from
- * steps down. Who lacks what the leader's log no longer holds gets a snapshot first, with FetchSnapshot (KIP-630). A leader that stops says so with EndQuorumEpoch. Raft's AppendEntries has no counterpart: BeginQuorumEpoch
- * and EndQuorumEpoch make up for the leader being unable to push (KIP-595).
+ * A voter that has lost its leader first sends a pre-vote, then a Vote request in a new epoch. The winner announces
+ * itself with BeginQuorumEpoch. Replicas pull records with Fetch, and the fetch offset acknowledges all earlier
+ * records. So only fetches advance the high watermark, and a leader that receives none resigns. A replica that needs
+ * records from before the leader's log start offset first downloads a snapshot with FetchSnapshot (KIP-630). A
+ * resigning leader sends EndQuorumEpoch. There is no AppendEntries: the leader never pushes records.
  */
 export function createRaft(options: RaftOptions): Raft {
   return new Replica(options);
@@ -51,7 +51,7 @@ class Replica implements Raft {
   }
 
   start(): void {
-    invariant(!this.isStarted, 'a replica starts once');
+    invariant(!this.isStarted, 'start() must be called only once');
     this.isStarted = true;
     this.input((context) => {
       restoreVoters(context);
@@ -172,9 +172,9 @@ class Replica implements Raft {
     return describeQuorum(this.context);
   }
 
-  /** Handles an input, then does whatever has become due. */
+  /** Handles one input, then runs the timeouts and sends the requests that have become due. */
   private input<T>(handle: (context: RaftContext) => T): T {
-    invariant(this.isStarted, 'start comes before any other input');
+    invariant(this.isStarted, 'start() must be called before any other input');
     const { context } = this;
     const result = handle(context);
     if (this.isStopped) return result;

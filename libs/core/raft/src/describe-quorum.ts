@@ -3,7 +3,10 @@ import type { DescribeQuorumRequest, DescribeQuorumResponse, ReplicaProgress } f
 import type { RaftContext } from './raft-context';
 import type { Leader, Progress } from './roles/leader';
 
-/** The quorum as the leader sees it (Kafka's DescribeQuorum); anybody else answers who leads, with empty lists. */
+/**
+ * Builds the DescribeQuorum response. A replica that is not the leader returns NOT_LEADER_OR_FOLLOWER with the leader
+ * that it knows and empty replica lists.
+ */
 export function describeQuorum(context: RaftContext): DescribeQuorumResponse {
   const { role } = context.quorum;
   if (role.name !== 'leader') return refusal(context, 'NOT_LEADER_OR_FOLLOWER');
@@ -22,7 +25,7 @@ export function describeQuorum(context: RaftContext): DescribeQuorumResponse {
   };
 }
 
-/** Answers a DescribeQuorum request. */
+/** Handles a DescribeQuorum request. */
 export function answerDescribeQuorum(context: RaftContext, request: DescribeQuorumRequest): DescribeQuorumResponse {
   const { clusterId } = request;
   return clusterId === undefined || clusterId === context.clusterId
@@ -35,7 +38,7 @@ function refusal(context: RaftContext, error: ErrorName): DescribeQuorumResponse
   return { ...context.facts(error), type: 'describeQuorum', clusterId, voters: [], observers: [] };
 }
 
-/** By node id. A leader that was removed from the voter set is an observer, too, for as long as it leads. */
+/** Lists the observers, sorted by node id. Includes the leader itself if it was removed from the voter set. */
 function observers(context: RaftContext, leader: Leader): readonly ReplicaProgress[] {
   const others = leader.observers.map((progress) => told(context, progress));
   const own = context.quorum.isVoter ? [] : [ownProgress(context)];

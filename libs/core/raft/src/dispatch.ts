@@ -19,7 +19,7 @@ import { answerFetchSnapshot } from './snapshots/snapshot-requests';
 import { receiveVoterChange } from './voters/voter-changes';
 import { answerVote } from './elections/vote-requests';
 
-/** A request came in: answers it, now or, for a fetch, maybe later. */
+/** Dispatches an inbound request to its handler. Fetch, ReadIndex and voter changes may be completed later. */
 export function receiveRequest(context: RaftContext, requestId: number, request: RaftRequest): void {
   switch (request.type) {
     case 'vote':
@@ -56,7 +56,10 @@ export function receiveRequest(context: RaftContext, requestId: number, request:
   }
 }
 
-/** A response came in. What it says of epoch and leader counts always, the rest only while the request is remembered. */
+/**
+ * Dispatches a response to its handler. The epoch and leader in it are always applied; the rest only if the request is
+ * still tracked as in flight.
+ */
 export function receiveResponse(context: RaftContext, correlationId: number, response: RaftResponse): void {
   const sent = context.outbox.take(correlationId);
   if (response.error === 'INCONSISTENT_CLUSTER_ID' || !context.isPlausible(response.epoch)) {
@@ -65,7 +68,7 @@ export function receiveResponse(context: RaftContext, correlationId: number, res
   }
   const { role } = context.quorum;
   context.observe(response.epoch, response.leaderId, response.leaderEndpoint);
-  // What it says about the former role is of no interest to the new one.
+  // Ignore a response to a request that was sent in a previous role.
   if (sent === undefined || context.quorum.role !== role) return;
   switch (response.type) {
     case 'vote':
@@ -95,14 +98,14 @@ export function receiveResponse(context: RaftContext, correlationId: number, res
     case 'removeVoter':
     case 'describeQuorum':
     case 'readIndex':
-      // Whoever asked sees by its voter set what became of it.
+      // Nothing to do: the sender learns the outcome from its voter set.
       return;
     default:
       unreachable(response);
   }
 }
 
-/** A request got no response. */
+/** Handles an outbound request that failed without a response. */
 export function receiveFailure(context: RaftContext, correlationId: number, reason: ChannelFailureReason): void {
   const sent = context.outbox.take(correlationId);
   if (sent !== undefined) fail(context, sent, reason);

@@ -3,7 +3,7 @@ import type { RaftResponse } from './messages';
 import { sameQuorumState, type QuorumState } from './quorum-state';
 import type { Leadership, LogFlush, OutgoingAnswer, OutgoingRequest, RaftEffects } from './raft-effects';
 
-/** Gathers effects between two calls of `take`. */
+/** Accumulates the state machine's effects until the next call of `take`. */
 export class EffectsGatherer {
   private persist: QuorumState | undefined;
   private flush: LogFlush | undefined;
@@ -14,7 +14,7 @@ export class EffectsGatherer {
   private stopped = false;
   private lastLeadership: Leadership | undefined;
 
-  /** `persisted` is what the file holds. */
+  /** `persisted` is the current content of the quorum-state file. */
   constructor(private persisted: QuorumState) {}
 
   wantPersisted(state: QuorumState): void {

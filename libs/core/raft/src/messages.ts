@@ -1,13 +1,13 @@
 import type { Endpoint, ErrorName, Offset, OffsetAndEpoch, TimestampMs, Uuid } from '@milena/model';
 import type { ReplicaKey } from './voters/replica-key';
 
-/** Asks for a vote, or with `preVote` whether one would be given (KIP-595, KIP-996). */
+/** Requests a vote or, with `preVote`, checks whether the vote would be granted (KIP-595, KIP-996). */
 export interface VoteRequest {
   readonly type: 'vote';
   readonly clusterId: Uuid;
-  /** The replica that is asked. */
+  /** The voter that the request is addressed to. */
   readonly voter: ReplicaKey;
-  /** The candidate's epoch; a pre-vote carries the current one and raises nothing. */
+  /** The candidate's epoch. A pre-vote carries the current epoch, not incremented. */
   readonly epoch: number;
   readonly candidate: ReplicaKey;
   /** Epoch of the last record of the candidate's log, 0 when it is empty. */
@@ -17,24 +17,24 @@ export interface VoteRequest {
   readonly preVote: boolean;
 }
 
-/** Facts about the answering replica that every response carries. */
+/** Fields common to all responses: the error code and the responding replica's view of epoch and leader. */
 export interface ResponseFacts {
   readonly error: ErrorName;
-  /** The epoch of the answering replica. */
+  /** The current epoch of the responding replica. */
   readonly epoch: number;
-  /** The leader of `epoch`, NO_NODE while unknown to it. */
+  /** The leader of `epoch`, or NO_NODE if the responding replica knows none. */
   readonly leaderId: number;
-  /** Where the leader serves the quorum's RPCs, when known. */
+  /** The leader's endpoint for Raft RPCs, if known. */
   readonly leaderEndpoint?: Endpoint;
 }
 
-/** Answer to a VoteRequest. */
+/** Response to a VoteRequest. */
 export interface VoteResponse extends ResponseFacts {
   readonly type: 'vote';
   readonly voteGranted: boolean;
 }
 
-/** A new leader makes itself known to voters that do not fetch from it yet; later a heartbeat to laggards. */
+/** Announces a leader to voters that do not fetch from it yet. Repeated for voters that have stopped fetching. */
 export interface BeginQuorumEpochRequest {
   readonly type: 'beginQuorumEpoch';
   readonly clusterId: Uuid;
@@ -44,12 +44,12 @@ export interface BeginQuorumEpochRequest {
   readonly leaderEndpoint: Endpoint;
 }
 
-/** Answer to a BeginQuorumEpochRequest. */
+/** Response to a BeginQuorumEpochRequest. */
 export interface BeginQuorumEpochResponse extends ResponseFacts {
   readonly type: 'beginQuorumEpoch';
 }
 
-/** A leader that steps down names who should follow it, most up to date first. */
+/** Notifies a voter that the leader has resigned, and lists its preferred successors, most up to date first. */
 export interface EndQuorumEpochRequest {
   readonly type: 'endQuorumEpoch';
   readonly clusterId: Uuid;
@@ -59,7 +59,7 @@ export interface EndQuorumEpochRequest {
   readonly preferredCandidates: readonly ReplicaKey[];
 }
 
-/** Answer to an EndQuorumEpochRequest. */
+/** Response to an EndQuorumEpochRequest. */
 export interface EndQuorumEpochResponse extends ResponseFacts {
   readonly type: 'endQuorumEpoch';
 }
@@ -71,197 +71,218 @@ export interface Fetcher {
   readonly isObserverOnly?: boolean;
 }
 
-/** Asks for records; the fetch offset of a voter also acknowledges that everything before it is on its disk. */
+/** Fetches records from the leader. A voter's fetch offset also acknowledges that all earlier records are flushed. */
 export interface FetchRequest extends Fetcher {
   readonly type: 'fetch';
   readonly clusterId: Uuid;
-  /** The epoch the fetching replica is in (currentLeaderEpoch). */
+  /** The current epoch of the fetching replica (currentLeaderEpoch). */
   readonly epoch: number;
   readonly fetchOffset: Offset;
   /** Epoch of the record before `fetchOffset`, 0 when the log is empty. */
   readonly lastFetchedEpoch: number;
-  /** How long the leader may hold the request when it has nothing new. */
+  /** How long the leader may delay the response while it has no new records. */
   readonly maxWaitMs: number;
   /** The high watermark the fetching replica knows; absent when it knows none. */
   readonly highWatermark?: Offset;
-  /** The largest `readRound` that the leader of `epoch` has told the fetching replica; absent for none (read-index.ts). */
+  /**
+   * The highest `readRound` that the fetching replica has received from the leader of `epoch`, if any (read-index.ts).
+   */
   readonly readRound?: number;
   /** Milena version that the fetching replica runs; only reported by DescribeQuorum, never acted on. */
   readonly softwareVersion?: string;
 }
 
-/** Where the logs part: the largest epoch at or below the asked one that the leader has, and its end offset there. */
+/**
+ * The point where the follower's log diverges: the leader's largest epoch at or below `lastFetchedEpoch`, and that
+ * epoch's end offset in the leader's log.
+ */
 export interface DivergingEpoch {
   readonly epoch: number;
   readonly endOffset: Offset;
 }
 
-/** Answer to a FetchRequest. */
+/** Response to a FetchRequest. */
 export interface FetchResponse extends ResponseFacts {
   readonly type: 'fetch';
-  /** Absent while the leader has not committed a record of its own epoch. */
+  /** The leader's high watermark. Absent until the leader has committed a record of its own epoch. */
   readonly highWatermark?: Offset;
   readonly logStartOffset: Offset;
   readonly divergingEpoch?: DivergingEpoch;
-  /** Set when this snapshot must be fetched first: the leader's log no longer holds what the fetching one lacks. */
+  /** The snapshot to download first, if the leader's log no longer has the records that the fetching replica needs. */
   readonly snapshotId?: OffsetAndEpoch;
-  /** Number of the last question for the read index in this epoch, which the next fetch repeats; absent for none. */
+  /** Sequence number of the latest ReadIndex request in this epoch, if any. The next Fetch request echoes it. */
   readonly readRound?: number;
-  /** Whole record batches, possibly none. */
+  /** Zero or more complete record batches. */
   readonly records: Uint8Array;
 }
 
-/** Asks the leader for a piece of a snapshot (KIP-630); counts as contact, acknowledges nothing. */
+/** Fetches a chunk of a snapshot from the leader (KIP-630). Counts for check-quorum, but acknowledges no records. */
 export interface FetchSnapshotRequest extends Fetcher {
   readonly type: 'fetchSnapshot';
   readonly clusterId: Uuid;
-  /** The epoch the fetching replica is in. */
+  /** The current epoch of the fetching replica. */
   readonly epoch: number;
   readonly snapshotId: OffsetAndEpoch;
-  /** The byte to begin with: as many as the fetching replica has. */
+  /** Byte position in the snapshot to read from: the number of bytes received so far. */
   readonly position: number;
   readonly maxBytes: number;
 }
 
-/** Answer to a FetchSnapshotRequest. SNAPSHOT_NOT_FOUND: the leader has cleaned it away, a Fetch names a newer one. */
+/**
+ * Response to a FetchSnapshotRequest. SNAPSHOT_NOT_FOUND means that the leader has deleted the snapshot; the next Fetch
+ * returns the id of a newer one.
+ */
 export interface FetchSnapshotResponse extends ResponseFacts {
   readonly type: 'fetchSnapshot';
-  /** As in the request. */
+  /** The snapshot id from the request. */
   readonly snapshotId: OffsetAndEpoch;
-  /** Size of the whole snapshot in bytes; 0 with an error. */
+  /** Total size of the snapshot in bytes; 0 on error. */
   readonly size: number;
-  /** As in the request. */
+  /** The byte position from the request. */
   readonly position: number;
-  /** The piece; it may begin and end inside a record batch. */
+  /** The snapshot chunk. It may begin and end inside a record batch. */
   readonly bytes: Uint8Array;
 }
 
-/** Asks the leader how far every replica is. */
+/** Requests the replication progress of all voters and observers from the leader. */
 export interface DescribeQuorumRequest {
   readonly type: 'describeQuorum';
-  /** Checked when given. Whoever asks to learn about the cluster leaves it out, as Kafka's request does. */
+  /** Cluster id, validated if present. Admin clients omit it, as in Kafka's request. */
   readonly clusterId?: Uuid;
 }
 
-/** How far one replica is, as the leader sees it. */
+/** The replication progress of one replica, as tracked by the leader. */
 export interface ReplicaProgress {
   readonly replica: ReplicaKey;
-  /** Where a voter serves the quorum's RPCs; absent for observers. */
+  /** The voter's endpoint for Raft RPCs; absent for observers. */
   readonly endpoint?: Endpoint;
-  /** NO_OFFSET while the replica has not fetched in this epoch. */
+  /** The replica's log end offset, or NO_OFFSET if it has not fetched in this epoch. */
   readonly logEndOffset: Offset;
-  /** NO_TIMESTAMP while the replica has not fetched in this epoch. */
+  /** Time of the replica's last fetch, or NO_TIMESTAMP if it has not fetched in this epoch. */
   readonly lastFetchTimestamp: TimestampMs;
-  /** When the replica last had all that the leader had, NO_TIMESTAMP if never in this epoch. */
+  /** When the replica was last caught up with the leader's log end, or NO_TIMESTAMP if never in this epoch. */
   readonly lastCaughtUpTimestamp: TimestampMs;
   /** Milena version that the replica sent with its last fetch in this epoch; absent when it sent none. */
   readonly softwareVersion?: string;
 }
 
-/** Answer to a DescribeQuorumRequest; the lists are empty unless the answering replica leads. */
+/** Response to a DescribeQuorumRequest. The lists are empty unless the responding replica is the leader. */
 export interface DescribeQuorumResponse extends ResponseFacts {
   readonly type: 'describeQuorum';
-  /** Cluster id of the answering replica, whatever the error. */
+  /** Cluster id of the responding replica, also set on error. */
   readonly clusterId: string;
   readonly highWatermark?: Offset;
   readonly voters: readonly ReplicaProgress[];
   readonly observers: readonly ReplicaProgress[];
 }
 
-/** Asks the leader how much of the log a reader must have, to see all that was committed before it asked. */
+/**
+ * Requests the offset up to which a reader must replay the log to see everything committed before this request (a
+ * linearizable read).
+ */
 export interface ReadIndexRequest {
   readonly type: 'readIndex';
-  /** Checked when given. */
+  /** Cluster id, validated if present. */
   readonly clusterId?: Uuid;
-  /** How long the leader may take to make sure that it still leads. */
+  /** How long the leader may take to confirm that it is still the leader. */
   readonly timeoutMs: number;
 }
 
-/** Answer to a ReadIndexRequest. */
+/** Response to a ReadIndexRequest. */
 export interface ReadIndexResponse extends ResponseFacts {
   readonly type: 'readIndex';
-  /** Everything before it was committed while the question was under way, all that was before it included. Absent with an error. */
+  /**
+   * Exclusive end offset of committed records, covering all that were committed before the request. Absent on error.
+   */
   readonly readIndex?: Offset;
 }
 
-/** Levels of kraft.version that a replica supports; 1 is what dynamic voters need. */
+/** The range of kraft.version levels that a replica supports. Dynamic voters require level 1. */
 export interface KraftVersions {
   readonly min: number;
   readonly max: number;
 }
 
-/** Asks a node which replica it is and what it supports: the leader's probe of an endpoint before it enters a voter set. */
+/**
+ * Requests a node's replica key and supported kraft.version range. The leader sends it to verify an endpoint before
+ * writing that endpoint to the voter set.
+ */
 export interface DescribeReplicaRequest {
   readonly type: 'describeReplica';
   readonly clusterId: Uuid;
-  /** The replica that is expected there. */
+  /** The replica that the leader expects at this endpoint. */
   readonly replica: ReplicaKey;
 }
 
-/** Answer to a DescribeReplicaRequest. */
+/** Response to a DescribeReplicaRequest. */
 export interface DescribeReplicaResponse extends ResponseFacts {
   readonly type: 'describeReplica';
-  /** The replica that answers, whatever the error. */
+  /** The key of the responding replica, also set on error. */
   readonly replica: ReplicaKey;
   readonly kraftVersions: KraftVersions;
 }
 
 /**
- * Asks the leader to add a voter (KIP-853). The leader probes its endpoint, waits until it is level with the log, and
- * appends the new voter set, all within `timeoutMs`.
+ * Requests that the leader add a voter (KIP-853). The leader probes the new voter's endpoint, waits until it has caught
+ * up, and appends the new voter set, all within `timeoutMs`.
  */
 export interface AddVoterRequest {
   readonly type: 'addVoter';
-  /** Checked when given. */
+  /** Cluster id, validated if present. */
   readonly clusterId?: Uuid;
-  /** The newcomer; its directory id must be known. */
+  /** The voter to add. The directory id is required. */
   readonly voter: ReplicaKey;
   readonly endpoint: Endpoint;
   /** How long the leader may take, the commit included. */
   readonly timeoutMs: number;
-  /** False: answered as soon as the new voter set is appended, for a newcomer that asks for itself must help to commit it. */
+  /**
+   * Whether to respond only after the commit. If false, the leader responds once the new voter set is appended: a
+   * replica that adds itself must keep fetching for the change to commit.
+   */
   readonly ackWhenCommitted: boolean;
 }
 
-/** Asks the leader to remove a voter, itself perhaps (KIP-853). */
+/** Requests that the leader remove a voter, which may be the leader itself (KIP-853). */
 export interface RemoveVoterRequest {
   readonly type: 'removeVoter';
-  /** Checked when given. */
+  /** Cluster id, validated if present. */
   readonly clusterId?: Uuid;
-  /** The voter; its directory id must be known. */
+  /** The voter to remove. The directory id is required. */
   readonly voter: ReplicaKey;
 }
 
-/** A voter tells the leader that its endpoint or what it supports differs from its entry in the voter set (KIP-853). */
+/**
+ * Sent by a voter whose endpoint or supported kraft.version range differs from its entry in the voter set (KIP-853).
+ */
 export interface UpdateVoterRequest {
   readonly type: 'updateVoter';
-  /** Checked when given. */
+  /** Cluster id, validated if present. */
   readonly clusterId?: Uuid;
-  /** The epoch the voter is in (currentLeaderEpoch). */
+  /** The current epoch of the voter (currentLeaderEpoch). */
   readonly epoch: number;
-  /** The voter; its directory id must be known. */
+  /** The voter to update. The directory id is required. */
   readonly voter: ReplicaKey;
   readonly endpoint: Endpoint;
   readonly kraftVersions: KraftVersions;
 }
 
-/** What became of a voter change. */
+/** Fields common to the AddVoter, RemoveVoter and UpdateVoter responses. */
 export interface VoterChangeOutcome extends ResponseFacts {
-  /** Why it failed, for people. */
+  /** Human-readable reason for the error. */
   readonly message?: string;
 }
 
-/** Answer to an AddVoterRequest. */
+/** Response to an AddVoterRequest. */
 export interface AddVoterResponse extends VoterChangeOutcome {
   readonly type: 'addVoter';
 }
 
-/** Answer to a RemoveVoterRequest: the removal is committed. */
+/** Response to a RemoveVoterRequest. Success means that the removal is committed. */
 export interface RemoveVoterResponse extends VoterChangeOutcome {
   readonly type: 'removeVoter';
 }
 
-/** Answer to an UpdateVoterRequest: the update is committed. */
+/** Response to an UpdateVoterRequest. Success means that the update is committed. */
 export interface UpdateVoterResponse extends VoterChangeOutcome {
   readonly type: 'updateVoter';
 }
@@ -269,10 +290,10 @@ export interface UpdateVoterResponse extends VoterChangeOutcome {
 /** A request to change the voter set. */
 export type VoterChangeRequest = AddVoterRequest | RemoveVoterRequest | UpdateVoterRequest;
 
-/** The answer to one. */
+/** The response to a request to change the voter set. */
 export type VoterChangeResponse = AddVoterResponse | RemoveVoterResponse | UpdateVoterResponse;
 
-/** Every request of the quorum's protocol. */
+/** Any request of the Raft protocol. */
 export type RaftRequest =
   | VoteRequest
   | BeginQuorumEpochRequest
@@ -284,7 +305,7 @@ export type RaftRequest =
   | DescribeReplicaRequest
   | VoterChangeRequest;
 
-/** Every response of the quorum's protocol. */
+/** Any response of the Raft protocol. */
 export type RaftResponse =
   | VoteResponse
   | BeginQuorumEpochResponse

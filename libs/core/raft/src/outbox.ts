@@ -2,7 +2,7 @@ import { exponentialBackoffMs, NO_NODE, type Endpoint } from '@milena/model';
 import type { RaftRequest } from './messages';
 import type { OutgoingRequest } from './raft-effects';
 
-/** Where a request goes. `nodeId` is NO_NODE for a bootstrap server. */
+/** The destination of a request. `nodeId` is NO_NODE for a bootstrap server. */
 export interface Destination {
   readonly nodeId: number;
   readonly endpoint: Endpoint;
@@ -15,16 +15,18 @@ interface Lane {
 }
 
 /**
- * Requests under way: at most one per lane. A lane is one kind of request to one voter, and one lane for all fetches, of
- * records or of snapshots. After a failure the lane pauses. A change of role forgets everything but the rests, so that a late
- * response to the former role counts only for the facts in it.
+ * Tracks in-flight requests and retry backoffs (Kafka's RequestManager).
+ *
+ * At most one request is in flight per lane. A lane is one request type to one voter; all Fetch and FetchSnapshot
+ * requests share a single lane. A lane backs off after a failure. A role change clears everything except the per-voter
+ * suspensions (`rest`), so a late response to the previous role contributes only its epoch and leader.
  */
 export class Outbox {
   private nextCorrelationId = 1;
-  /** By kind of request, then by voter. */
+  /** Lanes by request type, then by voter id. */
   private readonly lanes = new Map<RaftRequest['type'], Map<number, Lane>>();
   private readonly inFlight = new Map<number, OutgoingRequest>();
-  /** Until when voters are left in peace. */
+  /** By voter id, the time until which only fetches may be sent to that voter. */
   private readonly restsUntilMs = new Map<number, number>();
 
   constructor(
@@ -33,7 +35,7 @@ export class Outbox {
     private readonly emit: (request: OutgoingRequest) => void,
   ) {}
 
-  /** When the lane of such a request is free: Infinity while one is under way. */
+  /** Returns when the next request of this type may be sent to the node; Infinity while one is in flight. */
   readyAtMs(nodeId: number, type: RaftRequest['type']): number {
     const restMs = laneKind(type) === 'fetch' ? -Infinity : (this.restsUntilMs.get(nodeId) ?? -Infinity);
     const lane = this.lanes.get(laneKind(type))?.get(laneNode(nodeId, type));
@@ -41,7 +43,7 @@ export class Outbox {
     return lane.inFlight === undefined ? Math.max(restMs, lane.notBeforeMs) : Infinity;
   }
 
-  /** Sends nothing but fetches to that voter until then, in whatever role. */
+  /** Suspends all requests to the voter except fetches until `untilMs`. The suspension survives role changes. */
   rest(nodeId: number, untilMs: number): void {
     this.restsUntilMs.set(nodeId, untilMs);
   }
@@ -59,7 +61,9 @@ export class Outbox {
     this.emit(outgoing);
   }
 
-  /** The request that a response or failure belongs to; undefined when it was forgotten. Frees its lane. */
+  /**
+   * Removes and returns the in-flight request with this correlation id, freeing its lane; undefined if it was cleared.
+   */
   take(correlationId: number): OutgoingRequest | undefined {
     const outgoing = this.inFlight.get(correlationId);
     if (outgoing === undefined) return undefined;
@@ -72,19 +76,19 @@ export class Outbox {
     this.lane(nodeId, request.type).failures = 0;
   }
 
-  /** Pauses the lane: the first backoff, doubled for each failure in a row up to `maxMs`. */
+  /** Records a failure and backs the lane off exponentially, up to `maxMs`. */
   failed({ nodeId, request }: OutgoingRequest, nowMs: number, maxMs: number): void {
     const lane = this.lane(nodeId, request.type);
     lane.notBeforeMs = nowMs + exponentialBackoffMs({ initialMs: this.backoffMs, maxMs }, Math.min(lane.failures, 16));
     lane.failures += 1;
   }
 
-  /** Sends no fetch until then, in this role. */
+  /** Delays the next fetch until `untilMs` or the next role change. */
   pauseFetches(untilMs: number): void {
     this.lane(NO_NODE, 'fetch').notBeforeMs = untilMs;
   }
 
-  /** Forgets all requests under way and all pauses. */
+  /** Clears all in-flight requests and retry backoffs. */
   clear(): void {
     this.lanes.clear();
     this.inFlight.clear();
@@ -105,7 +109,7 @@ function laneKind(type: RaftRequest['type']): RaftRequest['type'] {
   return type === 'fetchSnapshot' ? 'fetch' : type;
 }
 
-/** All fetches share one lane, whomever they go to. */
+/** Returns the node id that keys a lane. All fetches share one lane, regardless of destination. */
 function laneNode(nodeId: number, type: RaftRequest['type']): number {
   return laneKind(type) === 'fetch' ? NO_NODE : nodeId;
 }

@@ -8,10 +8,10 @@ import { pollResigned } from './elections/resigning';
 import type { Role } from './role';
 import type { Unattached } from './roles/unattached';
 
-/** More role changes in one go than any path of the transition table has. */
+/** Limit on role transitions in one poll; higher than the longest path through the transition table. */
 const CHANGES_MAX = 8;
 
-/** Does whatever is due in the present role, and in those it leads to. Returns when to come back, Infinity for never. */
+/** Polls the current role, and each role that it transitions to. Returns the time of the next poll, or Infinity. */
 export function pollRole(context: RaftContext): number {
   for (let change = 0; change < CHANGES_MAX; change++) {
     const { role } = context.quorum;
@@ -40,10 +40,10 @@ function poll(context: RaftContext, role: Role): number {
   }
 }
 
-/** A voter waits for its time; an observer asks one node after the other who leads. */
+/** Polls an unattached replica: a voter waits for its election timeout; an observer fetches to discover the leader. */
 function pollUnattached(context: RaftContext, role: Unattached): number {
   if (context.installing !== undefined) return Infinity;
-  // One that was removed goes on asking for the leader: the voters it knows may be gone.
+  // A removed voter keeps looking for the leader, because the voters that it knows may be gone.
   const fetchMs = context.quorum.isVoter ? Infinity : pollFetch(context);
   if (!context.quorum.mayStand) return fetchMs;
   if (context.nowMs < role.electionDeadlineMs) return Math.min(fetchMs, role.electionDeadlineMs);

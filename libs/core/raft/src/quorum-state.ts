@@ -1,17 +1,19 @@
 import { NO_NODE, ZERO_UUID, type Uuid } from '@milena/model';
 
 /**
- * What a replica must remember over a crash (Raft figure 2, Kafka's `quorum-state` file). Durable before any request or
- * answer that follows from it leaves the process.
+ * The election state that must survive a crash (Raft figure 2, Kafka's `quorum-state` file). It is made durable before
+ * any request or response that depends on it is sent.
  */
 export interface QuorumState {
   /** Leader of `leaderEpoch`, NO_NODE while unknown. */
   readonly leaderId: number;
   /** The highest epoch seen; never decreases. */
   readonly leaderEpoch: number;
-  /** Whom this replica voted for in `leaderEpoch`, NO_NODE when nobody. */
+  /** Id of the candidate that this replica voted for in `leaderEpoch`, or NO_NODE if it has not voted. */
   readonly votedId: number;
-  /** Directory id of the one voted for, ZERO_UUID when nobody or unknown. */
+  /**
+   * Directory id of the candidate that this replica voted for, or ZERO_UUID if it has not voted or the id is unknown.
+   */
   readonly votedDirectoryId: Uuid;
 }
 
@@ -23,7 +25,7 @@ export const INITIAL_QUORUM_STATE: QuorumState = {
   votedDirectoryId: ZERO_UUID,
 };
 
-/** Whether two states are the same on disk. */
+/** Whether two quorum states are equal. */
 export function sameQuorumState(left: QuorumState, right: QuorumState): boolean {
   return (
     left.leaderId === right.leaderId &&

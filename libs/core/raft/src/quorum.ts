@@ -13,13 +13,13 @@ import type { Resigned } from './roles/resigned';
 import type { Unattached } from './roles/unattached';
 import type { VoterSetHistory } from './voters/voter-set-history';
 
-/** What the quorum tells its surroundings, and asks them. */
+/** The callbacks through which `Quorum` reports transitions and reads the high watermark. */
 export interface QuorumSurroundings {
-  /** The role object was replaced; `before` is the one that ended. */
+  /** Called after every role transition, with the previous role. */
   roleChanged(before: Role): void;
-  /** What must be on disk before anything leaves. */
+  /** Requests that the state be made durable before any further request or response is sent. */
   persist(state: QuorumState): void;
-  /** Everything before it is known to be committed. */
+  /** Returns the replica's high watermark, if known. */
   highWatermark(): Offset | undefined;
 }
 
@@ -48,7 +48,7 @@ export interface QuorumSurroundings {
 export class Quorum {
   private current: Role;
   private voted: ReplicaKey | undefined;
-  /** Attempts left in which elections are retried after short pauses, because no leader is believed to live. */
+  /** Remaining eager election attempts: retries after a short backoff, made while no leader is believed to be alive. */
   eagerAttemptsLeft = 0;
   private eagerEpoch = -1;
 
@@ -75,9 +75,9 @@ export class Quorum {
   }
 
   /**
-   * Whether this replica may stand for election: a voter may, and so may one that was removed while the removal is not known
-   * to be committed. It may be the only one that has the record, and then nobody else can win (Raft dissertation, section
-   * 4.2.2). Its own vote does not count then.
+   * Whether this replica may start an election. A voter may. So may a removed voter until it knows that the removal is
+   * committed: it may be the only replica with that record, and then no other can win (Raft dissertation, section
+   * 4.2.2). Its own vote does not count in that case.
    */
   get mayStand(): boolean {
     const { latestOffset, previous } = this.history;
@@ -89,7 +89,7 @@ export class Quorum {
     );
   }
 
-  /** Whether this replica is the whole quorum. */
+  /** Whether this replica is the only voter. */
   get isOnlyVoter(): boolean {
     return this.history.latest.isOnly(this.self);
   }
@@ -98,7 +98,7 @@ export class Quorum {
     return this.voted;
   }
 
-  /** Id of the leader of this epoch. A resigned replica leads no more, and says so. */
+  /** Id of the leader of the current epoch, if known. A resigned replica reports no leader. */
   get leaderId(): number | undefined {
     const role = this.current;
     if (role.name === 'leader') return this.self.id;
@@ -117,7 +117,7 @@ export class Quorum {
     };
   }
 
-  /** Takes up the role that the quorum-state file and the log call for. */
+  /** Initializes the role at startup from the quorum-state file and the last epoch of the log. */
   restore(file: QuorumState, lastEpochOfLog: number, nowMs: number): void {
     const { leaderEpoch: epoch, leaderId, votedId } = file;
     const startMs = this.mayStand ? nowMs + (this.isOnlyVoter ? 0 : this.timing.startJitterMs()) : Infinity;
@@ -137,13 +137,14 @@ export class Quorum {
       return this.enter(this.follower(epoch, { id: leaderId, endpoint }, nowMs));
     }
     const stood = this.voted !== undefined && matchesReplica(this.voted, this.self);
-    // With records of that epoch somebody was elected, perhaps itself and the file does not say so yet: it is over.
+    // If the log has records of that epoch, the election is over: some replica won it, possibly this one before it
+    // updated the file.
     return this.enter(stood && epoch > lastEpochOfLog ? this.candidate(epoch, nowMs) : unattached(epoch));
   }
 
   /**
-   * Begins eager attempts because the leader seems dead. They are not begun again in the same epoch unless the leader was
-   * heard from since, so that their number is bounded. Returns whether any are left.
+   * Starts eager election attempts because the leader is suspected dead. To bound their number, they restart within one
+   * epoch only if the leader has responded since. Returns whether any attempts are left.
    */
   beginEagerAttempts(wasHeardFrom: boolean): boolean {
     if (wasHeardFrom || this.eagerEpoch !== this.epoch) this.eagerAttemptsLeft = this.settings.eagerAttempts;
@@ -153,7 +154,7 @@ export class Quorum {
 
   becomeUnattached(epoch: number, leaderId: number | undefined, nowMs: number): void {
     const from = this.current;
-    invariant(epoch > from.epoch || from.name === 'prospective' || from.name === 'unattached', 'illegal transition', {
+    invariant(epoch > from.epoch || from.name === 'prospective' || from.name === 'unattached', 'transition to unattached must raise the epoch unless the replica is prospective or unattached', {
       from: from.name,
       epoch,
     });
@@ -164,7 +165,7 @@ export class Quorum {
   /** Grants a binding vote in this epoch. */
   grantVote(candidate: ReplicaKey, nowMs: number): void {
     const { name, epoch } = this.current;
-    invariant(name === 'unattached' || name === 'prospective', 'votes are granted without a leader only', { name });
+    invariant(name === 'unattached' || name === 'prospective', 'only an unattached or prospective replica may grant a vote', { name });
     this.voted = replicaKey(candidate.id, candidate.directoryId);
     const electionDeadlineMs = this.mayStand ? nowMs + this.timing.electionTimeoutMs() : Infinity;
     this.enter({ name: 'unattached', epoch, leaderId: undefined, electionDeadlineMs });
@@ -172,10 +173,10 @@ export class Quorum {
 
   becomeProspective(nowMs: number): void {
     const from = this.current;
-    invariant(this.mayStand, 'only a voter stands for election', { id: this.self.id });
+    invariant(this.mayStand, 'only a voter may start an election', { id: this.self.id });
     invariant(
       from.name === 'unattached' || from.name === 'follower' || from.name === 'candidate',
-      'illegal transition',
+      'only an unattached replica, a follower or a candidate may become prospective',
       {
         from: from.name,
       },
@@ -195,13 +196,13 @@ export class Quorum {
   }
 
   becomeCandidate(nowMs: number): void {
-    invariant(this.current.name === 'prospective', 'illegal transition', { from: this.current.name });
+    invariant(this.current.name === 'prospective', 'only a prospective replica may become a candidate', { from: this.current.name });
     this.voted = this.self;
     this.enter(this.candidate(this.epoch + 1, nowMs));
   }
 
   becomeLeader(epochStartOffset: Offset, nowMs: number): Leader {
-    invariant(this.current.name === 'candidate', 'illegal transition', { from: this.current.name });
+    invariant(this.current.name === 'candidate', 'only a candidate may become leader', { from: this.current.name });
     this.eagerAttemptsLeft = 0;
     const leader = new Leader(this.epoch, epochStartOffset, nowMs, this.self);
     this.enter(leader);
@@ -209,7 +210,7 @@ export class Quorum {
   }
 
   becomeFollower(epoch: number, leader: KnownLeader, nowMs: number): void {
-    invariant(epoch > this.epoch || (epoch === this.epoch && this.current.name !== 'leader'), 'illegal transition', {
+    invariant(epoch > this.epoch || (epoch === this.epoch && this.current.name !== 'leader'), 'transition to follower must not lower the epoch, and a leader must raise it', {
       from: this.current.name,
       epoch,
     });
@@ -218,13 +219,13 @@ export class Quorum {
   }
 
   becomeResigned(preferredCandidates: readonly ReplicaKey[], nowMs: number): void {
-    invariant(this.current.name === 'leader', 'illegal transition', { from: this.current.name });
+    invariant(this.current.name === 'leader', 'only a leader may resign', { from: this.current.name });
     const untold = this.history.latest.ids.filter((id) => id !== this.self.id);
     const deadlineMs = this.isOnlyVoter ? nowMs : nowMs + this.timing.electionTimeoutMs();
     this.enter(this.resigned(this.epoch, deadlineMs, preferredCandidates, untold));
   }
 
-  /** Another voter set rules: this replica may have become a voter, or ceased to be one. */
+  /** Adjusts the role after a voter set change, which may have added or removed this replica. */
   votersChanged(nowMs: number): void {
     const role = this.current;
     if (role.name === 'unattached') {
@@ -239,13 +240,16 @@ export class Quorum {
 
   private enter(role: Role): void {
     const before = this.current;
-    invariant(role.epoch >= before.epoch, 'epochs never decrease', { from: before.epoch, to: role.epoch });
+    invariant(role.epoch >= before.epoch, 'the epoch must not decrease', { from: before.epoch, to: role.epoch });
     this.current = role;
     this.surroundings.persist(this.state);
     this.surroundings.roleChanged(before);
   }
 
-  /** The remaining time is kept, so that a stream of hopeless candidates cannot keep a good one from standing. */
+  /**
+   * Returns the election deadline for the unattached role. An epoch bump keeps a running deadline, so that repeated
+   * candidates with stale logs cannot keep an up-to-date voter from starting an election.
+   */
   private unattachedDeadlineMs(epoch: number, nowMs: number): number {
     if (!this.mayStand) return Infinity;
     const from = this.current;
@@ -253,7 +257,10 @@ export class Quorum {
     return nowMs + (this.eagerAttemptsLeft > 0 ? this.timing.retryJitterMs() : this.timing.electionTimeoutMs());
   }
 
-  /** The leader is asked last: it may be dead, and a connection to it in vain must not come before the others' votes. */
+  /**
+   * Creates the ballot with the last known leader at the end: it may be dead, and connecting to it must not delay the
+   * requests to the other voters.
+   */
   private newBallot(): Ballot {
     const { ids, majority } = this.history.latest;
     const { leaderId } = this;

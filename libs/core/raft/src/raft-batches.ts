@@ -1,7 +1,7 @@
 import type { Offset } from '@milena/model';
 import type { VoterSet } from './voters/voter-set';
 
-/** A record that the quorum writes for itself, between the records of the controller. */
+/** A control record that Raft itself writes to the metadata log, as opposed to the controller's metadata records. */
 export type ControlRecord =
   | {
       readonly type: 'leaderChange';
@@ -13,24 +13,24 @@ export type ControlRecord =
   | { readonly type: 'voters'; readonly voters: VoterSet }
   | { readonly type: 'other' };
 
-/** One record batch of fetched or stored bytes; the header is read at once, control records only when asked for. */
+/** One fetched or stored record batch. The header is parsed eagerly, control records on demand. */
 export interface RaftBatch {
   readonly bytes: Uint8Array;
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
   /** The partition leader epoch the batch was appended in. */
   readonly epoch: number;
-  /** Whether the checksum holds. */
+  /** Whether the batch's CRC is valid. */
   isIntact(): boolean;
-  /** Control records with their offsets; none for a batch of the controller. Throws MalformedInput. */
+  /** Decodes the control records with their offsets; empty for a data batch. Throws MalformedInput. */
   controlRecords(): readonly { readonly offset: Offset; readonly record: ControlRecord }[];
 }
 
-/** How batches look as bytes: the little the state machine must know about them. */
+/** The record batch codec that the Raft state machine needs. */
 export interface RaftBatches {
-  /** The batches in `records`, in order. Throws MalformedInput when the bytes are no whole batches. */
+  /** Iterates over the batches in `records`. Throws MalformedInput unless the bytes are complete batches. */
   read(records: Uint8Array): Iterable<RaftBatch>;
-  /** One control batch with these records, stamped with `baseOffset` and `epoch`. */
+  /** Encodes the records as one control batch with the given base offset and epoch. */
   encodeControl(batch: {
     readonly baseOffset: Offset;
     readonly epoch: number;

@@ -15,20 +15,20 @@ import type { Role } from './role';
 import type { SnapshotFetch } from './snapshots/snapshot-fetch';
 import { VoterSetHistory } from './voters/voter-set-history';
 
-/** Epochs up to here are believed at once, so that a new replica joins a quorum of any age. */
+/** Epochs up to this value are always accepted, so that a new replica can join a quorum of any age. */
 const EPOCH_ROOM = 2 ** 30;
-/** How far another's epoch may be ahead beyond that. `milena quorum recover` skips a thousand. */
+/** Above `EPOCH_ROOM`, how far a peer's epoch may be ahead of the local one. `milena quorum recover` jumps by 1000. */
 const EPOCH_JUMP_MAX = 2 ** 20;
 
-/** A shutdown under way. */
+/** The state of a graceful shutdown in progress. */
 export interface Stopping {
-  /** When it ends at the latest. */
+  /** Monotonic time at which the shutdown completes at the latest. */
   readonly deadlineMs: number;
-  /** Whether this replica led when it was told to stop. */
+  /** Whether this replica was the leader when the shutdown began, and so waits for a successor. */
   readonly isHandingOver: boolean;
 }
 
-/** Everything the handlers of one replica work on. One per replica; nothing of it outlives it. */
+/** The mutable state and the dependencies of one replica, shared by all its handlers. */
 export class RaftContext {
   readonly clusterId: Uuid;
   readonly self: ReplicaKey;
@@ -46,20 +46,23 @@ export class RaftContext {
   readonly outbox: Outbox;
   readonly durable: DurableEnd;
   readonly effects: EffectsGatherer;
-  /** Everything before it is committed. Grows only, whatever the role. */
+  /** The high watermark: all records before it are committed. Never decreases, even across role changes. */
   highWatermark: Offset | undefined;
   /** The snapshot that is being received from the leader. */
   snapshotFetch: SnapshotFetch | undefined;
-  /** The snapshot that was received and is being installed: the log is about to be replaced, so it fetches nothing and stands for nothing. */
+  /**
+   * The downloaded snapshot that is being installed. It is about to replace the log, so the replica neither fetches nor
+   * starts an election meanwhile.
+   */
   installing: OffsetAndEpoch | undefined;
-  /** Set once a shutdown began. */
+  /** Set once a graceful shutdown has begun. */
   stopping: Stopping | undefined;
-  /** Where this node serves the quorum's RPCs, whatever its entry in the voter set says. */
+  /** This node's configured endpoint for Raft RPCs, which may differ from its entry in the voter set. */
   readonly endpoint: Endpoint | undefined;
   readonly autoJoin: boolean;
   readonly softwareVersion: string | undefined;
 
-  /** `roleEnded` is told every role that was left. */
+  /** `roleEnded` is called after every role transition, with the previous role. */
   constructor(options: RaftOptions, roleEnded: (context: RaftContext, before: Role) => void) {
     this.clusterId = options.clusterId;
     this.self = options.self;
@@ -96,26 +99,28 @@ export class RaftContext {
     return this.clock.monotonicMs();
   }
 
-  /** Whether the voters are those of the configuration (kraft.version 0). */
+  /** Whether the voter set comes from the static configuration (kraft.version 0). */
   get hasStaticVoters(): boolean {
     return !this.history.isWritten && !this.writesVoters;
   }
 
-  /** Where this node says that it is reached. Static voters are where the configuration of all of them says. */
+  /**
+   * The endpoint that this node advertises. With static voters, its entry in the voter configuration takes precedence.
+   */
   get ownEndpoint(): Endpoint | undefined {
     const entry = this.history.latest.endpoint(this.self.id);
     return this.history.isWritten ? (this.endpoint ?? entry) : (entry ?? this.endpoint);
   }
 
   /**
-   * Whether this replica is or could become a voter. It flushes before it fetches then, for its leader may know that it
-   * is a voter before it does itself (KAFKA-13884, KAFKA-17332).
+   * Whether this replica is or could become a voter. If so, it flushes before each fetch, because the leader may count
+   * it as a voter before it learns that itself (KAFKA-13884, KAFKA-17332).
    */
   get mayVote(): boolean {
     return this.endpoint !== undefined || this.quorum.isVoter;
   }
 
-  /** Another voter set rules from here on: it was appended, truncated away, or came with a snapshot. */
+  /** Applies a change of the latest voter set, caused by an append, a truncation or a snapshot. */
   votersChanged(): void {
     const snapshot = this.log.latestSnapshot();
     if (snapshot !== undefined) this.history.forgetBefore(snapshot.offset);
@@ -143,7 +148,7 @@ export class RaftContext {
     };
   }
 
-  /** What every response says of this replica. A stranger from another cluster learns nothing. */
+  /** Builds the fields common to all responses. Epoch and leader are hidden from a node of another cluster. */
   facts(error: ErrorName): ResponseFacts {
     if (error === 'INCONSISTENT_CLUSTER_ID') return { error, epoch: 0, leaderId: NO_NODE };
     const leaderEndpoint = this.leaderEndpoint;
@@ -152,16 +157,16 @@ export class RaftContext {
   }
 
   /**
-   * Whether elections can have led to an epoch. Epochs go up by one at a time, and one near the end of what their field
-   * holds, once believed, would leave no room for elections ever after.
+   * Whether elections could have produced this epoch. Epochs grow by one at a time; accepting one near the maximum of
+   * the field would leave no epochs for future elections.
    */
   isPlausible(epoch: number): boolean {
     return epoch <= Math.max(EPOCH_ROOM, this.quorum.epoch + EPOCH_JUMP_MAX);
   }
 
   /**
-   * Learns from a peer that `epoch` exists, and who leads it. An epoch has one leader at most, so the fact holds for ever,
-   * however late it comes. Returns whether it fits what this replica knows.
+   * Applies the epoch and leader that a peer reported, changing role if needed. An epoch has at most one leader, so
+   * even a late report is valid. Returns false if the epoch is implausible or the leader conflicts with local state.
    */
   observe(epoch: number, leaderId: number, endpoint: Endpoint | undefined): boolean {
     const { quorum } = this;
@@ -182,7 +187,7 @@ export class RaftContext {
     return true;
   }
 
-  /** Keeps the log's end in the promise that nothing counts before it is flushed. */
+  /** Requests a flush up to the current log end offset. */
   wantFlush(): void {
     this.effects.wantFlushed(this.durable.flush(this.log.endOffset(), this.log.lastEpoch()));
   }
@@ -193,7 +198,9 @@ export class RaftContext {
     this.effects.committed(to);
   }
 
-  /** A leader that is known already; only one without a leader has something to learn. */
+  /**
+   * Makes a prospective voter without a leader follow the reported one. Does nothing if the leader is already known.
+   */
   private followAgain(leaderId: number, endpoint: Endpoint | undefined): boolean {
     const { role } = this.quorum;
     if (role.name !== 'prospective' || role.leader !== undefined) return true;

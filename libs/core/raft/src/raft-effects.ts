@@ -5,7 +5,7 @@ import type { QuorumState } from './quorum-state';
 /** Name of a role; the legal transitions are in quorum.ts. */
 export type RoleName = 'unattached' | 'prospective' | 'candidate' | 'leader' | 'follower' | 'resigned';
 
-/** A request to send. Exactly one `response` or `requestFailed` with its correlation id must come back. */
+/** A request for the driver to send. The driver must call exactly one of `response` and `requestFailed` for it. */
 export interface OutgoingRequest {
   /** NO_NODE when only the address is known (a bootstrap server). */
   readonly nodeId: number;
@@ -15,64 +15,69 @@ export interface OutgoingRequest {
   readonly timeoutMs: number;
 }
 
-/** The answer to a request that came in; each request gets exactly one, a Fetch maybe much later. */
+/** The response to an inbound request. Each request gets exactly one; a Fetch response may be delayed. */
 export interface OutgoingAnswer {
   readonly requestId: number;
   readonly response: RaftResponse;
 }
 
-/** Asks for the log to be made durable. Handed back to `flushed` as it is. */
+/** A request to flush the log. The driver passes it unchanged to `flushed` when the flush is complete. */
 export interface LogFlush {
-  /** Everything before this offset. */
+  /** Exclusive end offset of the records to flush. */
   readonly endOffset: Offset;
-  /** Counts truncations, so that a flush begun before one is not believed after it. */
+  /** Number of truncations so far, so that a flush that started before a truncation is ignored after it. */
   readonly generation: number;
-  /** True for the first records of an epoch: before a majority has them on disk the quorum serves nobody. */
+  /** True for the first records of an epoch: the quorum is unavailable until a majority has flushed them. */
   readonly isUrgent: boolean;
 }
 
-/** Who leads, from this replica's view. */
+/** This replica's role, its epoch, and the leader that it knows. */
 export interface Leadership {
   readonly role: RoleName;
   readonly epoch: number;
   readonly leaderId: number | undefined;
   readonly leaderEndpoint: Endpoint | undefined;
   /**
-   * Set when this replica leads: the offset of its leader change record. The controller may be told that it is active
-   * once it has consumed everything before it, which is so when the high watermark has passed it.
+   * Offset of the leader change record; set only on the leader. The controller may become active once it has replayed
+   * all earlier records, which is possible when the high watermark has passed this offset.
    */
   readonly epochStartOffset: Offset | undefined;
 }
 
 /**
- * What the state machine wants done, gathered since it was last asked. The order, stated here and nowhere else:
+ * The effects that the driver must carry out, accumulated since the last `takeEffects`. This is the only statement of
+ * the ordering contract:
  *
- * 1. `persist` is written and durable first. Nothing else of these effects, nor of later ones, happens before that.
- * 2. Then `requests`, `answers`, `leadership` and `highWatermark` are carried out. Effects taken earlier go first.
- * 3. `flush` begins any time after it was asked for, and runs beside the rest: no request or answer waits for it here,
- *    because the state machine itself holds back what needs it (a voter's next fetch, the leader's own vote for the high
- *    watermark) until `flushed`. Flushes may be merged: one that began after several were asked for completes the last.
- * 4. Inputs may go on while a flush runs. While `persist` runs they may go on too, as long as rule 1 holds.
- * 5. `installSnapshot` runs beside the rest as well, and no flush begun before counts for the log it leaves. The received
- *    file is made durable and takes its final name; then the log is emptied to start at the snapshot's end, and when that
- *    too is durable, `snapshotInstalled` is called. Until then the replica fetches nothing. A crash in between leaves a
- *    log that does not continue its newest snapshot (`continuesSnapshot`); the next start empties it before raft starts.
+ * 1. `persist` is made durable first. No other effect, of this set or a later one, is carried out before that.
+ * 2. Then `requests`, `answers`, `leadership` and `highWatermark` are carried out, earlier sets first.
+ * 3. `flush` may start at any time and runs concurrently. The driver delays no request or response for it: the state
+ * machine itself holds back what depends on it (a voter's next fetch, the leader's own contribution to the high
+ * watermark) until `flushed`. Flushes may be merged: one that starts after several were requested completes the last of
+ * them.
+ * 4. Inputs may continue during a flush, and during `persist` as long as rule 1 holds.
+ * 5. `installSnapshot` also runs concurrently; flushes that started earlier do not count for the resulting log. The
+ * received file is synced and renamed to its final name, then the log is emptied to start at the snapshot's end offset.
+ * When that is durable too, the driver calls `snapshotInstalled`. The replica does not fetch until then. A crash in
+ * between leaves a log that does not continue its latest snapshot (`continuesSnapshot`); the next startup empties that
+ * log before Raft starts.
  *
- * A write or flush that fails ends the process: it is never retried and believed.
+ * A failed write or flush is fatal to the process and is never retried.
  */
 export interface RaftEffects {
   readonly persist: QuorumState | undefined;
   readonly flush: LogFlush | undefined;
   readonly requests: readonly OutgoingRequest[];
   readonly answers: readonly OutgoingAnswer[];
-  /** Everything before it is committed. Only ever grows over the life of a process. */
+  /** The new high watermark, if it advanced. Never decreases while the process runs. */
   readonly highWatermark: Offset | undefined;
-  /** This snapshot was received completely: see rule 5. Answered by `snapshotInstalled` or `snapshotRefused`. */
+  /**
+   * A fully downloaded snapshot to install (rule 5). The driver then calls `snapshotInstalled` or `snapshotRefused`.
+   */
   readonly installSnapshot: OffsetAndEpoch | undefined;
   /** Set when role, epoch, leader or its endpoint changed. */
   readonly leadership: Leadership | undefined;
-  /** Set once, when a shutdown that was asked for may end: the driver carries out the rest of these effects and stops pumping. */
+  /** Set once, when a requested shutdown may complete. The driver carries out these effects and then stops. */
   readonly stopped: boolean;
-  /** Monotonic time at which `tick` must be called at the latest, unless an input comes before; undefined: never. */
+  /** Monotonic time by which `tick` must be called unless another input arrives first; undefined if no timer is set. */
   readonly nextTickMs: number | undefined;
 }

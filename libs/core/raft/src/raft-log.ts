@@ -2,46 +2,51 @@ import type { Offset, OffsetAndEpoch } from '@milena/model';
 import type { VoterSet } from './voters/voter-set';
 
 /**
- * The log as the state machine sees it: synchronous page-cache calls. What `append` wrote may be lost by a crash until a
- * flush that began after it has ended. Whole record batches only. An implementation that fails throws, and the process ends.
+ * The log interface of the Raft state machine. Calls are synchronous, go to the page cache, and handle only complete
+ * record batches. Appended records are durable only after a flush that started after the append has completed. An
+ * implementation throws on failure, which is fatal to the process.
  */
 export interface RaftLog {
-  /** First offset kept; 0, or the end offset of the oldest snapshot once older records were cleaned away. */
+  /** The log start offset: 0, or the end offset of the oldest snapshot once older records have been deleted. */
   startOffset(): Offset;
-  /** Offset the next record gets. */
+  /** The log end offset: the offset of the next record to be appended. */
   endOffset(): Offset;
-  /** Epoch of the last record; of the snapshot at the start of an otherwise empty log; 0 when there was never one. */
+  /** Epoch of the last record. For an empty log: the epoch of the snapshot at its start, or 0 if there is none. */
   lastEpoch(): number;
   /**
-   * The largest epoch at or below `epoch` that the log holds, with its end offset (where the next epoch starts, or the
-   * log end offset). Below every epoch held: `epoch` itself with the log start offset.
+   * Returns the log's largest epoch at or below `epoch` with its end offset (the start of the next epoch, or the log
+   * end offset). If all epochs of the log are larger, returns `epoch` itself with the log start offset.
    */
   endOffsetForEpoch(epoch: number): OffsetAndEpoch;
-  /** Whole batches from the one that holds `from`, at least one when there is one, then while they fit in `maxBytes`. */
+  /**
+   * Reads complete batches, starting with the one that contains `from`, up to `maxBytes`. The first batch is returned
+   * even if it is larger.
+   */
   read(from: Offset, maxBytes: number): Buffer;
-  /** Appends batches whose bytes are final; the first one's base offset is `endOffset()`. */
+  /** Appends fully encoded batches. The base offset of the first must equal `endOffset()`. */
   append(batches: Uint8Array): void;
-  /** Drops everything at and after `end`, which is a batch border. */
+  /** Removes all records at and after `end`, which must be a batch boundary. */
   truncateTo(end: Offset): void;
 
   /**
-   * The newest snapshot, named by its end offset (exclusive) and that record's epoch. Snapshots are complete, durable,
-   * of committed records only, and none ends before the log start. The bootstrap checkpoint 0-0 is none of them.
+   * Id of the latest snapshot: its exclusive end offset and the epoch of its last record. Snapshots are complete and
+   * durable, contain only committed records, and never end before the log start offset. The bootstrap checkpoint 0-0
+   * does not count as a snapshot.
    */
   latestSnapshot(): OffsetAndEpoch | undefined;
-  /** The oldest snapshot; it ends at the log start when that is above 0. */
+  /** Id of the oldest snapshot. It ends at the log start offset if that is above 0. */
   oldestSnapshot(): OffsetAndEpoch | undefined;
-  /** Size in bytes; undefined when there is no such snapshot (any more). */
+  /** Size of the snapshot in bytes, or undefined if the snapshot does not exist. */
   snapshotSize(id: OffsetAndEpoch): number | undefined;
-  /** At least one byte from `position` on, at most `maxBytes`; for a snapshot and a position that exist. */
+  /** Reads between 1 and `maxBytes` bytes of a snapshot from `position`. The snapshot and the position must exist. */
   readSnapshot(id: OffsetAndEpoch, position: number, maxBytes: number): Buffer;
   /** The voter set written in the snapshot; undefined when it has none (kraft.version 0). */
   snapshotVoters(id: OffsetAndEpoch): VoterSet | undefined;
 
-  /** Begins to receive a snapshot into a file that counts for nothing yet, in place of one begun before. */
+  /** Creates the temporary file for a snapshot download, replacing any unfinished download. */
   beginSnapshot(id: OffsetAndEpoch): void;
-  /** Appends to the file begun last. Page-cache writes: what makes them durable is the effect `installSnapshot`. */
+  /** Appends to the snapshot being downloaded. The bytes become durable only with the `installSnapshot` effect. */
   appendSnapshot(bytes: Uint8Array): void;
-  /** Drops the file begun last. */
+  /** Discards the snapshot being downloaded. */
   abandonSnapshot(): void;
 }

@@ -6,37 +6,43 @@ import type { RaftLog } from './raft-log';
 import type { ReplicaKey } from './voters/replica-key';
 import type { VoterSet } from './voters/voter-set';
 
-/** Timers and limits. The `controller.quorum.*` ones carry Kafka's names and defaults. */
+/** Raft timeouts and limits. Settings that exist in Kafka as `controller.quorum.*` have Kafka's names and defaults. */
 export interface RaftSettings {
-  /** T of the election timeout, which is uniform in [T, 2T). */
+  /** Minimum election timeout T. Each actual timeout is uniform in [T, 2T). */
   readonly electionTimeoutMs: number;
-  /** A follower without a successful fetch for so long looks for a new leader. */
+  /** How long a follower may go without a successful fetch before it looks for a new leader. */
   readonly fetchTimeoutMs: number;
-  /** Longest delay before a successor named by EndQuorumEpoch stands for election. */
+  /** Maximum delay before a voter starts an election after receiving EndQuorumEpoch. */
   readonly electionBackoffMaxMs: number;
   /** How long the driver waits for a response. */
   readonly requestTimeoutMs: number;
-  /** First pause before a failed request is sent again. */
+  /** Initial backoff before a failed request is retried. */
   readonly retryBackoffMs: number;
-  /** Longest time a leader holds a fetch that brings nothing new. */
+  /** Maximum time that the leader delays a Fetch response while it has no new records. */
   readonly fetchMaxWaitMs: number;
-  /** Most record bytes in one fetch response, one batch aside. */
+  /** Maximum size of the records in a Fetch response. The first batch is returned even if it is larger. */
   readonly fetchMaxBytes: number;
-  /** Most bytes in one piece of a snapshot (`controller.quorum.fetch.snapshot.max.bytes`). */
+  /** Maximum size of one snapshot chunk (`controller.quorum.fetch.snapshot.max.bytes`). */
   readonly fetchSnapshotMaxBytes: number;
-  /** Records beyond the high watermark at which a leader refuses to append more. */
+  /** Number of uncommitted records at which the leader rejects further appends. */
   readonly uncommittedRecordsMax: number;
-  /** Bounds of the pause before a voter that starts without a live leader stands for election. */
+  /** Range of the delay before the first election of a voter that starts without a live leader. */
   readonly startJitterMs: { readonly min: number; readonly max: number };
-  /** Bounds of the pause between the eager attempts of a voter that suspects its leader, on a disk that takes no time. */
+  /** Range of the backoff between eager election attempts, before the allowance for disk latency is added. */
   readonly retryJitterMs: { readonly min: number; readonly max: number };
-  /** How long a leader whose connection broke, or who stops, is asked for nothing: elections begin without it meanwhile. */
+  /**
+   * How long no requests other than fetches are sent to a leader that disconnected or resigned. Elections start without
+   * it meanwhile.
+   */
   readonly suspectRestMs: number;
-  /** Eager attempts after a start or a suspicion, before the ordinary timeouts rule again. */
+  /**
+   * Number of eager election attempts (with short backoffs) after startup or a suspected leader failure, before the
+   * normal timeouts apply again.
+   */
   readonly eagerAttempts: number;
 }
 
-/** Kafka's defaults, and ours where Kafka has no such setting. */
+/** The default Raft settings: Kafka's values where Kafka has the setting. */
 export const DEFAULT_RAFT_SETTINGS: RaftSettings = {
   electionTimeoutMs: 1000,
   fetchTimeoutMs: 2000,
@@ -53,7 +59,7 @@ export const DEFAULT_RAFT_SETTINGS: RaftSettings = {
   eagerAttempts: 8,
 };
 
-/** The voters known before the log says anything. */
+/** The voter set that applies until the log or a snapshot contains one. */
 export interface BootstrapVoters {
   readonly voters: VoterSet;
   /**
@@ -63,26 +69,26 @@ export interface BootstrapVoters {
   readonly source: 'static' | 'checkpoint';
 }
 
-/** What a replica is made of. */
+/** Options of `createRaft`. */
 export interface RaftOptions {
   readonly clusterId: Uuid;
-  /** This replica; it is a voter exactly while the latest voter set holds this key. */
+  /** The key of this replica. It is a voter exactly while the latest voter set contains this key. */
   readonly self: ReplicaKey;
-  /** Where this node serves the quorum's RPCs; needed to vote and to lead. A replica without one is an observer for ever. */
+  /** This node's endpoint for Raft RPCs. A replica without one can only be an observer. */
   readonly endpoint?: Endpoint;
   readonly bootstrap: BootstrapVoters;
-  /** Asked for the leader, beside the voters, by a replica that knows none (`controller.quorum.bootstrap.servers`). */
+  /** Endpoints that are queried, besides the voters, to discover the leader (`controller.quorum.bootstrap.servers`). */
   readonly bootstrapServers?: readonly Endpoint[];
   /**
-   * Whether this replica asks to become a voter (`controller.quorum.auto.join.enable`, KIP-853); it needs an endpoint and a
-   * directory id. One whose disk was replaced first has the voter removed that it was before.
+   * Whether this replica adds itself to the voter set (`controller.quorum.auto.join.enable`, KIP-853). Requires an
+   * endpoint and a directory id. After a disk replacement it first removes its entry with the old directory id.
    */
   readonly autoJoin?: boolean;
   /** Milena version that this replica reports to the leader, for DescribeQuorum. */
   readonly softwareVersion?: string;
   readonly log: RaftLog;
   readonly batches: RaftBatches;
-  /** What the quorum-state file held. */
+  /** The content of the quorum-state file at startup. */
   readonly restored: QuorumState;
   readonly clock: Clock;
   readonly random: Random;

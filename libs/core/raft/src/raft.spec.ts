@@ -14,7 +14,7 @@ import { encodeTextBatch } from './testing/transcripts/text-batches';
 
 const { vote, fetch } = sampleRequests;
 
-/** Voter 1 tells 3 that it leads epoch 5. */
+/** BeginQuorumEpoch for epoch 5, from voter 1 to voter 3. */
 const begin: BeginQuorumEpochRequest = {
   type: 'beginQuorumEpoch',
   clusterId: 'test-cluster',
@@ -23,7 +23,7 @@ const begin: BeginQuorumEpochRequest = {
   epoch: 5,
   leaderEndpoint: testEndpoint(1),
 };
-/** Voter 1 tells 3 that it stops leading epoch 5. */
+/** EndQuorumEpoch for epoch 5, from voter 1 to voter 3. */
 const end: EndQuorumEpochRequest = {
   type: 'endQuorumEpoch',
   clusterId: 'test-cluster',
@@ -33,7 +33,7 @@ const end: EndQuorumEpochRequest = {
   preferredCandidates: [{ id: 3 }],
 };
 
-/** The last epoch that its field holds. */
+/** The largest epoch that fits in the int32 field. */
 const ABSURD = 2 ** 31 - 1;
 
 /** Three voters of which 3 leads epoch 1 with `<leaderChange> a` committed. */
@@ -41,7 +41,7 @@ function quorum(observers = 0): TestCluster {
   return startedQuorum({ observers, values: ['a'], settleMs: 100 });
 }
 
-describe('requests are checked in order', () => {
+describe('request validation order', () => {
   test.each<[string, RaftRequest]>([
     ['INCONSISTENT_CLUSTER_ID', { ...vote, clusterId: 'other', epoch: 99 }],
     ['INVALID_REQUEST', { ...vote, lastEpoch: 2 }],
@@ -70,14 +70,14 @@ describe('requests are checked in order', () => {
     ['vote meant for another', { ...vote, voter: { id: 2 }, epoch: ABSURD, preVote: true }],
     ['begin', { ...begin, epoch: ABSURD }],
     ['end', { ...end, epoch: ABSURD }],
-  ])('an epoch that no election can have led to is not believed: %s', (_, request) => {
+  ])('rejects an implausibly high epoch: %s', (_, request) => {
     const cluster = quorum();
     const before = cluster.node(3).raft?.leadership;
     expect(cluster.ask(3, request)).toMatchObject({ error: 'INVALID_REQUEST', epoch: 1 });
     expect(cluster.node(3).raft?.leadership).toEqual(before);
   });
 
-  test('nor in an answer; and that of an old quorum is, by a replica that is new', () => {
+  test('ignores an implausible epoch in a response, but a new replica accepts the high epoch of an old quorum', () => {
     const cluster = quorum();
     const answer = (epoch: number): RaftResponse => {
       return { type: 'vote', error: 'NONE', epoch, leaderId: -1, voteGranted: true };
@@ -88,7 +88,7 @@ describe('requests are checked in order', () => {
     expect(cluster.node(2).raft?.leadership.epoch).toBe(2_000_000);
   });
 
-  test('whoever does not know the cluster yet may ask how the quorum is', () => {
+  test('DescribeQuorum works without a cluster id', () => {
     const cluster = quorum();
     expect(cluster.ask(3, { type: 'describeQuorum' }).error).toBe('NONE');
   });
@@ -97,7 +97,7 @@ describe('requests are checked in order', () => {
     ['vote', { ...vote, epoch: 99 }],
     ['begin', begin],
     ['end', end],
-  ])('a stranger from another cluster learns and changes nothing by %s', (_, request) => {
+  ])('%s from another cluster reveals nothing and changes nothing', (_, request) => {
     const cluster = quorum();
     const before = cluster.node(3).raft?.leadership;
     const answer = cluster.ask(3, { ...request, clusterId: 'other' });
@@ -115,13 +115,13 @@ describe('requests are checked in order', () => {
   test.each<[string, RaftRequest]>([
     ['begin', begin],
     ['end', end],
-  ])('and the same %s from the own cluster is heeded', (_, request) => {
+  ])('%s with the right cluster id is accepted', (_, request) => {
     const cluster = quorum();
     expect(cluster.ask(3, request)).toMatchObject({ error: 'NONE' });
     expect(cluster.node(3).raft?.leadership.epoch).toBeGreaterThanOrEqual(5);
   });
 
-  test('who does not lead says who does', () => {
+  test('a non-leader returns the current leader', () => {
     const cluster = quorum();
     const answer = cluster.ask(2, { ...fetch, replica: { id: 101 } });
     expect(answer).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
@@ -129,7 +129,7 @@ describe('requests are checked in order', () => {
 });
 
 describe('votes', () => {
-  test('a vote is given once in an epoch, and again to the same candidate', () => {
+  test('a voter grants one vote per epoch, and grants it again to the same candidate', () => {
     const cluster = quorum();
     const node = cluster.node(2);
     const request = { ...vote, voter: { id: 2 }, epoch: 5 };
@@ -142,7 +142,7 @@ describe('votes', () => {
     expect(node.file).toMatchObject({ leaderEpoch: 5, votedId: 1 });
   });
 
-  test('a candidate that comes back with less of the log has lost the vote it was given', () => {
+  test('a repeated Vote request is rejected if the candidate has lost part of its log', () => {
     const cluster = quorum();
     const node = cluster.node(2);
     const request = { ...vote, voter: { id: 2 }, epoch: 5 };
@@ -151,7 +151,7 @@ describe('votes', () => {
     expect(cluster.ask(node.id, request)).toMatchObject({ voteGranted: true });
   });
 
-  test('a pre-vote is refused by the leader and by followers that fetch from it, and raises no epoch', () => {
+  test('the leader and its fetching followers reject a pre-vote, which does not raise the epoch', () => {
     const cluster = quorum();
     for (const id of [2, 3]) {
       const request: VoteRequest = { ...vote, voter: { id }, epoch: 1, preVote: true };
@@ -160,7 +160,7 @@ describe('votes', () => {
   });
 });
 
-describe('a leader that crashed before its quorum-state file said that it leads', () => {
+describe('a leader that crashed before it persisted its leadership', () => {
   it.each([
     ['and after it appended, asks for no vote in that epoch', 0, 'unattached'],
     ['and before it appended, is a candidate still', 1, 'candidate'],
@@ -180,8 +180,8 @@ describe('a leader that crashed before its quorum-state file said that it leads'
   });
 });
 
-describe('a pre-vote that is answered UNSUPPORTED_VERSION', () => {
-  /** Voter 1 stands because its leader 3 is gone, and voter 2, who would else grant it, answers this to pre-votes. */
+describe('a pre-vote that fails with UNSUPPORTED_VERSION', () => {
+  /** Voter 1 starts a pre-vote after leader 3 dies. Voter 2, which would otherwise grant it, responds with `error`. */
   function standing(error: 'UNSUPPORTED_VERSION' | 'INVALID_REQUEST') {
     const cluster = quorum();
     const asked: VoteRequest[] = [];
@@ -201,7 +201,7 @@ describe('a pre-vote that is answered UNSUPPORTED_VERSION', () => {
     return { cluster, asked };
   }
 
-  test('makes the asker a candidate at once, for nobody there could grant one', () => {
+  test('makes the sender a candidate at once, because the peer cannot grant pre-votes', () => {
     const { cluster, asked } = standing('UNSUPPORTED_VERSION');
     expect(asked[0]).toMatchObject({ preVote: true, epoch: 1 });
     expect(asked[1]).toMatchObject({ preVote: false, epoch: 2, candidate: { id: 1 } });
@@ -209,7 +209,7 @@ describe('a pre-vote that is answered UNSUPPORTED_VERSION', () => {
     expect(cluster.node(1).raft?.leadership).toMatchObject({ role: 'candidate', epoch: 2 });
   });
 
-  test('and no other error does', () => {
+  test('is the only pre-vote error that makes the sender a candidate', () => {
     const { cluster, asked } = standing('INVALID_REQUEST');
     cluster.run(5000);
     expect(asked.length).toBeGreaterThan(1);
@@ -219,7 +219,7 @@ describe('a pre-vote that is answered UNSUPPORTED_VERSION', () => {
 });
 
 describe('fetches', () => {
-  test('a parked fetch is answered by an append, by the high watermark and by the end of its wait', () => {
+  test('a parked fetch completes on an append, on a new high watermark and when its wait expires', () => {
     const cluster = quorum();
     cluster.run(50);
     const leader = cluster.node(3);
@@ -243,7 +243,7 @@ describe('fetches', () => {
     expect(answers[2]).toMatchObject({ error: 'NONE', highWatermark: 3 });
   });
 
-  test('a leader that steps down sends parked fetches away', () => {
+  test('a resigning leader fails its parked fetches', () => {
     const cluster = quorum();
     const leader = cluster.node(3);
     let answer: RaftResponse | undefined;
@@ -274,7 +274,7 @@ describe('fetches', () => {
   });
 });
 
-/** Node 3 answers the fetches with these records, as a broken leader of epoch 1 would. */
+/** Makes node 3 respond to fetches with these records, like a faulty leader of epoch 1. */
 function answerNextFetch(cluster: TestCluster, records: Buffer): void {
   cluster.network.peers.set(3, {
     isUp: () => true,
@@ -297,7 +297,7 @@ describe('appends', () => {
     expect(cluster.node(3).raft?.append(1, encode)).toEqual({ ok: true, value: { baseOffset: 2, lastOffset: 2 } });
   });
 
-  test('a leader that cannot commit takes no more than its limit', () => {
+  test('a leader rejects appends beyond its limit of uncommitted records', () => {
     const cluster = new TestCluster({ voters: 1, flushMs: 1000, settings: { uncommittedRecordsMax: 3 } });
     const node = cluster.node(1);
     node.start();
@@ -309,7 +309,7 @@ describe('appends', () => {
 });
 
 describe('describe', () => {
-  test('a replica is caught up when it has all, or all there was at its fetch before', () => {
+  test('a replica is caught up when it reaches the log end, or the log end as of its previous fetch', () => {
     const cluster = quorum(1);
     const leader = cluster.node(3);
     cluster.network.isolate(101, 3);
@@ -326,7 +326,7 @@ describe('describe', () => {
     expect(told()).toMatchObject({ logEndOffset: 3, lastCaughtUpTimestamp: fetchedAt });
   });
 
-  test('a replica has the version of its last fetch, and none after a rollback to a build that sends none', () => {
+  test('DescribeQuorum shows the software version of the last fetch, and none after a rollback to a build that sends none', () => {
     const cluster = quorum();
     const versionAfterFetch = (reported: { softwareVersion?: string }) => {
       cluster.ask(3, { ...fetch, ...reported });
@@ -340,7 +340,7 @@ describe('describe', () => {
     expect(versionAfterFetch({})).toEqual([undefined, undefined, undefined]);
   });
 
-  test('the only voter that resigns leads a later epoch', () => {
+  test('a single voter that resigns is re-elected in a later epoch', () => {
     const cluster = new TestCluster({ voters: 1 });
     const node = cluster.node(1);
     node.start();
@@ -353,7 +353,7 @@ describe('describe', () => {
 });
 
 describe('voter sets in the log', () => {
-  test('the first leader writes the bootstrap voters, the next one does not, and a restart finds them', () => {
+  test('only the first leader writes the bootstrap voters, and a restart restores them from the log', () => {
     const cluster = new TestCluster({ voters: 3, seed: 1, source: 'checkpoint' });
     for (const node of cluster.nodes.values()) node.start();
     cluster.runUntil(() => cluster.leader?.raft?.highWatermark !== undefined);

@@ -5,70 +5,81 @@ import type { DescribeQuorumResponse, RaftRequest, RaftResponse } from './messag
 import type { Leadership, LogFlush, RaftEffects } from './raft-effects';
 import type { VoterSet } from './voters/voter-set';
 
-/** Where an append landed. Committed when the high watermark passes `lastOffset`. */
+/** The offsets of an appended batch. The batch is committed when the high watermark passes `lastOffset`. */
 export interface Appended {
   readonly baseOffset: Offset;
   readonly lastOffset: Offset;
 }
 
-/** A voter set of the log. */
+/** A voter set that is stored in the log or a snapshot, with its kraft.version. */
 export interface WrittenVoterSet {
   readonly kraftVersion: number;
   readonly voters: VoterSet;
 }
 
 /**
- * One replica of the metadata log: the KRaft state machine (KIP-595, 853, 996). Synchronous and without I/O: inputs come
- * in, `takeEffects` says what is to be done. Every input reads the monotonic clock for itself.
+ * The KRaft state machine of one replica of the metadata log (KIP-595, KIP-853, KIP-996). It is synchronous and has no
+ * I/O of its own: the driver calls the input methods, then carries out what `takeEffects` returns. Each input reads the
+ * monotonic clock.
  */
 export interface Raft {
-  /** Called once before any other input. */
+  /** Restores the replica's state. Must be called exactly once, before any other input. */
   start(): void;
-  /** Time passed; call it at `nextTickMs`. Calling it early does no harm. */
+  /** Runs the timeouts that are due. Call it at `nextTickMs`; calling it earlier is harmless. */
   tick(): void;
-  /** A peer's request. `requestId` is the driver's name for it and comes back in the answer. */
+  /** Handles a request from a peer. The driver chooses `requestId`, which is returned with the response. */
   request(requestId: number, request: RaftRequest): void;
-  /** Nobody waits for the answer any more (its stream broke). */
+  /** Cancels a pending inbound request whose stream has closed. */
   requestGone(requestId: number): void;
-  /** The response to an outgoing request. */
+  /** Handles the response to an outbound request. */
   response(correlationId: number, response: RaftResponse): void;
-  /** An outgoing request got no response. `reset` and `refused` make the leader suspect. */
+  /**
+   * Handles an outbound request that failed. With `reset` or `refused` from the leader, the leader is suspected dead.
+   */
   requestFailed(correlationId: number, reason: ChannelFailureReason): void;
-  /** A connection to the node was reset or refused while no request was under way (decision 11). */
+  /** Reports that a connection to the node was reset or refused while no request was in flight (decision 11). */
   peerSuspected(nodeId: number): void;
   /**
-   * Appends one batch when this replica leads `epoch`. `encode` makes its final bytes for the base offset and epoch.
-   * Fails with NOT_CONTROLLER, or THROTTLING_QUOTA_EXCEEDED while too much is uncommitted; then nothing was written.
+   * Appends one batch if this replica is the leader of `epoch`. `encode` returns the final bytes of the batch for the
+   * given base offset. Fails without writing anything with NOT_CONTROLLER, or with THROTTLING_QUOTA_EXCEEDED while too
+   * many records are uncommitted.
    */
   append(epoch: number, encode: (baseOffset: Offset) => Uint8Array): Result<Appended>;
-  /** The state of the effect `persist` is durable, and that took `tookMs`: a slow disk needs more time between elections. */
+  /** Reports that the `persist` effect completed in `tookMs`. A slow disk lengthens the backoff between elections. */
   stateStored(tookMs: number): void;
-  /** The flush that was asked for is done. */
+  /** Reports that a requested flush has completed. */
   flushed(flush: LogFlush): void;
-  /** The snapshot of the effect `installSnapshot` is in its place, and the empty log that starts at its end: both durably. */
+  /**
+   * Reports that `installSnapshot` completed: the snapshot and the empty log that starts at its end are both durable.
+   */
   snapshotInstalled(id: OffsetAndEpoch): void;
-  /** The snapshot of the effect `installSnapshot` is damaged. It was dropped, nothing else changed; it is fetched again. */
+  /**
+   * Reports that the snapshot of `installSnapshot` was corrupt and has been discarded. The replica fetches it again.
+   */
   snapshotRefused(id: OffsetAndEpoch): void;
-  /** Raises kraft.version; see `upgradeKraftVersion`. What is appended behind it is committed after it. */
+  /** Upgrades kraft.version, which turns static voters into dynamic ones. Later appends commit after the upgrade. */
   upgradeKraftVersion(upgrade: KraftUpgrade): Result<void>;
-  /** Gives up leadership of `epoch` in favour of the most up-to-date voter; does nothing when not leading it. */
+  /** Resigns in favour of the most up-to-date voter. Does nothing unless this replica is the leader of `epoch`. */
   resign(epoch: number): void;
-  /** Begins a graceful stop: a leader hands over and goes on answering until `stopped` or the time is up. */
+  /**
+   * Begins a graceful shutdown. A leader resigns and keeps serving requests until the `stopped` effect, which comes
+   * after `timeoutMs` at the latest.
+   */
   shutdown(timeoutMs: number): void;
-  /** What is to be done since the last call. */
+  /** Returns and clears the effects accumulated since the last call. */
   takeEffects(): RaftEffects;
   readonly leadership: Leadership;
-  /** Everything before it is committed; undefined while unknown. */
+  /** The high watermark: all records before it are committed. Undefined while unknown. */
   readonly highWatermark: Offset | undefined;
   /** The latest voter set, committed or not. */
   readonly voters: VoterSet;
   /**
-   * What a snapshot that ends at `end` must hold: the voter set written last before it and the kraft.version that comes with
-   * it. Undefined while the log holds none. Known from the newest snapshot on that this replica started with or installed.
+   * Returns the voter set and kraft.version for a snapshot that ends at `end`: the last set written before that offset,
+   * or undefined if there is none. Valid from the latest snapshot that this replica started with or installed.
    */
   votersAt(end: Offset): WrittenVoterSet | undefined;
-  /** 1 when the voters are in the log, committed or not; 0 while they are fixed by configuration or not known yet. */
+  /** The kraft.version: 1 if the log has a voter set, committed or not; 0 if the voters are static or not yet known. */
   readonly kraftVersion: number;
-  /** The quorum as this replica sees it; the lists are filled on the leader only. */
+  /** Describes the quorum as DescribeQuorum does. The replica lists are empty unless this replica is the leader. */
   describe(): DescribeQuorumResponse;
 }

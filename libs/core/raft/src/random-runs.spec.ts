@@ -3,7 +3,7 @@ import { randomRun } from './testing/random-runs/random-run';
 const SEEDS = Number(process.env['RAFT_SEEDS'] ?? 40);
 
 describe('random runs', () => {
-  test('safety holds under loss, reordering, cuts and crashes, and the replicas agree soon after healing', () => {
+  test('safety holds under loss, reordering, partitions and crashes, and the replicas converge soon after healing', () => {
     const runs = Array.from({ length: SEEDS }, (_, seed) => randomRun(seed));
     const sum = (of: (run: (typeof runs)[number]) => number) => runs.reduce((total, run) => total + of(run), 0);
     // A run in which nothing happens would prove nothing.

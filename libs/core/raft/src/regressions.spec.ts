@@ -8,8 +8,8 @@ import { testEndpoint, type TestNode } from './testing/test-node';
 import { encodeTextBatch } from './testing/transcripts/text-batches';
 
 /*
- * Bugs that Kafka had, as far as a rule of the state machine keeps them out and no transcript tells it better. What is
- * proven elsewhere is listed in testdata/README.md.
+ * Regression tests for Kafka bugs that a rule of the state machine prevents and that no transcript covers.
+ * testdata/README.md lists the ones that are tested elsewhere.
  */
 
 const { vote, fetch } = sampleRequests;
@@ -19,7 +19,10 @@ function quorum(options: Partial<TestClusterOptions> = {}): TestCluster {
   return startedQuorum({ ...options, values: ['a'], settleMs: 100 });
 }
 
-/** What a node that is only a script hears. It answers what `answer` gives, or nothing. */
+/**
+ * Replaces a node with a script that responds with the result of `answer`, if any. Returns the requests that it
+ * receives.
+ */
 function script(
   cluster: TestCluster,
   id: number,
@@ -49,7 +52,7 @@ describe('a leader that resigned', () => {
     return cluster;
   }
 
-  test('KAFKA-10661: does not serve its epoch any more, and leaves it for the next one', () => {
+  test('KAFKA-10661: stops serving its epoch and moves on to the next', () => {
     const cluster = resigned();
     expect(cluster.ask(3, fetch)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: -1 });
     cluster.runUntil(() => cluster.node(3).raft?.leadership.role !== 'resigned');
@@ -63,13 +66,13 @@ describe('a leader that resigned', () => {
     expect(cluster.ask(3, vote)).toMatchObject({ error: 'NONE', voteGranted: true, epoch: 2 });
   });
 
-  test('KAFKA-17333: is told to nobody as the leader', () => {
+  test('KAFKA-17333: is not reported as the leader', () => {
     const cluster = resigned();
     expect(cluster.node(3).raft?.leadership).toMatchObject({ leaderId: undefined, epochStartOffset: undefined });
   });
 });
 
-test('KAFKA-15345: a leader of an empty log says where its epoch starts, and commits a record behind that', () => {
+test('KAFKA-15345: the leader of an empty log reports its epoch start offset and commits past it', () => {
   const cluster = new TestCluster({ voters: 1 });
   cluster.node(1).start();
   cluster.run(10);
@@ -77,7 +80,7 @@ test('KAFKA-15345: a leader of an empty log says where its epoch starts, and com
   expect(cluster.node(1).raft?.highWatermark).toBe(1);
 });
 
-describe('who must flush', () => {
+describe('which replicas flush', () => {
   function flushesOf(
     id: number,
     options: Partial<TestClusterOptions>,
@@ -99,7 +102,7 @@ describe('who must flush', () => {
     expect(flushes).toEqual([]);
   });
 
-  test('KAFKA-17332: a controller that may become a voter flushes before it fetches on', () => {
+  test('KAFKA-17332: a controller that may become a voter flushes before its next fetch', () => {
     const { cluster, flushes } = flushesOf(4, { joiners: 1, joinerFlushMs: 500, source: 'checkpoint' });
     const known = (): Offset | undefined =>
       cluster.leader?.raft?.describe().observers.find(({ replica }) => replica.id === 4)?.logEndOffset;
@@ -114,7 +117,7 @@ describe('who must flush', () => {
   });
 });
 
-test('KAFKA-15100: a fetch whose leader stepped down is answered once, and its wait ends in nothing', () => {
+test('KAFKA-15100: a parked fetch gets exactly one response when the leader resigns, and none when its wait expires', () => {
   const cluster = quorum();
   const leader = cluster.node(3);
   const answers: RaftResponse[] = [];
@@ -129,7 +132,7 @@ test('KAFKA-15100: a fetch whose leader stepped down is answered once, and its w
 });
 
 describe('check-quorum', () => {
-  test('KAFKA-15489: a leader that hears of one voter of four others steps down', () => {
+  test('KAFKA-15489: a leader resigns when only one of the four other voters fetches', () => {
     const cluster = new TestCluster({ voters: 5, seed: 1 });
     for (const node of cluster.nodes.values()) node.start();
     cluster.runUntil(() => cluster.leader?.raft?.highWatermark !== undefined);
@@ -146,7 +149,7 @@ describe('check-quorum', () => {
     expect(leader.raft?.leadership.role).not.toBe('leader');
   });
 
-  test('KAFKA-16144: the only voter never does', () => {
+  test('KAFKA-16144: a single voter never fails check-quorum', () => {
     const cluster = new TestCluster({ voters: 1 });
     cluster.node(1).start();
     cluster.run(100_000);
@@ -154,7 +157,7 @@ describe('check-quorum', () => {
   });
 });
 
-test('KAFKA-16926, KAFKA-16536: who fetches is not told again who leads, and who does not is told without end', () => {
+test('KAFKA-16926, KAFKA-16536: BeginQuorumEpoch is repeated indefinitely, but only to voters that do not fetch', () => {
   const cluster = quorum();
   cluster.node(2).kill({ losesUnflushed: false });
   const heard = script(cluster, 2, ({ type }) =>
@@ -178,15 +181,15 @@ test('KAFKA-16926, KAFKA-16536: who fetches is not told again who leads, and who
   expect(told).toBeLessThanOrEqual(11);
 });
 
-describe('KAFKA-17067: only a voter stands for election', () => {
-  test('an observer waits for ever', () => {
+describe('KAFKA-17067: only a voter starts an election', () => {
+  test('an observer never starts one', () => {
     const cluster = new TestCluster({ voters: 3, observers: 1 });
     cluster.node(101).start();
     cluster.run(60_000);
     expect(cluster.node(101).raft?.leadership).toMatchObject({ role: 'unattached', epoch: 0 });
   });
 
-  test('and so does a node with the id of a voter and another directory (KAFKA-17426)', () => {
+  test("a node with a voter's id but another directory id never starts one (KAFKA-17426)", () => {
     const cluster = new TestCluster({ voters: 3, source: 'checkpoint' });
     const node = cluster.node(1);
     node.self = { id: 1, directoryId: 'another-directory' };
@@ -196,8 +199,8 @@ describe('KAFKA-17067: only a voter stands for election', () => {
   });
 });
 
-describe('KAFKA-17426: a node is its id and its directory', () => {
-  test('a request meant for the disk that was there before is refused', () => {
+describe('KAFKA-17426: a replica is identified by node id and directory id', () => {
+  test('a request addressed to the previous directory id is rejected', () => {
     const cluster = quorum({ source: 'checkpoint' });
     const voter = { id: 1, directoryId: 'another-directory' };
     const answer = (request: RaftRequest) => cluster.ask(1, request).error;
@@ -208,7 +211,7 @@ describe('KAFKA-17426: a node is its id and its directory', () => {
     expect(answer({ ...vote, voter })).toBe('INVALID_VOTER_KEY');
   });
 
-  test('fetches with the id of a voter and another directory commit nothing', () => {
+  test("fetches with a voter's id but another directory id do not advance the high watermark", () => {
     const cluster = quorum({ source: 'checkpoint' });
     const leader = cluster.node(3);
     const before = leader.raft?.highWatermark;
@@ -223,7 +226,7 @@ describe('KAFKA-17426: a node is its id and its directory', () => {
   });
 });
 
-test('KAFKA-18345: a candidate that loses again and again waits out its election timeouts', () => {
+test('KAFKA-18345: a candidate that keeps losing waits for its election timeout each time', () => {
   const cluster = new TestCluster({ voters: 3, seed: 1 });
   const facts = { error: 'NONE', leaderId: -1 } as const;
   for (const id of [2, 3]) {
@@ -240,10 +243,10 @@ test('KAFKA-18345: a candidate that loses again and again waits out its election
   expect(epoch).toBeLessThanOrEqual(8 + 20);
 });
 
-describe('KAFKA-18723: what was fetched in one epoch is not appended in another', () => {
+describe('KAFKA-18723: records fetched in one epoch are not appended in another', () => {
   const records = encodeTextBatch({ baseOffset: 2, epoch: 1, values: ['stale'] });
 
-  test('records that come after their leader was replaced are dropped', () => {
+  test('records that arrive after their leader was replaced are dropped', () => {
     const cluster = quorum();
     const follower = cluster.node(1);
     let answerFetch: ((response: RaftResponse) => void) | undefined;
@@ -268,7 +271,7 @@ describe('KAFKA-18723: what was fetched in one epoch is not appended in another'
   });
 });
 
-test('KAFKA-19354: an observer whose leader is silent asks somebody else once, and then the leader again', () => {
+test('KAFKA-19354: an observer whose leader does not respond tries another node once, then the leader again', () => {
   let askedElsewhere = 0;
   const received = (node: TestNode, message: RaftRequest | RaftResponse) => {
     if (node.id < 3 && message.type === 'fetch' && 'replica' in message && message.replica.id === 101)
@@ -278,7 +281,7 @@ test('KAFKA-19354: an observer whose leader is silent asks somebody else once, a
   askedElsewhere = 0;
   cluster.network.isolate(101, 3);
   cluster.run(20_000);
-  // Each fetch that the leader does not answer takes 2 s to time out.
+  // Each fetch to the unresponsive leader takes 2 s to time out.
   expect(askedElsewhere).toBeGreaterThanOrEqual(5);
   expect(askedElsewhere).toBeLessThanOrEqual(10);
   cluster.leader?.append(['b']);
@@ -287,7 +290,7 @@ test('KAFKA-19354: an observer whose leader is silent asks somebody else once, a
   expect(cluster.node(101).raft?.highWatermark).toBe(3);
 });
 
-test('KAFKA-12181: a voter that fetches from an earlier offset is believed', () => {
+test('KAFKA-12181: the leader accepts a lower fetch offset from a voter', () => {
   const cluster = quorum();
   const leader = cluster.node(3);
   for (const id of [1, 2]) cluster.node(id).kill({ losesUnflushed: false });
@@ -298,8 +301,8 @@ test('KAFKA-12181: a voter that fetches from an earlier offset is believed', () 
   expect(leader.raft?.highWatermark).toBe(2);
 });
 
-describe('KAFKA-14240: a replica starts only on a log and snapshots that fit', () => {
-  test('not when what lies before the log start is in no snapshot', () => {
+describe('KAFKA-14240: startup validates the log against the snapshots', () => {
+  test('fails if no snapshot covers the records before the log start offset', () => {
     const node = new TestCluster({ voters: 3 }).node(1);
     node.log.append(encodeTextBatch({ baseOffset: 0, epoch: 1, values: ['a', 'b'] }));
     node.log.cleanTo({ offset: offset(2), epoch: 1 });
@@ -308,7 +311,7 @@ describe('KAFKA-14240: a replica starts only on a log and snapshots that fit', (
     }).toThrow('what is before the log start is in a snapshot');
   });
 
-  test('not when the log does not go on from the newest snapshot', () => {
+  test('fails if the log does not continue the latest snapshot', () => {
     const node = new TestCluster({ voters: 3 }).node(1);
     node.log.append(encodeTextBatch({ baseOffset: 0, epoch: 1, values: ['a', 'b'] }));
     node.log.makeSnapshot(offset(2));

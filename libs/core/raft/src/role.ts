@@ -5,5 +5,5 @@ import type { Prospective } from './roles/prospective';
 import type { Resigned } from './roles/resigned';
 import type { Unattached } from './roles/unattached';
 
-/** What a replica is in its epoch. Observers are only ever unattached or follower. */
+/** A replica's role in its current epoch (Kafka's EpochState). An observer is always unattached or a follower. */
 export type Role = Unattached | Prospective | Candidate | Leader | Follower | Resigned;

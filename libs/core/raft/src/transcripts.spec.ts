@@ -5,7 +5,7 @@ import { replayTranscript } from './testing/transcripts/transcript-text';
 
 const FOLDER = join(__dirname, '..', 'testdata');
 
-/** `REWRITE=1` writes down what really happens. Commit that only when you understand why it changed. */
+/** `REWRITE=1` replaces the expected output with the actual one. Commit that only if you understand why it changed. */
 const REWRITE = process.env['REWRITE'] === '1';
 
 describe('transcripts', () => {

@@ -1,15 +1,15 @@
 import type { ErrorName, Offset, Uuid } from '@milena/model';
 
-/** Where does `leaderEpoch` end in the leader's log of this partition (KIP-101)? */
+/** Looks up the end offset of `leaderEpoch` in the leader's log of one partition (KIP-101). */
 export interface ReplicaEpochEndQuery {
   readonly topicId: Uuid;
   readonly partition: number;
-  /** Leader epoch the caller knows; NO_EPOCH skips the check. */
+  /** The current leader epoch as known to the sender, for fencing. NO_EPOCH skips the check. */
   readonly currentLeaderEpoch: number;
   readonly leaderEpoch: number;
 }
 
-/** Asks a leader where epochs end. */
+/** A follower's request for the end offsets of leader epochs (Kafka's OffsetForLeaderEpoch). */
 export interface ReplicaEpochEndRequest {
   readonly clusterId: Uuid;
   readonly replicaId: number;
@@ -17,7 +17,7 @@ export interface ReplicaEpochEndRequest {
   readonly queries: readonly ReplicaEpochEndQuery[];
 }
 
-/** The largest epoch of the log not above the one asked for, and where it ends; both -1 for none. */
+/** The leader's largest epoch at or below the requested one, and its end offset; both -1 if there is none. */
 export interface ReplicaEpochEndAnswer {
   readonly topicId: Uuid;
   readonly partition: number;
@@ -26,7 +26,7 @@ export interface ReplicaEpochEndAnswer {
   readonly endOffset: number;
 }
 
-/** Answers in the order of the queries. */
+/** Response to a ReplicaEpochEndRequest, with one result per query, in the same order. */
 export interface ReplicaEpochEndResponse {
   readonly answers: readonly ReplicaEpochEndAnswer[];
 }

@@ -1,15 +1,15 @@
 import { maxOffset, minOffset, offset, type Offset } from '@milena/model';
 
 /**
- * A follower's high watermark after an answer of its leader: what the leader says, as far as the log reaches. A new
- * leader may say less than is known already (it learned it as late as any follower); what was committed stays committed.
+ * Returns a follower's high watermark after a fetch response: the leader's, capped at the local log end offset. It
+ * never decreases, although a new leader may report a lower one because it learned the value late as a follower.
  */
 export function followerHighWatermark(known: Offset, leaderHighWatermark: number, logEndOffset: Offset): Offset {
   if (leaderHighWatermark < 0) return known;
   return maxOffset(known, minOffset(offset(leaderHighWatermark), logEndOffset));
 }
 
-/** The high watermark after the log was cut to `logEndOffset`, or started anew at `logStartOffset`. */
+/** Returns the high watermark after a truncation: the known one, clamped to the log's new start and end offsets. */
 export function highWatermarkAfterTruncation(
   known: Offset,
   log: { logStartOffset: Offset; logEndOffset: Offset },

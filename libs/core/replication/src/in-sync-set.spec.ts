@@ -8,7 +8,7 @@ function expanding() {
   return { set, proposal };
 }
 
-describe('in-sync set', () => {
+describe('ISR state', () => {
   test('a member being added counts at once, though it is not committed', () => {
     const { set, proposal } = expanding();
     expect(set.maximal).toEqual([1, 2, 3]);
@@ -25,7 +25,7 @@ describe('in-sync set', () => {
     expect(set.partitionEpoch).toBe(8);
   });
 
-  test('only one proposal is under way', () => {
+  test('allows only one pending proposal', () => {
     const { set } = expanding();
     expect(set.propose('shrink', members(1))).toBeUndefined();
   });
@@ -48,13 +48,13 @@ describe('in-sync set', () => {
     },
   );
 
-  test.each(['NOT_CONTROLLER', 'REQUEST_TIMED_OUT', 'STALE_BROKER_EPOCH'] as const)('%s is tried again', (error) => {
+  test.each(['NOT_CONTROLLER', 'REQUEST_TIMED_OUT', 'STALE_BROKER_EPOCH'] as const)('%s is retried', (error) => {
     const { set, proposal } = expanding();
     expect(set.failed(proposal, error)).toBe('retry');
     expect(set.maximal).toEqual([1, 2, 3]);
   });
 
-  test('an answer older than the metadata log is ignored', () => {
+  test('a response older than the metadata log is ignored', () => {
     const { set, proposal } = expanding();
     set.commit({ leaderEpoch: 5, isr: [1], partitionEpoch: 9 });
     expect(set.accepted(proposal, { leaderEpoch: 5, isr: [1, 2, 3], partitionEpoch: 8 })).toBe(false);
@@ -68,24 +68,24 @@ describe('in-sync set', () => {
     expect(set.committed).toEqual([1, 2]);
   });
 
-  test('an accepted proposal that changed nothing is settled', () => {
+  test('an accepted proposal that changed nothing is completed', () => {
     const { set, proposal } = expanding();
     expect(set.accepted(proposal, { leaderEpoch: 5, isr: [1, 2], partitionEpoch: 7 })).toBe(true);
     expect(set.pending).toBeUndefined();
   });
 });
 
-describe('an answer that is no news', () => {
+describe('a stale response', () => {
   test.each([
     ['of another leader epoch', { leaderEpoch: 4, partitionEpoch: 7 }],
     ['of an older partition epoch', { leaderEpoch: 5, partitionEpoch: 6 }],
-  ])('%s leaves the proposal open', (_name, epochs) => {
+  ])('%s leaves the proposal pending', (_name, epochs) => {
     const { set, proposal } = expanding();
     expect(set.accepted(proposal, { ...epochs, isr: [1, 2] })).toBe(false);
     expect(set.maximal).toEqual([1, 2, 3]);
   });
 
-  test('to a former proposal does not settle the present one', () => {
+  test('to an earlier proposal does not complete the current one', () => {
     const { set, proposal } = expanding();
     const decision = { leaderEpoch: 5, isr: [1, 2, 3], partitionEpoch: 8 };
     set.commit(decision);

@@ -1,34 +1,37 @@
 import type { ErrorName } from '@milena/model';
 
-/** A member of a proposed ISR with the broker epoch the leader saw it fetch with; -1 leaves the check to the sender's own. */
+/**
+ * A member of a proposed ISR, with the broker epoch of its last fetch. The epoch is -1 for the leader itself, whose
+ * epoch is checked on the request, and for a follower that has not fetched.
+ */
 export interface ProposedMember {
   readonly brokerId: number;
   readonly brokerEpoch: number;
 }
 
-/** A change of the ISR that the leader asks the controller for (AlterPartition, KIP-497). */
+/** An ISR change that the leader requests from the controller (AlterPartition, KIP-497). */
 export interface IsrProposal {
   readonly kind: 'expand' | 'shrink';
   readonly leaderEpoch: number;
-  /** Version the change builds on: the controller refuses it when its own has moved on. */
+  /** The partition epoch that the change is based on. The controller rejects the change if its own is newer. */
   readonly partitionEpoch: number;
   readonly newIsr: readonly ProposedMember[];
 }
 
-/** What the controller decided on a proposal. */
+/** The ISR and epochs of a partition as committed by the controller. */
 export interface IsrDecision {
   readonly leaderEpoch: number;
   readonly isr: readonly number[];
   readonly partitionEpoch: number;
 }
 
-/** What the sender does after a failed proposal: send it again, or leave it to the metadata log. */
+/** What to do after a failed AlterPartition request: retry it, or stop and let the metadata log show the outcome. */
 export type AfterFailure = 'retry' | 'done';
 
 /**
- * The in-sync set of a partition at its leader: what the controller committed, plus at most one proposal under way.
- * `maximal` is the set every acknowledged record must be on, whichever way the proposal ends: a member being added
- * counts already, a member being removed counts still (KIP-497).
+ * The ISR state of a partition on its leader: the ISR that the controller committed, plus at most one pending proposal.
+ * `maximal` is the set of replicas that must have every acknowledged record, whatever the proposal's outcome: it
+ * already includes a replica being added, and still includes one being removed (KIP-497).
  */
 export class InSyncSet {
   #committed: readonly number[];
@@ -58,12 +61,12 @@ export class InSyncSet {
     return this.#partitionEpoch;
   }
 
-  /** The proposal under way, or one whose outcome only the metadata log can tell. */
+  /** The proposal that is in flight, or whose outcome is unknown until the metadata log shows it. */
   get pending(): IsrProposal | undefined {
     return this.#pending;
   }
 
-  /** Starts a proposal; undefined while another is under way. */
+  /** Starts a proposal. Returns undefined if another one is pending. */
   propose(kind: IsrProposal['kind'], newIsr: readonly ProposedMember[]): IsrProposal | undefined {
     if (this.#pending !== undefined) return undefined;
     const { leaderEpoch, partitionEpoch } = this;
@@ -72,7 +75,10 @@ export class InSyncSet {
     return this.#pending;
   }
 
-  /** Takes what the metadata log or the controller says; false when it is not newer than what is known. */
+  /**
+   * Applies an ISR from the metadata log or from the controller. Returns false if it is stale or of another leader
+   * epoch.
+   */
   commit(decision: IsrDecision): boolean {
     if (decision.leaderEpoch !== this.leaderEpoch || decision.partitionEpoch <= this.#partitionEpoch) return false;
     this.#partitionEpoch = decision.partitionEpoch;
@@ -80,7 +86,10 @@ export class InSyncSet {
     return true;
   }
 
-  /** The controller accepted `proposal`. Stale answers are ignored; one that changed nothing settles the proposal. */
+  /**
+   * Handles a successful AlterPartition response. A stale response is ignored. A response with an unchanged partition
+   * epoch still completes the proposal. Returns whether the state changed.
+   */
   accepted(proposal: IsrProposal, decision: IsrDecision): boolean {
     if (this.commit(decision)) return true;
     const unchanged = decision.leaderEpoch === this.leaderEpoch && decision.partitionEpoch === this.#partitionEpoch;
@@ -90,9 +99,9 @@ export class InSyncSet {
   }
 
   /**
-   * The controller refused `proposal`, or its answer was lost. Only two errors say for certain that the proposal was and
-   * will never be applied, so only they roll back; after the others the proposal stays in `maximal` until the metadata
-   * log brings a newer partition epoch.
+   * Handles a rejected or lost AlterPartition request. Only OPERATION_NOT_ATTEMPTED and INELIGIBLE_REPLICA guarantee
+   * that the proposal was not and will not be applied, so only they roll it back. After other errors the proposal still
+   * counts in `maximal` until a newer partition epoch arrives.
    */
   failed(proposal: IsrProposal, error: ErrorName): AfterFailure {
     if (this.#pending !== proposal) return 'done';

@@ -24,12 +24,12 @@ describe('leader epoch cache', () => {
     expect(cache.endOffsetFor(epoch, at(42))).toEqual(expected);
   });
 
-  it('knows nothing while empty', () => {
+  it('returns -1 while empty', () => {
     expect(cacheOf().endOffsetFor(0, at(9))).toEqual({ epoch: -1, endOffset: -1 });
     expect(cacheOf().latestEpoch).toBe(-1);
   });
 
-  it('names the epoch of an offset', () => {
+  it('returns the epoch of an offset', () => {
     expect([9, 10, 19, 20, 99].map((each) => cache.epochAt(at(each)))).toEqual([-1, 2, 2, 4, 7]);
   });
 
@@ -52,7 +52,7 @@ describe('leader epoch cache', () => {
     expect(pairs(cut)).toEqual([[2, 10]]);
   });
 
-  it('lets the epoch that spans a new log start begin there', () => {
+  it('moves the start of the epoch that contains a new log start offset', () => {
     const cut = cacheOf([2, 10], [4, 20], [7, 30]);
     expect(cut.truncateFromStart(at(25))).toBe(true);
     expect(pairs(cut)).toEqual([
@@ -63,7 +63,7 @@ describe('leader epoch cache', () => {
     expect(cut.truncateFromStart(at(5))).toBe(false);
   });
 
-  it('answers as a plain list of who wrote each record does, whatever was appended and cut', () => {
+  it("matches a plain list of each record's epoch under random appends and truncations", () => {
     const step = fc.record({ kind: fc.constantFrom('append', 'cut', 'start'), by: fc.nat(5) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
@@ -99,18 +99,18 @@ describe('leader epoch cache', () => {
   });
 });
 
-describe('leader epoch cache at the bounds', () => {
-  it('takes an earlier start of the latest epoch for news, and the same start for none', () => {
+describe('leader epoch cache edge cases', () => {
+  it('reports a change for an earlier start of the latest epoch, but not for the same start', () => {
     const cache = cacheOf([4, 20]);
     expect([cache.assign(4, at(20)), cache.assign(4, at(19))]).toEqual([false, true]);
     expect(pairs(cache)).toEqual([[4, 19]]);
   });
 
-  it('has an epoch once, and none above it, when it is assigned again behind later ones', () => {
+  it('replaces an epoch and all later ones when that epoch is assigned again', () => {
     expect(pairs(cacheOf([2, 10], [4, 20], [2, 30]))).toEqual([[2, 30]]);
   });
 
-  it('follows a log start to the very beginning of an epoch, and into the first one', () => {
+  it('handles a log start offset at the first record of an epoch, and inside the first epoch', () => {
     const cache = cacheOf([2, 10], [4, 20]);
     expect([cache.truncateFromStart(at(20)), pairs(cache)]).toEqual([true, [[4, 20]]]);
     expect([cache.truncateFromStart(at(21)), pairs(cache)]).toEqual([true, [[4, 21]]]);

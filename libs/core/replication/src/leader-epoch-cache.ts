@@ -1,12 +1,12 @@
 import { invariant, NO_EPOCH, ZERO_OFFSET, type Offset } from '@milena/model';
 
-/** `epoch` began at `startOffset`: the offset of its first record. */
+/** A leader epoch and the offset of its first record. */
 export interface EpochEntry {
   readonly epoch: number;
   readonly startOffset: Offset;
 }
 
-/** Where an epoch ends: `epoch` is the largest known one at or below the epoch asked; both -1 when unknown. */
+/** The largest known epoch at or below a requested one, and its end offset; both -1 if unknown. */
 export interface EpochEndOffset {
   readonly epoch: number;
   readonly endOffset: number;
@@ -15,13 +15,13 @@ export interface EpochEndOffset {
 const UNKNOWN: EpochEndOffset = { epoch: NO_EPOCH, endOffset: -1 };
 
 /**
- * Which leader epoch wrote which part of a log (KIP-101, KIP-279): entries rise strictly in epoch and in start offset.
- * In memory only; whoever owns the log writes `entries` to leader-epoch-checkpoint when a change is reported.
+ * Maps each leader epoch of a log to its start offset (KIP-101, KIP-279). Entries increase strictly in both. The cache
+ * is in memory only: the log's owner writes `entries` to leader-epoch-checkpoint after each change.
  */
 export class LeaderEpochCache {
   #entries: EpochEntry[] = [];
 
-  /** Entries that break the order (a damaged file) lose against later ones. */
+  /** If entries are out of order, as in a corrupt checkpoint file, the later ones win. */
   constructor(entries: readonly EpochEntry[] = []) {
     for (const { epoch, startOffset } of entries) this.assign(epoch, startOffset);
   }
@@ -36,11 +36,11 @@ export class LeaderEpochCache {
   }
 
   /**
-   * Notes that `epoch` begins at `startOffset`. An entry with the same or a later epoch or start contradicts it and is
-   * removed; a later start of the latest epoch says nothing new. True when the cache changed.
+   * Records that `epoch` starts at `startOffset`, removing entries whose epoch or start offset is not lower. Does
+   * nothing if it is already the latest epoch with the same or an earlier start. Returns whether the cache changed.
    */
   assign(epoch: number, startOffset: Offset): boolean {
-    invariant(epoch >= 0, 'a leader epoch is 0 or more', { epoch });
+    invariant(epoch >= 0, 'a leader epoch must not be negative', { epoch });
     const latest = this.#entries.at(-1);
     if (latest !== undefined && latest.epoch === epoch && startOffset >= latest.startOffset) return false;
     this.#entries = this.#entries.filter((entry) => entry.epoch < epoch && entry.startOffset < startOffset);
@@ -48,7 +48,7 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** The answer to OffsetForLeaderEpoch for a log that ends at `logEndOffset`. */
+  /** Returns the OffsetForLeaderEpoch result for `epoch`, in a log that ends at `logEndOffset`. */
   endOffsetFor(epoch: number, logEndOffset: Offset): EpochEndOffset {
     if (epoch < 0) return UNKNOWN;
     if (epoch === this.latestEpoch) return { epoch, endOffset: logEndOffset };
@@ -73,7 +73,10 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** Drops the epochs that end before `start`, the new start of the log; the one that spans it begins there now. */
+  /**
+   * Removes the epochs that end before the new log start offset, and moves the start of the epoch that contains it up
+   * to that offset. Returns whether the cache changed.
+   */
   truncateFromStart(start: Offset): boolean {
     const kept = this.#firstIndex((entry) => entry.startOffset > start);
     const spanning = this.#entries[kept - 1];
@@ -82,12 +85,12 @@ export class LeaderEpochCache {
     return true;
   }
 
-  /** Forgets everything. */
+  /** Removes all entries. */
   clear(): void {
     this.#entries = [];
   }
 
-  /** Index of the first entry that fits, by binary search; the count when none does. */
+  /** Returns the index of the first matching entry by binary search, or the number of entries if none matches. */
   #firstIndex(fits: (entry: EpochEntry) => boolean): number {
     let low = 0;
     let high = this.#entries.length;

@@ -18,7 +18,7 @@ function leader(overrides: Partial<LeaderOptions> = {}): LeaderState {
   });
 }
 
-/** A leader with its log end moved and a clock, so that a spec reads as a list of events. */
+/** Wraps a leader with a log end offset and a clock, so that a test reads as a list of events. */
 function scene(overrides: Partial<LeaderOptions> = {}) {
   const state = leader(overrides);
   let end = state.epochStartOffset;
@@ -48,7 +48,7 @@ function scene(overrides: Partial<LeaderOptions> = {}) {
 }
 
 describe('high watermark', () => {
-  test('stands still until every member of the ISR has fetched in this epoch', () => {
+  test('does not advance until every ISR member has fetched in this epoch', () => {
     const { state, fetch } = scene();
     fetch(2, 100);
     expect(state.highWatermark).toBe(90);
@@ -64,7 +64,7 @@ describe('high watermark', () => {
     expect(state.highWatermark).toBe(110);
   });
 
-  test('never goes back when a follower does', () => {
+  test("does not decrease when a follower's offset does", () => {
     const { state, fetch } = scene();
     fetch(2, 100);
     fetch(3, 100);
@@ -107,7 +107,7 @@ describe('high watermark', () => {
     expect(state.highWatermark).toBe(106);
   });
 
-  test('stands still while the ISR is smaller than min.insync.replicas', () => {
+  test('does not advance while the ISR is smaller than min.insync.replicas', () => {
     const { state, fetch, append, decide } = scene({ isr: [1, 2], minInsyncReplicas: 2 });
     fetch(2, 100);
     append(5);
@@ -121,7 +121,7 @@ describe('high watermark', () => {
     expect(state.highWatermark).toBe(110);
   });
 
-  test('min.insync.replicas above the number of replicas asks for all of them', () => {
+  test('min.insync.replicas is capped at the number of replicas', () => {
     const { state, append } = scene({ isr: [1], replicas: [1], minInsyncReplicas: 2 });
     append(1);
     expect(state.highWatermark).toBe(101);
@@ -143,14 +143,14 @@ describe('expansion', () => {
     });
   });
 
-  test('needs the high watermark, however short the lag in time', () => {
+  test('needs the high watermark, however small the time lag', () => {
     const { state, fetch, append } = scene({ isr: [1], isEligible: () => false });
     fetch(3, 100);
     append(10);
     expect(state.proposeExpansion(3)).toBeUndefined();
   });
 
-  test('is not proposed for an ineligible broker, a member, a stranger or while another proposal is under way', () => {
+  test('is not proposed for an ineligible broker, a member or a non-replica, or while another proposal is pending', () => {
     const { state, fetch } = scene({ isr: [1], isEligible: (id, epoch) => id !== 2 && epoch === 50 });
     fetch(2, 100);
     fetch(3, 100, 49);
@@ -160,7 +160,7 @@ describe('expansion', () => {
     expect(state.proposeExpansion(3)).toBeUndefined();
   });
 
-  test('a fetch from an older registration of the broker does not count', () => {
+  test('a fetch with a stale broker epoch is ignored', () => {
     const { state, fetch } = scene();
     fetch(2, 100, 51);
     expect(fetch(2, 60, 50)).toBe(false);
@@ -169,14 +169,14 @@ describe('expansion', () => {
 });
 
 describe('shrink', () => {
-  test('a follower level with an idle leader stays, however long ago it fetched', () => {
+  test('a follower at the log end of an idle leader stays, however long ago it fetched', () => {
     const { fetch, shrink, wait } = scene({ isr: [1, 2] });
     fetch(2, 100);
     wait(1_000_000);
     expect(shrink()).toBeUndefined();
   });
 
-  test('a follower that keeps up with a busy leader without ever being level stays', () => {
+  test('a follower that keeps up with a busy leader stays, even if it never reaches the log end', () => {
     const { fetch, shrink, wait, append } = scene({ isr: [1, 2] });
     fetch(2, 100);
     for (let round = 0; round < 5; round++) {
@@ -205,32 +205,32 @@ describe('shrink', () => {
   });
 });
 
-test('a reassignment within the epoch forgets replicas that left and tracks those that came', () => {
+test('a reassignment within the epoch drops removed replicas and tracks added ones', () => {
   const { state, fetch } = scene({ replicas: [1, 2] });
   state.update({ leaderEpoch: 5, isr: [1], partitionEpoch: 8, replicas: [1, 4] }, 0);
   expect(fetch(2, 100)).toBe(false);
   expect(fetch(4, 100)).toBe(true);
 });
 
-describe('what a leader is told of its state', () => {
-  test('that the high watermark moved, only when it did', () => {
+describe('return values of LeaderState', () => {
+  test('report a high watermark change only when it moved', () => {
     const { append } = scene({ isr: [1] });
     expect([append(1), append(0)]).toEqual([true, false]);
   });
 
-  test('that nothing is committed while too few are in sync, though nobody is waited for', () => {
+  test('report no advance below min.insync.replicas, even with no follower to wait for', () => {
     const { state, append } = scene({ isr: [1], minInsyncReplicas: 2 });
     expect([append(1), state.highWatermark]).toEqual([false, 90]);
   });
 
-  test('that metadata are news, once', () => {
+  test('report a partition update as new only once', () => {
     const state = leader();
     const update = { leaderEpoch: 5, isr: [1, 2], partitionEpoch: 8, replicas: [1, 2, 3] };
     expect([state.update(update, 0), state.update(update, 0)]).toEqual([true, false]);
   });
 });
 
-describe('nothing is proposed', () => {
+describe('no ISR change is proposed', () => {
   test('for a follower that is a member already', () => {
     const { state, fetch } = scene();
     fetch(2, 100);
@@ -243,7 +243,7 @@ describe('nothing is proposed', () => {
     expect([state.highWatermark, state.proposeExpansion(3)]).toEqual([90, undefined]);
   });
 
-  test('against members before they have had their time to catch up, which fetching from behind does not prolong', () => {
+  test('to remove a member before the lag time has passed, which lagging fetches do not extend', () => {
     const { fetch, wait, shrink } = scene({ isr: [1, 2] });
     wait(30_000);
     fetch(2, 91);

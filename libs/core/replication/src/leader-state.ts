@@ -2,7 +2,7 @@ import { invariant, type Offset } from '@milena/model';
 import { InSyncSet, type IsrProposal, type IsrDecision } from './in-sync-set';
 import { ReplicaProgress, type FollowerFetch } from './replica-progress';
 
-/** What a broker starts to lead a partition with. */
+/** The initial state of a partition when a broker becomes its leader. */
 export interface LeaderOptions {
   readonly localId: number;
   readonly leaderEpoch: number;
@@ -11,31 +11,31 @@ export interface LeaderOptions {
   readonly isr: readonly number[];
   /** Log end offset at the moment of becoming leader. */
   readonly epochStartOffset: Offset;
-  /** What this replica knew to be committed before. */
+  /** The replica's high watermark before it became leader. */
   readonly highWatermark: Offset;
   readonly minInsyncReplicas: number;
   readonly lagTimeMaxMs: number;
   /**
-   * Whether a broker may join the ISR: registered under exactly this broker epoch, unfenced and not shutting down.
-   * Reads the newest metadata.
+   * Whether a broker may join the ISR according to the latest metadata: it is registered with exactly this broker
+   * epoch, unfenced, and not in controlled shutdown.
    */
   readonly isEligible: (brokerId: number, brokerEpoch: number) => boolean;
-  /** Monotonic milliseconds. */
+  /** The current monotonic time in milliseconds. */
   readonly nowMs: number;
 }
 
-/** What the metadata log says about a partition whose leader and leader epoch did not change. */
+/** A partition change from the metadata log that leaves the leader and the leader epoch unchanged. */
 export interface PartitionUpdate extends IsrDecision {
   readonly replicas: readonly number[];
 }
 
 /**
- * One partition at its leader: progress of the followers, the in-sync set and the high watermark. Pure: the caller tells
- * it about appends, fetches and decisions, and asks for proposals.
+ * The state of a partition on its leader: follower progress, the ISR and the high watermark. It does no I/O: the caller
+ * reports appends, fetches and controller decisions, and polls for ISR proposals.
  *
- * High watermark: the smallest log end offset over the maximal ISR and over followers that are caught up and about to
- * join it. It never goes back, and it stands still while the committed ISR is smaller than min.insync.replicas
- * (KIP-966, KAFKA-15583), so that what a reader has seen is always on as many replicas as the topic demands.
+ * The high watermark is the smallest log end offset among the maximal ISR and the caught-up followers that are about to
+ * join it. It never decreases. It does not advance while the committed ISR is smaller than min.insync.replicas
+ * (KIP-966, KAFKA-15583), so every record that a consumer has seen is on at least that many replicas.
  */
 export class LeaderState {
   readonly leaderEpoch: number;
@@ -50,8 +50,8 @@ export class LeaderState {
 
   constructor(options: LeaderOptions) {
     const { localId, highWatermark, epochStartOffset, isr, leaderEpoch } = options;
-    invariant(isr.includes(localId), 'a leader is a member of its ISR', { localId, isr });
-    invariant(highWatermark <= epochStartOffset, 'high watermark beyond the log', { highWatermark, epochStartOffset });
+    invariant(isr.includes(localId), 'the leader must be in the ISR', { localId, isr });
+    invariant(highWatermark <= epochStartOffset, "the high watermark must not exceed the new leader's log end offset", { highWatermark, epochStartOffset });
     this.#options = options;
     this.leaderEpoch = leaderEpoch;
     this.epochStartOffset = epochStartOffset;
@@ -72,7 +72,7 @@ export class LeaderState {
     return this.#isr.committed;
   }
 
-  /** The ISR that acknowledgements count: committed members and those being added. */
+  /** The maximal ISR, which acks=all waits for: the committed members plus those being added. */
   get maximalIsr(): readonly number[] {
     return this.#isr.maximal;
   }
@@ -85,32 +85,32 @@ export class LeaderState {
     return this.#replicas;
   }
 
-  /** min.insync.replicas, but never more than the partition has replicas. */
+  /** min.insync.replicas, capped at the number of replicas. */
   get effectiveMinIsr(): number {
     return Math.min(this.#minInsyncReplicas, this.#replicas.length);
   }
 
-  /** Whether acks=all may be promised. */
+  /** Whether the committed ISR has at least the effective min.insync.replicas, as acks=all requires. */
   get hasEnoughInSync(): boolean {
     return this.isr.length >= this.effectiveMinIsr;
   }
 
-  /** How far a follower has come; undefined for a broker that is not a follower of this partition. */
+  /** Returns a follower's progress; undefined if the broker is not a follower of this partition. */
   follower(replicaId: number): ReplicaProgress | undefined {
     return this.#followers.get(replicaId);
   }
 
-  /** The topic's min.insync.replicas changed. */
+  /** Applies a change of the topic's min.insync.replicas. */
   setMinInsyncReplicas(minInsyncReplicas: number): void {
     this.#minInsyncReplicas = minInsyncReplicas;
   }
 
   /**
-   * The leader's own log may be counted up to `endOffset`: its end, or what is synced where records must be synced
-   * before they are acknowledged.
+   * Sets the offset up to which the leader's own log counts for the high watermark: its log end offset, or its flushed
+   * offset if records must be flushed before they are acknowledged.
    */
   localEndMoved(endOffset: Offset): void {
-    invariant(endOffset >= this.#localEndOffset, 'a leader never truncates its log', {
+    invariant(endOffset >= this.#localEndOffset, "the leader's log end offset must not decrease", {
       from: this.#localEndOffset,
       to: endOffset,
     });
@@ -118,14 +118,14 @@ export class LeaderState {
   }
 
   /**
-   * A follower fetched; `leaderEndOffset` is the end of the leader's log. Must not be called for a fetch that was
-   * answered with an error or a diverging epoch (KAFKA-13141). False when the fetch does not count.
+   * Records a follower's fetch. Must not be called for a fetch that got an error or a diverging epoch (KAFKA-13141).
+   * Returns false if the fetch is ignored because its replica is unknown or its broker epoch is stale.
    */
   followerFetched(fetch: FollowerFetch, leaderEndOffset: Offset): boolean {
     return this.#followers.get(fetch.replicaId)?.fetched(fetch, leaderEndOffset) ?? false;
   }
 
-  /** Moves the high watermark as far as the rules allow; true when it moved. */
+  /** Advances the high watermark as far as possible. Returns whether it moved. */
   advanceHighWatermark(leaderEndOffset: Offset, nowMs: number): boolean {
     if (!this.hasEnoughInSync) return false;
     let candidate = this.#localEndOffset;
@@ -148,19 +148,25 @@ export class LeaderState {
     );
   }
 
-  /** A proposal to take `replicaId` into the ISR, or undefined when it is no candidate or a proposal is under way. */
+  /**
+   * Proposes adding `replicaId` to the ISR. Returns undefined if the replica does not qualify or a proposal is pending.
+   */
   proposeExpansion(replicaId: number): IsrProposal | undefined {
     const follower = this.#followers.get(replicaId);
     if (follower === undefined || this.#isr.pending !== undefined || this.maximalIsr.includes(replicaId))
       return undefined;
     const { logEndOffset, brokerEpoch } = follower;
-    // Beyond the epoch's start as well: before that the high watermark may lag behind what former leaders acknowledged.
+    // Also require the epoch's start offset: until then the high watermark may be below what earlier leaders
+    // acknowledged.
     if (logEndOffset < this.#highWatermark || logEndOffset < this.epochStartOffset) return undefined;
     if (!this.#options.isEligible(replicaId, brokerEpoch)) return undefined;
     return this.#isr.propose('expand', this.#members([...this.isr, replicaId]));
   }
 
-  /** A proposal to drop every follower that was not caught up for too long, or undefined when there is none to drop. */
+  /**
+   * Proposes removing the followers that have lagged for longer than `lagTimeMaxMs`. Returns undefined if there are
+   * none or a proposal is pending.
+   */
   proposeShrink(leaderEndOffset: Offset, nowMs: number): IsrProposal | undefined {
     if (this.#isr.pending !== undefined) return undefined;
     const { localId, lagTimeMaxMs } = this.#options;
@@ -174,17 +180,17 @@ export class LeaderState {
     return ids.map((brokerId) => ({ brokerId, brokerEpoch: this.#followers.get(brokerId)?.brokerEpoch ?? -1 }));
   }
 
-  /** The controller answered `proposal`; true when the in-sync set changed. */
+  /** Handles the controller's acceptance of `proposal`. Returns whether the ISR state changed. */
   proposalAccepted(proposal: IsrProposal, decision: IsrDecision): boolean {
     return this.#isr.accepted(proposal, decision);
   }
 
-  /** The controller refused `proposal` or could not be reached. See InSyncSet.failed. */
+  /** Handles a `proposal` that the controller rejected or did not respond to. See `InSyncSet.failed`. */
   proposalFailed(proposal: IsrProposal, error: Parameters<InSyncSet['failed']>[1]): ReturnType<InSyncSet['failed']> {
     return this.#isr.failed(proposal, error);
   }
 
-  /** The metadata log moved the partition on within this leader epoch; true when it is news. */
+  /** Applies a partition change from the metadata log within this leader epoch. Returns false if it is stale. */
   update(update: PartitionUpdate, nowMs: number): boolean {
     if (!this.#isr.commit(update)) return false;
     this.#replicas = update.replicas;

@@ -1,6 +1,6 @@
 import { minOffset, type Offset, type ProducerId } from '@milena/model';
 
-/** A transaction that had records in a partition and has ended. */
+/** A committed or aborted transaction that has records in this partition. */
 export interface EndedTransaction {
   readonly producerId: ProducerId;
   readonly firstOffset: Offset;
@@ -10,13 +10,13 @@ export interface EndedTransaction {
 }
 
 /**
- * The transactions of a partition whose outcome is open, or not yet certain because their markers are not committed. None of
- * their records may be read as committed, nor any record behind the first of them.
+ * Tracks the transactions of a partition that hold back the last stable offset: ongoing ones, and ended ones whose
+ * marker is not yet below the high watermark. A read_committed consumer must stop at the first record of any of them.
  */
 export class OpenTransactions {
-  /** First offsets, ascending, because transactions begin in the order of the log. */
+  /** First offset of each ongoing transaction. Insertion order is ascending offset order. */
   readonly #open = new Map<ProducerId, Offset>();
-  /** By marker, ascending; only those that may not be committed. */
+  /** Ended transactions whose marker may not be replicated yet, in marker order. */
   #ended: EndedTransaction[] = [];
 
   begun(producerId: ProducerId, firstOffset: Offset): void {
@@ -28,13 +28,16 @@ export class OpenTransactions {
     this.#ended.push(transaction);
   }
 
-  /** First offset of the oldest transaction without an outcome; undefined when there is none. */
+  /** First offset of the oldest ongoing transaction, if any. */
   get firstUndecided(): Offset | undefined {
     const [first] = this.#open.values();
     return first;
   }
 
-  /** Where readers of committed records must stop while everything below `highWatermark` is committed. */
+  /**
+   * Returns the last stable offset (LSO) for this high watermark, and drops ended transactions whose marker is below
+   * it.
+   */
   lastStableOffset(highWatermark: Offset): Offset {
     const committed = this.#ended.findIndex(({ lastOffset }) => lastOffset >= highWatermark);
     this.#ended.splice(0, committed < 0 ? this.#ended.length : committed);

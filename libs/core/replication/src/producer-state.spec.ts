@@ -27,7 +27,7 @@ function header({ sequence, records = 1, epoch = 0, id = 1, base = 0 }: Produced
   );
 }
 
-/** Appends batches as a leader would; the verdict of each. */
+/** Appends batches as a leader would, and returns the outcome of each. */
 function produce(state: ProducerState, ...batches: readonly Produced[]): (ErrorName | 'append' | 'duplicate')[] {
   return batches.map((produced) => {
     const batch = header(produced);
@@ -39,7 +39,7 @@ function produce(state: ProducerState, ...batches: readonly Produced[]): (ErrorN
 }
 
 describe('producer state', () => {
-  it('takes any first sequence of a producer it does not know, then only the next', () => {
+  it('accepts any first sequence from an unknown producer, then only the next one', () => {
     const state = new ProducerState();
     const batches = [{ sequence: 40, records: 3 }, { sequence: 43 }, { sequence: 45 }, { sequence: 42 }];
     expect(produce(state, ...batches)).toEqual([
@@ -50,7 +50,7 @@ describe('producer state', () => {
     ]);
   });
 
-  it('answers each of the last five batches with its original offsets, an older one with an error', () => {
+  it('returns the original offsets for a duplicate of the last five batches, and an error for an older one', () => {
     const state = new ProducerState();
     const sent = [0, 1, 2, 3, 4, 5].map((index) => ({ sequence: index * 2, records: 2, base: 100 + index * 10 }));
     produce(state, ...sent);
@@ -63,7 +63,7 @@ describe('producer state', () => {
     expect(produce(state, { sequence: 0, records: 2 })).toEqual(['OUT_OF_ORDER_SEQUENCE_NUMBER']);
   });
 
-  it('takes a batch that only overlaps an earlier one for a gap, not for a duplicate', () => {
+  it('treats a batch that only overlaps an earlier one as out of order, not as a duplicate', () => {
     const state = new ProducerState();
     produce(state, { sequence: 0, records: 4 });
     expect(produce(state, { sequence: 0, records: 2 }, { sequence: 2, records: 2 })).toEqual([
@@ -72,7 +72,7 @@ describe('producer state', () => {
     ]);
   });
 
-  it('goes on at 0 after the largest sequence, also inside a batch', () => {
+  it('wraps to 0 after the largest sequence, also inside a batch', () => {
     expect(addSequence(MAX, 1)).toBe(0);
     expect(addSequence(MAX - 1, 4)).toBe(2);
     const state = new ProducerState();
@@ -86,7 +86,7 @@ describe('producer state', () => {
     expect(produce(new ProducerState(), { sequence: MAX }, { sequence: 0 })).toEqual(['append', 'append']);
   });
 
-  it('fences an old epoch and lets a new one begin at 0 only', () => {
+  it('fences an old epoch and requires a new one to start at sequence 0', () => {
     const state = new ProducerState();
     const batches = [
       { sequence: 0, epoch: 3 },
@@ -106,7 +106,7 @@ describe('producer state', () => {
     ]);
   });
 
-  it('has no opinion on batches without producer', () => {
+  it('accepts batches without a producer id', () => {
     const state = new ProducerState();
     const plain = readBatchHeader(
       encodeBatch({ baseOffset: offset(0), partitionLeaderEpoch: 0, records: [{ value: null }], timestamp: TS }),
@@ -115,7 +115,7 @@ describe('producer state', () => {
     expect([state.check(plain), state.size]).toEqual([{ ok: true, value: { kind: 'append' } }, 0]);
   });
 
-  it('forgets producers that were silent for too long, but none with an open transaction', () => {
+  it('expires idle producers, except those with an open transaction', () => {
     const state = new ProducerState();
     produce(state, { sequence: 0, id: 1 }, { sequence: 0, id: 2 });
     const open = { ...state.entry(producerId(2))!, currentTxnFirstOffset: offset(0) };
@@ -125,13 +125,13 @@ describe('producer state', () => {
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([2]);
   });
 
-  it('keeps a bounded number of producers, the most recently active ones', () => {
+  it('retains a bounded number of producers, the most recently active ones', () => {
     const state = new ProducerState(2);
     produce(state, { sequence: 0, id: 1 }, { sequence: 0, id: 2 }, { sequence: 1, id: 1 }, { sequence: 0, id: 3 });
     expect([...state.entries()].map((entry) => entry.producerId)).toEqual([1, 3]);
   });
 
-  it('knows after a restart from a snapshot what the snapshot holds', () => {
+  it('restores producers from a snapshot', () => {
     const state = new ProducerState();
     const batch = { lastSequence: 9, lastOffset: offset(50), offsetDelta: 4, timestamp: TS };
     const common = { epoch: 1, lastTimestamp: TS, coordinatorEpoch: -1, currentTxnFirstOffset: NO_OFFSET };
@@ -151,25 +151,25 @@ describe('producer state', () => {
 describe('producer state with transactions', () => {
   const transactional = (produced: Produced): BatchHeader => ({ ...header(produced), isTransactional: true });
 
-  it('leaves markers to their own rules', () => {
+  it('does not validate transaction markers', () => {
     const state = new ProducerState();
     produce(state, { sequence: 0, epoch: 3 });
     expect(state.check({ ...header({ sequence: -1 }), isControl: true })).toMatchObject({ value: { kind: 'append' } });
   });
 
-  it('takes batches without a sequence, as coordinators write them, and counts on past them', () => {
+  it('accepts batches without a sequence, as coordinators write them, and keeps the sequence across them', () => {
     const sent = [{ sequence: 0 }, { sequence: -1 }, { sequence: -1 }, { sequence: 1 }];
     expect(produce(new ProducerState(), ...sent)).toEqual(['append', 'append', 'append', 'append']);
   });
 
-  it('finds the oldest open transaction in a snapshot, whoever wrote last', () => {
+  it('finds the oldest open transaction in a snapshot, regardless of which producer wrote last', () => {
     const [state, restored] = [new ProducerState(), new ProducerState()];
     for (const [base, id] of [1, 2, 1].entries()) state.update(transactional({ sequence: base, id, base: 10 + base }));
     restored.restore(state.entries());
     expect(restored.transactions.firstUndecided).toBe(10);
   });
 
-  it('does not forget a producer with an open transaction to make room', () => {
+  it('does not evict a producer with an open transaction', () => {
     const state = new ProducerState(2);
     state.update(transactional({ sequence: 0, id: 1 }));
     produce(state, { sequence: 0, id: 2 }, { sequence: 0, id: 3 });
@@ -177,6 +177,6 @@ describe('producer state with transactions', () => {
   });
 });
 
-it('the largest sequence is used before they wrap', () => {
+it('uses the largest sequence before wrapping', () => {
   expect(addSequence(MAX - 1, 1)).toBe(MAX);
 });

@@ -12,14 +12,17 @@ import {
 import type { BatchHeader, TransactionMarker } from '@milena/record-batch';
 import { OpenTransactions, type EndedTransaction } from './open-transactions';
 
-/** How many batches of a producer are remembered, and so how many a client may have in flight (KIP-98, KAFKA-5494). */
+/**
+ * Number of batches retained per producer for duplicate detection, and so the most that a producer may have in flight
+ * (KIP-98, KAFKA-5494).
+ */
 const PRODUCER_BATCHES_MAX = 5;
 
-/** Sequence numbers run from 0 to this and wrap. */
+/** The largest sequence number, after which sequences wrap to 0. */
 const SEQUENCE_MAX = 0x7fffffff;
 const NO_SEQUENCE = -1;
 
-/** A batch in the log, as its producer numbered it. `offsetDelta` is its record count minus one. */
+/** Sequence numbers and offsets of one appended batch. `offsetDelta` is its record count minus one. */
 export interface ProducerBatch {
   readonly lastSequence: number;
   readonly lastOffset: Offset;
@@ -27,7 +30,7 @@ export interface ProducerBatch {
   readonly timestamp: TimestampMs;
 }
 
-/** What a partition knows about one producer; `batches` are of `epoch` only, oldest first, and may be empty. */
+/** A partition's state for one producer. `batches` has only batches of `epoch`, oldest first, and may be empty. */
 export interface ProducerEntry {
   readonly producerId: ProducerId;
   readonly epoch: number;
@@ -38,7 +41,7 @@ export interface ProducerEntry {
   readonly currentTxnFirstOffset: Offset;
 }
 
-/** Verdict on a batch: append it, or answer with the offsets that its first copy got. */
+/** Result of the sequence check: append the batch, or respond to a duplicate with the offsets of the original. */
 export type ProducerVerdict =
   | { readonly kind: 'append' }
   | {
@@ -60,9 +63,10 @@ function firstSequence({ lastSequence, offsetDelta }: ProducerBatch): number {
 }
 
 /**
- * Idempotence of one partition (KIP-98), the last five batches of every producer, and its transactions. `check` judges a batch
- * before a leader appends it, `update` and `endTransaction` take in what is in the log. At most `producersMax` producers are
- * kept; beyond that the one silent for longest is forgotten, as if it had expired, unless it has a transaction open.
+ * The idempotent and transactional producer state of one partition (KIP-98; Kafka's ProducerStateManager): each
+ * producer's last five batches and open transaction. `check` validates a batch before the leader appends it; `update`
+ * and `endTransaction` apply batches that are in the log. Beyond `producersMax` producers, the least recently active
+ * one without an open transaction is evicted as if it had expired.
  */
 export class ProducerState {
   /** Least recently updated first. */
@@ -85,10 +89,12 @@ export class ProducerState {
   }
 
   /**
-   * Whether the batch may be appended. Its offsets are not looked at. Batches without producer id always may; of an unknown
-   * producer any sequence is taken, because its state may have expired. Brokers number no batches of their own. Failures:
-   * INVALID_PRODUCER_EPOCH for an older epoch, OUT_OF_ORDER_SEQUENCE_NUMBER for a gap or a new epoch that does not begin at 0,
-   * INVALID_TXN_STATE for a batch outside the transaction that its producer has open.
+   * Validates a batch's producer epoch and sequence; its offsets are ignored. Batches without a producer id always
+   * pass. So does any sequence from an unknown producer, whose state may have expired. Batches that brokers write
+   * themselves have no sequence.
+   *
+   * Errors: INVALID_PRODUCER_EPOCH for an older epoch; OUT_OF_ORDER_SEQUENCE_NUMBER for a gap, or a new epoch that does
+   * not start at 0; INVALID_TXN_STATE for a non-transactional batch during the producer's open transaction.
    */
   check(header: BatchHeader): Result<ProducerVerdict> {
     if (header.producerId === NO_PRODUCER_ID || header.isControl) return APPEND;
@@ -98,18 +104,18 @@ export class ProducerState {
     if (producerEpoch < entry.epoch) {
       return failure(
         'INVALID_PRODUCER_EPOCH',
-        `producer ${header.producerId} is at epoch ${entry.epoch}, the batch at ${producerEpoch}`,
+        `producer ${header.producerId} has epoch ${entry.epoch}, but the batch has the older epoch ${producerEpoch}`,
       );
     }
     if (entry.currentTxnFirstOffset !== NO_OFFSET && !header.isTransactional) {
-      return failure('INVALID_TXN_STATE', `producer ${header.producerId} has a transaction open`);
+      return failure('INVALID_TXN_STATE', `producer ${header.producerId} cannot write a non-transactional batch while it has an open transaction`);
     }
     if (baseSequence === NO_SEQUENCE) return APPEND;
     if (producerEpoch > entry.epoch) {
       if (baseSequence === 0) return APPEND;
       return failure(
         'OUT_OF_ORDER_SEQUENCE_NUMBER',
-        `epoch ${producerEpoch} of producer ${header.producerId} begins with sequence ${baseSequence}`,
+        `new epoch ${producerEpoch} of producer ${header.producerId} must start with sequence 0, not ${baseSequence}`,
       );
     }
     const duplicate = findDuplicate(entry, header);
@@ -126,7 +132,7 @@ export class ProducerState {
     );
   }
 
-  /** Takes in a batch of the log that is no control batch, its offsets final; judges nothing, since the leader has. */
+  /** Applies an appended data batch with its final offsets. Does not validate it, because the leader already has. */
   update(header: BatchHeader): void {
     const { producerId, producerEpoch, baseOffset, maxTimestamp, isTransactional } = header;
     if (producerId === NO_PRODUCER_ID) return;
@@ -144,7 +150,7 @@ export class ProducerState {
     if (begins) this.transactions.begun(producerId, baseOffset);
   }
 
-  /** Takes in a marker of the log; what it ended, undefined when the producer had written nothing here. */
+  /** Applies an appended transaction marker. Returns the ended transaction, or undefined if it had no records here. */
   endTransaction(header: BatchHeader, { outcome, coordinatorEpoch }: TransactionMarker): EndedTransaction | undefined {
     const { producerId, producerEpoch, lastOffset, maxTimestamp } = header;
     const known = this.#producers.get(producerId);
@@ -163,7 +169,9 @@ export class ProducerState {
     return ended;
   }
 
-  /** Forgets producers without an open transaction whose last batch is `maxAgeMs` old or older; the number forgotten. */
+  /**
+   * Expires producers without an open transaction whose last batch is at least `maxAgeMs` old. Returns their number.
+   */
   expire(now: TimestampMs, maxAgeMs: number): number {
     const before = this.#producers.size;
     for (const entry of this.#producers.values()) {
@@ -173,7 +181,7 @@ export class ProducerState {
     return before - this.#producers.size;
   }
 
-  /** Replaces everything, e.g. by the entries of a snapshot. */
+  /** Replaces all producer state, for example with the entries of a producer snapshot. */
   restore(entries: Iterable<ProducerEntry>): void {
     this.#producers.clear();
     this.transactions.clear();

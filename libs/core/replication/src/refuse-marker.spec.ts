@@ -17,14 +17,14 @@ function verdict(known: ProducerEntry | undefined, marker: Partial<OfferedMarker
 }
 
 describe('a transaction marker', () => {
-  it('of an older producer epoch or an older coordinator is refused', () => {
+  it('with an older producer epoch or coordinator epoch is rejected', () => {
     expect(verdict(entry, { producerEpoch: 3 })).toBe('INVALID_PRODUCER_EPOCH');
     expect(verdict(entry, { coordinatorEpoch: 6 })).toBe('TRANSACTION_COORDINATOR_FENCED');
     expect(verdict(entry, {})).toBe('NONE');
     expect(verdict(undefined, { producerEpoch: 0, coordinatorEpoch: 0 })).toBe('NONE');
   });
 
-  it('that was delayed does not end the next transaction where each has its own epoch (KIP-1228)', () => {
+  it('that was delayed does not end the next transaction if each transaction has its own epoch (KIP-1228)', () => {
     expect(verdict(entry, { endsEpoch: true })).toBe('INVALID_PRODUCER_EPOCH');
     expect(verdict(entry, { endsEpoch: true, producerEpoch: 5 })).toBe('NONE');
     expect(verdict({ ...entry, currentTxnFirstOffset: NO_OFFSET }, { endsEpoch: true })).toBe('NONE');

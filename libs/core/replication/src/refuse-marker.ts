@@ -1,7 +1,7 @@
 import { failure, NO_OFFSET, success, type Result } from '@milena/model';
 import type { ProducerEntry } from './producer-state';
 
-/** The end of a transaction that a coordinator wants to have written. */
+/** A transaction marker that a coordinator requests to be written (WriteTxnMarkers). */
 export interface OfferedMarker {
   readonly producerEpoch: number;
   readonly coordinatorEpoch: number;
@@ -10,19 +10,21 @@ export interface OfferedMarker {
 }
 
 /**
- * Whether a leader may write a marker. Failures: TRANSACTION_COORDINATOR_FENCED when a later coordinator has written here;
- * INVALID_PRODUCER_EPOCH when the producer has a newer epoch, or has begun the next transaction in the epoch of a marker that
- * was delayed (KIP-1228). A repeated marker is harmless and written again.
+ * Validates a transaction marker before the leader writes it. A duplicate marker is harmless and is written again.
+ *
+ * Errors: TRANSACTION_COORDINATOR_FENCED if a later coordinator has written a marker for this producer;
+ * INVALID_PRODUCER_EPOCH if the producer has a newer epoch, or has started its next transaction in the epoch of a
+ * delayed marker (KIP-1228).
  */
 export function refuseMarker(entry: ProducerEntry | undefined, marker: OfferedMarker): Result<void> {
   if (entry === undefined) return success(undefined);
   const { producerEpoch, coordinatorEpoch, endsEpoch } = marker;
   const isOpen = entry.currentTxnFirstOffset !== NO_OFFSET;
   if (producerEpoch < entry.epoch || (endsEpoch && isOpen && producerEpoch === entry.epoch)) {
-    return failure('INVALID_PRODUCER_EPOCH', `the producer is at epoch ${entry.epoch}, the marker at ${producerEpoch}`);
+    return failure('INVALID_PRODUCER_EPOCH', `the transaction marker is stale: the producer has epoch ${entry.epoch}, the marker has epoch ${producerEpoch}`);
   }
   if (coordinatorEpoch < entry.coordinatorEpoch) {
-    const message = `a coordinator of epoch ${entry.coordinatorEpoch} has written here, the marker is of ${coordinatorEpoch}`;
+    const message = `the transaction coordinator is fenced: the current coordinator epoch is ${entry.coordinatorEpoch}, the marker has ${coordinatorEpoch}`;
     return failure('TRANSACTION_COORDINATOR_FENCED', message);
   }
   return success(undefined);

@@ -1,6 +1,6 @@
 import type { ErrorName, Offset, Uuid } from '@milena/model';
 
-/** Where a follower reads in one partition; what lies before `fetchOffset` is thereby acknowledged. */
+/** A follower's fetch position in one partition. It acknowledges all records before `fetchOffset`. */
 export interface ReplicaFetchPartition {
   readonly topicId: Uuid;
   readonly partition: number;
@@ -21,7 +21,10 @@ export interface ReplicaFetchRequest {
   readonly maxWaitMs: number;
   readonly minBytes: number;
   readonly maxBytes: number;
-  /** Whether positions of earlier requests on its stream hold on, but for partitions that an answer has named since. */
+  /**
+   * Whether the positions from earlier requests on this stream still apply, except for partitions that a response has
+   * included since.
+   */
   readonly isIncremental: boolean;
   readonly partitions: readonly ReplicaFetchPartition[];
 }
@@ -32,31 +35,31 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
-/** What the leader says of one partition. */
+/** The leader's fetch response for one partition. */
 export interface ReplicaFetchResult {
   readonly topicId: Uuid;
   readonly partition: number;
   readonly error: ErrorName;
-  /** -1 on error. */
+  /** The leader's high watermark; -1 on error. */
   readonly highWatermark: number;
-  /** -1 on error, except OFFSET_OUT_OF_RANGE. */
+  /** The leader's log start offset; -1 on errors other than OFFSET_OUT_OF_RANGE. */
   readonly logStartOffset: number;
-  /** The leader's log end offset; set like `logStartOffset`, so that a follower out of range knows where to go. */
+  /** The leader's log end offset; -1 on errors other than OFFSET_OUT_OF_RANGE, where the follower needs it to reset. */
   readonly logEndOffset: number;
-  /** Set when the follower's log holds what the leader's does not; no records then. */
+  /** Set if the follower's log has diverged from the leader's. `records` is then empty. */
   readonly divergingEpoch?: EpochEnd;
-  /** Whole batches, empty for none. */
+  /** Zero or more complete record batches. */
   readonly records: Buffer;
-  /** Set when the answering broker knows a newer leader. */
+  /** Set if the responding broker knows a newer leader. */
   readonly currentLeader?: { readonly leaderId: number; readonly leaderEpoch: number };
 }
 
-/** Answer to a ReplicaFetchRequest, with the partitions of which there is news. */
+/** Response to a ReplicaFetchRequest. It includes only partitions that have something new. */
 export interface ReplicaFetchResponse {
-  /** Concerns the whole request: STALE_BROKER_EPOCH, INCONSISTENT_CLUSTER_ID ... */
+  /** Top-level error, such as STALE_BROKER_EPOCH or INCONSISTENT_CLUSTER_ID. */
   readonly error: ErrorName;
   readonly errorMessage: string;
-  /** False when the next request must name all its partitions. */
+  /** Whether the leader has cached the fetch positions. If false, the next request must list all its partitions. */
   readonly keepsPositions: boolean;
   readonly partitions: readonly ReplicaFetchResult[];
 }

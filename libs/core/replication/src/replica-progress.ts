@@ -7,14 +7,14 @@ export interface FollowerFetch {
   readonly brokerEpoch: number;
   /** The follower's log end offset. */
   readonly fetchOffset: Offset;
-  /** Monotonic milliseconds. */
+  /** Monotonic time of the fetch in milliseconds. */
   readonly nowMs: number;
 }
 
 /**
- * How far one follower has come since this leader's epoch began. `lastCaughtUpMs` is the latest time at which the
- * follower had everything the leader had (Kafka's rule: a fetch at the leader's end counts as now; one at or beyond the
- * end seen at the previous fetch counts as the time of that fetch).
+ * The progress of one follower in the current leader epoch. `lastCaughtUpMs` is the last time at which the follower had
+ * all of the leader's records. As in Kafka, a fetch at the leader's log end offset sets it to now, and a fetch that
+ * reaches the log end offset as of the previous fetch sets it to the time of that fetch.
  */
 export class ReplicaProgress {
   #logEndOffset: Offset = NO_OFFSET;
@@ -23,7 +23,7 @@ export class ReplicaProgress {
   #lastFetchMs = Number.NEGATIVE_INFINITY;
   #leaderEndAtLastFetch = Number.POSITIVE_INFINITY;
 
-  /** A member of the ISR gets the benefit of the doubt from `nowMs` on; any other counts as never caught up. */
+  /** An ISR member starts as caught up at `nowMs`; any other replica starts as never caught up. */
   constructor(
     readonly replicaId: number,
     inSync: boolean,
@@ -37,7 +37,7 @@ export class ReplicaProgress {
     return this.#logEndOffset;
   }
 
-  /** -1 until the first fetch. */
+  /** The broker epoch of the follower's last fetch; -1 until the first. */
   get brokerEpoch(): number {
     return this.#brokerEpoch;
   }
@@ -46,7 +46,7 @@ export class ReplicaProgress {
     return this.#lastCaughtUpMs;
   }
 
-  /** Takes in a fetch; false, and nothing changes, when it comes from an older registration of the broker. */
+  /** Records a fetch. Returns false and changes nothing if its broker epoch is stale. */
   fetched(fetch: FollowerFetch, leaderEndOffset: Offset): boolean {
     if (fetch.brokerEpoch < this.#brokerEpoch) return false;
     if (fetch.fetchOffset >= leaderEndOffset) {
@@ -61,7 +61,7 @@ export class ReplicaProgress {
     return true;
   }
 
-  /** Level with the leader, or level with it at some time within the last `lagTimeMaxMs`. */
+  /** Whether the follower is at the leader's log end offset, or was caught up within the last `lagTimeMaxMs`. */
   isCaughtUp(leaderEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.#logEndOffset === leaderEndOffset || nowMs - this.#lastCaughtUpMs <= lagTimeMaxMs;
   }

@@ -6,7 +6,7 @@ import { LeaderState } from './leader-state';
 const REPLICAS = [1, 2, 3];
 const LAG_MS = 100;
 
-/** A controller that compares and sets, a leader, and what its followers really hold. */
+/** A model of a controller with compare-and-set ISR updates, a leader, and its followers' actual logs. */
 class Scene {
   nowMs = 0;
   eligible = true;
@@ -41,7 +41,7 @@ class Scene {
     if (this.leader.highWatermark < before) throw new Error('the high watermark went back');
     for (const id of this.controller.isr) {
       const holds = id === 1 ? this.end : this.held.get(id)!;
-      // Any member of the controller's ISR may lead next: it must hold everything that was shown as committed.
+      // Any member of the controller's ISR may become leader, so it must have every record below the high watermark.
       if (holds < this.leader.highWatermark) throw new Error(`${id} is in sync but lacks what was committed`);
     }
   }
@@ -63,7 +63,7 @@ class Scene {
     if (proposal !== undefined) this.inFlight.push(proposal);
   }
 
-  /** The controller gets a proposal: it decides, refuses or is not the one; with a time-out the answer is lost. */
+  /** Delivers the next proposal to the controller, which applies or rejects it. On a timeout the response is lost. */
   decide(answer: 'outcome' | ErrorName): void {
     const proposal = this.inFlight.shift();
     if (proposal === undefined) return;
@@ -109,7 +109,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ do: fc.constant('eligible' as const), value: fc.boolean() }) },
 );
 
-test('whoever the controller holds for in sync has everything that was ever committed', () => {
+test("every member of the controller's ISR has all records that were ever committed", () => {
   const run = fc.property(fc.array(step, { minLength: 60, maxLength: 100 }), (steps) => {
     const scene = new Scene();
     for (const each of steps) {

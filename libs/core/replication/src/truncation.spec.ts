@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { offset } from '@milena/model';
 import { divergenceOf, outOfRangeAction, truncationOffset, type EpochHistory } from './truncation';
 
-/** A log given as the epochs of its records; answers like the leader epoch cache (KIP-101). */
+/** Creates a log from the epochs of its records, with the lookups of the leader epoch cache (KIP-101). */
 function log(epochs: readonly number[]): EpochHistory {
   return {
     logStartOffset: offset(0),
@@ -18,7 +18,7 @@ function log(epochs: readonly number[]): EpochHistory {
   };
 }
 
-/** Follower rounds until the leader sees a prefix; returns the follower's records then and the number of rounds. */
+/** Truncates the follower until its log is a prefix of the leader's. Returns its records and the number of rounds. */
 function reconcile(leader: readonly number[], follower: readonly number[]) {
   let mine = [...follower];
   for (let rounds = 0; ; rounds++) {
@@ -44,23 +44,23 @@ describe('divergence', () => {
     expect(divergenceOf(log([1, 1]), { fetchOffset: offset(0), lastFetchedEpoch: -1 })).toBeUndefined();
   });
 
-  test('a follower ahead within the epoch is told where it ends', () => {
+  test("a follower that is ahead within an epoch gets that epoch's end offset", () => {
     const position = { fetchOffset: offset(5), lastFetchedEpoch: 1 };
     expect(divergenceOf(log([1, 1, 2]), position)).toEqual({ epoch: 1, endOffset: 2 });
   });
 
-  test('an epoch the leader never had is answered with the one below', () => {
+  test('an epoch that the leader never had yields the next lower one', () => {
     const position = { fetchOffset: offset(2), lastFetchedEpoch: 2 };
     expect(divergenceOf(log([1, 1, 3]), position)).toEqual({ epoch: 1, endOffset: 2 });
   });
 
-  test('an epoch the leader knows nothing of is out of range', () => {
+  test("an epoch above all of the leader's is out of range", () => {
     expect(divergenceOf(log([1]), { fetchOffset: offset(1), lastFetchedEpoch: 4 })).toBe('out-of-range');
   });
 });
 
 describe('truncation', () => {
-  test('a lost leadership: the unreplicated tail goes, nothing else', () => {
+  test('a former leader truncates only its unreplicated tail', () => {
     expect(reconcile([1, 1, 1, 3], [1, 1, 1, 2, 2]).mine).toEqual([1, 1, 1]);
   });
 
@@ -68,15 +68,15 @@ describe('truncation', () => {
     expect(reconcile([1, 1, 2, 4], [1, 3, 3, 3]).mine).toEqual([1]);
   });
 
-  test('an undefined end keeps the log', () => {
+  test('an undefined end offset truncates nothing', () => {
     expect(truncationOffset(log([1, 1]), { epoch: -1, endOffset: -1 })).toBe(2);
   });
 
-  test('a leader without epochs: as far as it reaches', () => {
+  test("without a leader epoch, the follower truncates to the leader's end offset", () => {
     expect(truncationOffset(log([1, 1, 1]), { epoch: -1, endOffset: 2 })).toBe(2);
   });
 
-  test('ends, and leaves exactly the common prefix, for every pair of logs that replication can make', () => {
+  test('terminates with exactly the common prefix, for every pair of logs that replication can produce', () => {
     // Records of one epoch are written by one leader: two logs agree at an offset if they hold the same epoch there.
     const epochs = fc
       .array(fc.integer({ min: 0, max: 6 }), { maxLength: 12 })
@@ -108,7 +108,7 @@ describe('out of range', () => {
   });
 });
 
-describe('at the bounds', () => {
+describe('edge cases', () => {
   const unknowing: EpochHistory = { ...log([1, 1, 1]), endOffsetForEpoch: () => ({ epoch: -1, endOffset: -1 }) };
 
   test('epoch 0 is an epoch like any other', () => {
@@ -116,23 +116,23 @@ describe('at the bounds', () => {
     expect(truncationOffset(log([0, 2, 2]), { epoch: 0, endOffset: 3 })).toBe(1);
   });
 
-  test('logs that have no record in common are cut to nothing', () => {
+  test('a log with no record in common with the leader is truncated completely', () => {
     expect(reconcile([2, 2], [1, 1])).toEqual({ mine: [], rounds: 1 });
     expect(truncationOffset(log([3, 3]), { epoch: 2, endOffset: 2 })).toBe(0);
   });
 
-  test('an epoch that the follower lacks cuts it back to the one before, however far that goes', () => {
+  test('a follower that lacks the diverging epoch truncates to the end of its next lower epoch', () => {
     expect(truncationOffset(log([1, 1, 1, 3]), { epoch: 2, endOffset: 2 })).toBe(3);
   });
 
-  test('an end of -1 says that the epoch is unknown', () => {
+  test('an end offset of -1 means that the epoch is unknown', () => {
     expect(divergenceOf(unknowing, { fetchOffset: offset(1), lastFetchedEpoch: 1 })).toBe('out-of-range');
     expect(divergenceOf(unknowing, { fetchOffset: offset(0), lastFetchedEpoch: -1 })).toBeUndefined();
     expect(truncationOffset(unknowing, { epoch: 1, endOffset: 2 })).toBe(2);
     expect(truncationOffset(log([1, 1, 1]), { epoch: -1, endOffset: 2 })).toBe(2);
   });
 
-  test('a follower at the very start and end of the leader is not out of range', () => {
+  test("a follower exactly at the leader's log start and end offset is not out of range", () => {
     const leader = { logStartOffset: offset(2), logEndOffset: offset(2) };
     expect(outOfRangeAction(log([1, 1]), leader)).toEqual({ kind: 'continue' });
   });

@@ -1,17 +1,17 @@
 import { minOffset, offset, type Offset } from '@milena/model';
 import type { EpochEnd } from './replica-fetch';
 
-/** What truncation decisions need to know of a log. */
+/** The offsets and leader epochs of a log, as needed to decide on truncation. */
 export interface EpochHistory {
   readonly logStartOffset: Offset;
   readonly logEndOffset: Offset;
-  /** The largest epoch not above `epoch` and where it ends (storage of leader epochs, KIP-101); undefined for none. */
+  /** Returns the largest epoch at or below `epoch` with its end offset (KIP-101), or undefined if there is none. */
   endOffsetForEpoch(epoch: number): EpochEnd | undefined;
 }
 
 /**
- * Whether a follower whose last record has epoch `lastFetchedEpoch` and which continues at `fetchOffset` is a prefix of
- * this leader's log. `out-of-range`: the leader knows nothing of that epoch (KIP-595).
+ * Checks a follower's position against the leader's log (KIP-595). Returns undefined if the follower's log is a prefix
+ * of the leader's, `out-of-range` if the leader has no end offset for that epoch, and otherwise the diverging epoch.
  */
 export function divergenceOf(
   leader: EpochHistory,
@@ -25,9 +25,9 @@ export function divergenceOf(
 }
 
 /**
- * Where a follower must truncate after the leader answered with a diverging epoch (KIP-101, KIP-279). When the follower
- * has no record of that epoch, the cut goes to the end of its own largest epoch below, and the next fetch shows whether
- * that was enough. Never decided by the high watermark, which a follower learns late.
+ * Returns the offset to which a follower truncates after a diverging epoch response (KIP-101, KIP-279). If the follower
+ * lacks that epoch, it truncates to the end of its next lower epoch, and the next fetch shows whether that was enough.
+ * The high watermark is never used, because a follower learns it late.
  */
 export function truncationOffset(follower: EpochHistory, diverging: EpochEnd): Offset {
   const { logEndOffset } = follower;
@@ -39,13 +39,16 @@ export function truncationOffset(follower: EpochHistory, diverging: EpochEnd): O
   return mine.epoch === diverging.epoch ? minOffset(myEnd, leaderEnd) : myEnd;
 }
 
-/** What a follower does whose fetch offset is outside the leader's log. */
+/** What a follower does after OFFSET_OUT_OF_RANGE. */
 export type OutOfRangeAction =
   | { readonly kind: 'truncate-to'; readonly offset: Offset }
   | { readonly kind: 'restart-at'; readonly offset: Offset }
   | { readonly kind: 'continue' };
 
-/** Never fatal (KAFKA-7414): ahead of the leader is cut back, behind its log start begins anew there. */
+/**
+ * Decides how a follower handles OFFSET_OUT_OF_RANGE, which is never fatal (KAFKA-7414). A follower that is ahead of
+ * the leader truncates; one that is behind the leader's log start offset empties its log and restarts there.
+ */
 export function outOfRangeAction(
   follower: Pick<EpochHistory, 'logEndOffset'>,
   leader: { readonly logStartOffset: Offset; readonly logEndOffset: Offset },

@@ -1,27 +1,30 @@
 import type { QuorumState, RaftEffects } from '@milena/raft';
 
-/** Carries out the effects of the state machine in the order that RaftEffects states. */
+/** Carries out the state machine's effects in the order that RaftEffects specifies. */
 export interface EffectQueue {
-  /** Takes effects in the order they were made. Those that need no write first are carried out at once. */
+  /**
+   * Enqueues effects, in the order they were produced. They are carried out at once unless a state write must come
+   * first.
+   */
   push(effects: RaftEffects): void;
-  /** Resolves when no write is under way. */
+  /** Resolves when no quorum state write is in progress. */
   idle(): Promise<void>;
-  /** Drops what is not carried out yet and whatever comes. */
+  /** Discards all pending and future effects. */
   close(): void;
 }
 
-/** What the queue does with effects. */
+/** The callbacks through which an EffectQueue carries out effects. */
 export interface EffectQueueOptions {
-  /** Makes the state durable. A rejection is fatal: nothing that rests on the state may happen any more. */
+  /** Makes the quorum state durable. A rejection is fatal: no effect that depends on the state is carried out. */
   persist(state: QuorumState): Promise<void>;
-  /** Everything of the effects but the write. Must not be called again from inside; the queue sees to that. */
+  /** Carries out all effects other than `persist`. The queue never calls it re-entrantly. */
   carryOut(effects: RaftEffects): void;
   onFatal(error: unknown): void;
 }
 
 /**
- * Makes an empty queue. While one write runs, later effects gather; of several states among them only the last is written,
- * because each replaces the one before and none of the effects between is visible to anybody yet.
+ * Creates an EffectQueue. Effects accumulate while a write is in progress. Only the last quorum state among them is
+ * written: each state supersedes the previous one, and none of the effects in between is externally visible yet.
  */
 export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOptions): EffectQueue {
   let waiting: RaftEffects[] = [];
@@ -35,7 +38,7 @@ export function createEffectQueue({ persist, carryOut, onFatal }: EffectQueueOpt
     }
   }
 
-  /** Carries out what waits up to the first state that must be written; begins that write. */
+  /** Carries out the waiting effects or, if any of them has a state to persist, starts that write first. */
   function drain(): void {
     busy = true;
     while (waiting.length > 0 && !closed) {

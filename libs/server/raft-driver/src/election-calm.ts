@@ -2,12 +2,14 @@ import type { Clock } from '@milena/platform';
 import type { Leadership } from '@milena/raft';
 import { isElectionOpen } from './election-open';
 
-/** How long after an election its leader is left alone: whoever waited for it comes to it at once. Milliseconds. */
+/**
+ * How long background work is deferred after an election, while waiting clients rush to the new leader. Milliseconds.
+ */
 const SETTLE_MS = 1000;
 
 /**
- * Whether nobody stands for election as far as this node knows, and the last election was a while ago: only then should
- * it do what can be done later.
+ * Detects whether the quorum is stable: no election is in progress as far as this node knows, and the last one was at
+ * least `SETTLE_MS` ago. Background work runs only then.
  */
 export class ElectionCalm {
   #epoch: number;

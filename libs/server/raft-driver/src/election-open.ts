@@ -1,6 +1,6 @@
 import type { Leadership } from '@milena/raft';
 
-/** Whether it is open for this node who leads: it knows no leader, stands for election, or gave up leading. */
+/** Whether an election is in progress from this node's view: it is neither the leader nor a follower. */
 export function isElectionOpen({ role }: Leadership): boolean {
   return role !== 'leader' && role !== 'follower';
 }

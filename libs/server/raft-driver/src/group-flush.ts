@@ -1,14 +1,14 @@
 import type { LogFlush } from '@milena/raft';
 
-/** Group commit: one flush at a time, and whatever was appended while it ran is covered by the next. */
+/** Group commit: runs one flush at a time. The next flush covers everything appended during the previous one. */
 export interface GroupFlush {
-  /** Asks for a flush; `onFlushed` gets the last one asked for before the flush began. */
+  /** Requests a flush. `onFlushed` receives the last request made before the flush started. */
   request(flush: LogFlush): void;
-  /** Resolves when no flush is under way. */
+  /** Resolves when no flush is in progress. */
   idle(): Promise<void>;
 }
 
-/** Makes one. A rejection of `flush` is fatal and no further flush is tried: the data must be taken for lost. */
+/** Creates a GroupFlush. A failed flush is fatal and is never retried, because the data must be considered lost. */
 export function createGroupFlush(options: {
   flush(target: LogFlush): Promise<unknown>;
   onFlushed(flush: LogFlush): void;

@@ -8,26 +8,27 @@ import { createRaftPump, type RaftPump } from './raft-pump';
 import type { RaftPumpOptions } from './raft-pump-options';
 import { UnusableMetadataLog } from './log/unusable-metadata-log';
 
-/** Which committed records a metadata log lacks. */
+/** Describes the committed records that are missing from the local metadata log. */
 export type LostRecords = NonNullable<OpenedMetadataLog['lost']>;
 
-/** What a repair needs. */
+/** Options of a LogRepair. */
 export interface LogRepairOptions {
-  /** What this node's pump gets when it takes part as itself. */
+  /** The pump options that this node uses in normal operation. */
   readonly pump: RaftPumpOptions;
   readonly folder: string;
   readonly lost: LostRecords;
-  /** The log is whole again, durably, and the repair's pump is closed. */
+  /** Called when the log is complete and durable again, and the repair's pump is closed. */
   onWhole(): void;
 }
 
 /**
- * Fetches lost records as a replica that the quorum does not know: without a vote, without an acknowledgement that
- * counts, without standing for election. Once level with the log of a leader, whom voters with whole logs elected, this
- * node has again whatever it may ever have acknowledged, and can take part as itself.
+ * Repairs a metadata log that lost committed records, by fetching them as an observer with a random directory id. The
+ * node neither votes nor starts elections, and its fetches acknowledge nothing. Once it has caught up with a leader,
+ * which voters with intact logs elected, it has everything it may ever have acknowledged and can rejoin under its own
+ * identity.
  */
 export class LogRepair {
-  /** Does the fetching; not started yet. */
+  /** The pump that fetches the records. The caller starts it. */
   readonly pump: RaftPump;
   readonly #options: LogRepairOptions;
   #isEnding = false;
@@ -43,12 +44,12 @@ export class LogRepair {
     });
   }
 
-  /** Nothing is missing any more; the node is about to take part as itself. */
+  /** Whether the log has caught up and the node is about to rejoin under its own identity. */
   get isEnding(): boolean {
     return this.#isEnding;
   }
 
-  /** Resolves when no end of the repair is under way. */
+  /** Resolves once the final steps of the repair, if they have begun, are complete. */
   idle(): Promise<void> {
     return this.#ended;
   }
@@ -63,7 +64,7 @@ export class LogRepair {
     const { folder, lost, pump } = this.#options;
     const { log, driver } = pump;
     if (log.logEndOffset < lost.committed) {
-      const reason = `the leader's log ends at offset ${log.logEndOffset}, but records up to ${lost.committed} were committed here`;
+      const reason = `the leader's log ends at offset ${log.logEndOffset}, but this node had committed records up to offset ${lost.committed}`;
       throw new UnusableMetadataLog(folder, reason);
     }
     await this.pump.close();
@@ -73,14 +74,14 @@ export class LogRepair {
   }
 }
 
-/** The same node as a replica of which nobody expects anything. */
+/** Returns the driver options for running this node as an observer with a random directory id. */
 function withoutVote(options: RaftDriverOptions): RaftDriverOptions {
   const { endpoint: _endpoint, autoJoin: _autoJoin, platform, ...rest } = options;
   const directoryId = randomUuid((count) => platform.random.bytes(count));
   return { ...rest, platform: { ...platform, meter: noMeter }, role: 'observer', directoryId };
 }
 
-/** Whether the leader had nothing that this node's log had not, when it answered. */
+/** Whether a Fetch response shows that this node had caught up with the leader's log. */
 function isLevel({ error, records, divergingEpoch, snapshotId }: FetchResponse): boolean {
   return error === 'NONE' && records.length === 0 && divergingEpoch === undefined && snapshotId === undefined;
 }

@@ -1,7 +1,7 @@
 import { Ballot } from './ballot';
 
 describe('ballot', () => {
-  test('the only voter has won at once', () => {
+  test('a single voter wins immediately', () => {
     expect(new Ballot([1], 1, 1).outcome).toBe('won');
   });
 
@@ -17,7 +17,7 @@ describe('ballot', () => {
     expect(ballot.grantingIds).toEqual([1, 2, 3]);
   });
 
-  test('it is lost when those left cannot make a majority', () => {
+  test('is lost when the remaining voters cannot form a majority', () => {
     const ballot = new Ballot([1, 2, 3], 1, 2);
     ballot.record(2, false);
     expect(ballot.outcome).toBe('open');
@@ -25,7 +25,7 @@ describe('ballot', () => {
     expect(ballot.outcome).toBe('lost');
   });
 
-  test('a pre-vote is counted anew for who would answer otherwise now', () => {
+  test('a recount turns a rejected pre-vote into a granted one', () => {
     const ballot = new Ballot([1, 2, 3], 1, 2);
     ballot.record(2, false);
     ballot.recount(9);
@@ -34,7 +34,7 @@ describe('ballot', () => {
     expect(ballot.outcome).toBe('won');
   });
 
-  test('it is stalled when somebody rejects and the rest cannot be reached, and open again when one answers after all', () => {
+  test('stalls when one voter rejects and the rest are unreachable, and recovers when one of them responds', () => {
     const ballot = new Ballot([1, 2, 3], 1, 2);
     ballot.recordFailure(3);
     expect(ballot.outcome).toBe('open');

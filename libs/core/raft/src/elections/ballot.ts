@@ -1,8 +1,10 @@
 type Vote = 'granted' | 'rejected' | 'failed' | 'pending';
 
 /**
- * One round of votes over the voters at its start. `won` and `lost` are final. `stalled` is a hint: somebody rejected, and
- * those who still could answer and did not fail to cannot make a majority; who failed is asked again meanwhile.
+ * Counts the votes of one election round, among the voters at its start.
+ *
+ * The outcomes `won` and `lost` are final. `stalled` is a hint: at least one voter rejected, and a majority is possible
+ * only with voters whose requests failed. Those requests are retried.
  */
 export class Ballot {
   private readonly votes: Map<number, Vote>;
@@ -17,18 +19,18 @@ export class Ballot {
     if (this.votes.has(selfId)) this.votes.set(selfId, 'granted');
   }
 
-  /** Counts an answer; the first one of a voter stands. Ids outside the ballot are ignored. */
+  /** Records a voter's response. Only its first response counts; unknown voter ids are ignored. */
   record(voterId: number, granted: boolean): void {
     const vote = this.votes.get(voterId);
     if (vote === 'pending' || vote === 'failed') this.votes.set(voterId, granted ? 'granted' : 'rejected');
   }
 
-  /** Counts what a voter would answer now, whatever it answered before: for pre-votes, which bind nobody. */
+  /** Marks a voter's vote as granted, overriding any earlier response. Only for pre-votes, which are not binding. */
   recount(voterId: number): void {
     if (this.votes.has(voterId)) this.votes.set(voterId, 'granted');
   }
 
-  /** Notes that a voter could not be reached; it may still answer later. */
+  /** Records that a request to a voter failed. The voter's response to a retry still counts. */
   recordFailure(voterId: number): void {
     if (this.votes.get(voterId) === 'pending') this.votes.set(voterId, 'failed');
   }
@@ -46,7 +48,7 @@ export class Ballot {
     return this.idsWith('granted');
   }
 
-  /** Voters whose answer is still missing. */
+  /** Ids of the voters that have not responded yet. */
   get unansweredIds(): readonly number[] {
     return [...this.idsWith('pending'), ...this.idsWith('failed')];
   }

@@ -12,13 +12,13 @@ describe('election timing', () => {
     expect(new Set(drawn).size).toBeGreaterThan(100);
   });
 
-  test('successors stand one after the other, and who is not listed last', () => {
+  test('preferred successors start elections in order, and unlisted voters last', () => {
     expect([0, 1, 2, 3].map((position) => timing.successorDelayMs(position, 4))).toEqual([0, 125, 250, 500]);
     expect(timing.successorDelayMs(1, 2)).toBe(500);
     expect(timing.successorDelayMs(-1, 2)).toBe(1000);
   });
 
-  test('eager attempts leave each other the time that votes take on a slow disk', () => {
+  test('the backoff between eager attempts grows with the time to persist a vote', () => {
     const slow = new ElectionTiming(createSeededRandom(1), DEFAULT_RAFT_SETTINGS);
     const draw = (): number[] => Array.from({ length: 200 }, () => slow.retryJitterMs());
     expect(Math.max(...draw())).toBeLessThan(30);

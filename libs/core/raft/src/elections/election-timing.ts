@@ -1,12 +1,15 @@
 import type { Random } from '@milena/platform';
 import type { RaftSettings } from '../raft-options';
 
-/** Pauses between eager attempts, in times that it takes to store a vote: a round takes two, the candidate's and a voter's. */
+/**
+ * Extra backoff between eager election attempts, in multiples of the time to persist a vote. One round needs two such
+ * writes: the candidate's and a voter's.
+ */
 const STORES_PER_PAUSE = { min: 2, max: 6 };
 
-/** Draws the random delays of elections. */
+/** Computes the randomized timeouts and backoffs of elections. */
 export class ElectionTiming {
-  /** How long it took to store the last vote or epoch, milliseconds. */
+  /** Duration of the last write of the quorum state, in milliseconds. */
   #storeMs = 0;
 
   constructor(
@@ -14,25 +17,26 @@ export class ElectionTiming {
     private readonly settings: RaftSettings,
   ) {}
 
-  /** Uniform in [T, 2T) (Raft section 5.2): voters that lost together do not try again together. */
+  /** Returns an election timeout, uniform in [T, 2T), so that voters do not retry in lockstep (Raft section 5.2). */
   electionTimeoutMs(): number {
     const { electionTimeoutMs } = this.settings;
     return electionTimeoutMs + this.random.below(electionTimeoutMs);
   }
 
-  /** Pause of a voter that starts without a live leader. */
+  /** Returns the delay before the first election of a voter that starts without a live leader. */
   startJitterMs(): number {
     return this.between(this.settings.startJitterMs);
   }
 
-  /** Storing a vote or an epoch took so long. */
+  /** Records how long the last write of the quorum state took. */
   stored(tookMs: number): void {
     this.#storeMs = Math.min(tookMs, this.settings.electionTimeoutMs / STORES_PER_PAUSE.max);
   }
 
   /**
-   * Pause between eager attempts. It grows with the time that votes take on this disk, for a voter that stands again while a
-   * round is under way ends that round (Raft section 5.6: a broadcast takes much less than a timeout).
+   * Returns the backoff between eager election attempts. It grows with the disk's write latency, because a voter that
+   * starts a new election aborts the round in progress (Raft section 5.6: broadcast time must be much less than the
+   * election timeout).
    */
   retryJitterMs(): number {
     const { min, max } = this.settings.retryJitterMs;
@@ -41,16 +45,17 @@ export class ElectionTiming {
   }
 
   /**
-   * How long a voter that would win lets one of higher rank go first: time for two more rounds like its own, which took
-   * `roundMs`, so that on a slow machine too the other's request for votes is here before this one votes for itself.
+   * Returns how long a voter that won its pre-vote waits for a higher-ranked rival to go first. The delay covers two
+   * more rounds of `roundMs` each, so that even on a slow machine the rival's Vote request arrives before this voter
+   * votes for itself.
    */
   yieldMs(roundMs: number): number {
     return this.retryJitterMs() + Math.min(2 * roundMs, this.settings.electionTimeoutMs);
   }
 
   /**
-   * Delay before a successor stands for election: none for the first of `count` preferred ones, then doubling up to half
-   * the maximum, and the maximum for whoever is not listed (`position` -1).
+   * Returns the delay before a voter starts an election after EndQuorumEpoch: 0 for the first of `count` preferred
+   * candidates, then doubling up to half the maximum. An unlisted voter (`position` -1) waits the maximum.
    */
   successorDelayMs(position: number, count: number): number {
     const max = this.settings.electionBackoffMaxMs;

@@ -6,7 +6,7 @@ import type { RaftContext } from '../raft-context';
 import type { Candidate } from '../roles/candidate';
 import type { Prospective } from '../roles/prospective';
 
-/** Acts for a prospective voter; returns when it must act next. */
+/** Runs the pre-vote of a prospective voter. Returns the time of the next poll. */
 export function pollProspective(context: RaftContext, role: Prospective): number {
   const { quorum, nowMs } = context;
   const outcome = role.ballot.outcome;
@@ -24,7 +24,7 @@ export function pollProspective(context: RaftContext, role: Prospective): number
   return Math.min(role.electionDeadlineMs, askForVotes(context, role), askBootstrapServers(context, role));
 }
 
-/** A prospective voter that failed returns to the leader it knew, which may live after all. */
+/** Ends a failed pre-vote. The voter follows its previous leader again, if any, since it may still be alive. */
 function giveUp(context: RaftContext, role: Prospective): void {
   const { quorum, nowMs } = context;
   if (role.leader === undefined) {
@@ -37,7 +37,7 @@ function giveUp(context: RaftContext, role: Prospective): void {
   quorum.role.suspicionDeadlineMs = nowMs + context.timing.retryJitterMs();
 }
 
-/** Acts for a candidate; returns when it must act next. */
+/** Runs the election of a candidate. Returns the time of the next poll. */
 export function pollCandidate(context: RaftContext, role: Candidate): number {
   const { quorum, nowMs } = context;
   const outcome = role.ballot.outcome;
@@ -57,7 +57,9 @@ export function pollCandidate(context: RaftContext, role: Candidate): number {
   return Math.min(role.electionDeadlineMs, outcome === 'lost' ? Infinity : askForVotes(context, role));
 }
 
-/** Asks every voter that has not answered, as soon as its pause is over. */
+/**
+ * Sends a Vote request to each voter that has not responded and is not in backoff. Returns the time of the next poll.
+ */
 function askForVotes(context: RaftContext, role: Prospective | Candidate): number {
   let nextMs = Infinity;
   for (const id of role.ballot.unansweredIds) {
@@ -84,7 +86,7 @@ function askForVotes(context: RaftContext, role: Prospective | Candidate): numbe
   return nextMs;
 }
 
-/** Counts the answer to a vote request of the present role. */
+/** Handles the response to a Vote request that was sent in the current role. */
 export function receiveVote(context: RaftContext, sent: OutgoingRequest, response: VoteResponse): void {
   const { role } = context.quorum;
   if (role.name !== 'prospective' && role.name !== 'candidate') return;
@@ -93,14 +95,14 @@ export function receiveVote(context: RaftContext, sent: OutgoingRequest, respons
     return;
   }
   if (response.error === 'UNSUPPORTED_VERSION' && role.name === 'prospective') {
-    // A peer from before KIP-996: nobody there could grant a pre-vote, so the real vote has to do.
+    // The peer predates KIP-996 and cannot grant pre-votes, so go straight to the standard vote.
     context.quorum.becomeCandidate(context.nowMs);
     return;
   }
   failVote(context, sent);
 }
 
-/** A voter could not be asked: it is asked again after a short pause, for it may be starting this very moment. */
+/** Handles a failed Vote request. It is retried after a short backoff, because the voter may be just starting. */
 export function failVote(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   if (role.name !== 'prospective' && role.name !== 'candidate') return;

@@ -3,7 +3,10 @@ import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext, Stopping } from '../raft-context';
 import type { Resigned } from '../roles/resigned';
 
-/** Acts for a replica that led: tells the voters, then leaves the epoch for good. Returns when it must act next. */
+/**
+ * Sends EndQuorumEpoch to the voters for a resigned leader, then moves on to the next epoch. Returns the time of the
+ * next poll.
+ */
 export function pollResigned(context: RaftContext, role: Resigned): number {
   const { quorum, nowMs } = context;
   if (nowMs >= role.electionDeadlineMs || isDone(context, role)) {
@@ -32,18 +35,21 @@ export function pollResigned(context: RaftContext, role: Resigned): number {
   return nextMs;
 }
 
-/** Whether this replica was removed from the voter set and told so: nobody will tell it who follows, so it asks. */
+/**
+ * Whether this replica was removed from the voter set and has notified all voters of its resignation. It will get no
+ * BeginQuorumEpoch, so it has to discover the next leader itself.
+ */
 function isDone({ quorum }: RaftContext, role: Resigned): boolean {
   return !quorum.mayStand && role.preferredCandidates.length > 0 && role.untold.size === 0;
 }
 
-/** A voter was told, or refuses to hear it. */
+/** Handles an EndQuorumEpoch response. The voter counts as notified even if it returned an error. */
 export function receiveFarewell(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   if (role.name === 'resigned') role.untold.delete(sent.nodeId);
 }
 
-/** A voter could not be told; it is tried again while this replica is resigned. */
+/** Handles a failed EndQuorumEpoch request. It is retried with backoff for as long as this replica is resigned. */
 export function failFarewell(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   if (role.name !== 'resigned') return;
@@ -52,8 +58,8 @@ export function failFarewell(context: RaftContext, sent: OutgoingRequest): void 
 }
 
 /**
- * Whether a stop may end: nobody waits for this replica any more. One that led stays, to grant its vote, until it knows its
- * successor, its time is up, or no other voter can be reached. It never stands for election again.
+ * Whether a graceful shutdown may complete. A former leader stays up to grant its vote until it knows its successor,
+ * the deadline passes, or no other voter is reachable. It never starts another election.
  */
 export function mayStop(context: RaftContext, { deadlineMs, isHandingOver }: Stopping): boolean {
   const { role } = context.quorum;

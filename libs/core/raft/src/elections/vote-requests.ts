@@ -5,8 +5,9 @@ import { matchesReplica } from '../voters/replica-key';
 import type { Prospective } from '../roles/prospective';
 
 /**
- * Answers a vote or pre-vote request (Raft section 5.4.1, KIP-595, KIP-996). A request of a higher epoch makes this
- * replica leave its own, a pre-vote too: it carries its sender's epoch as it is, so this never inflates epochs.
+ * Handles a Vote request, standard or pre-vote (Raft section 5.4.1, KIP-595, KIP-996). A request with a higher epoch
+ * moves this replica to that epoch. So does a pre-vote, which carries the sender's current epoch and therefore never
+ * inflates epochs.
  */
 export function answerVote(context: RaftContext, request: VoteRequest): VoteResponse {
   const error = refusal(context, request);
@@ -20,8 +21,8 @@ export function answerVote(context: RaftContext, request: VoteRequest): VoteResp
 }
 
 /**
- * Whether this replica is the voter that is asked. Who names no directory asks a static voter: a replica that took its place
- * on another disk, and is none, has not what that voter acknowledged.
+ * Whether the Vote request is addressed to this replica. A key without a directory id addresses a static voter. A
+ * non-voter with the same node id does not match: its disk was replaced and lacks what that voter acknowledged.
  */
 function isMeant({ self, quorum }: RaftContext, { voter }: VoteRequest): boolean {
   return matchesReplica(voter, self) && (voter.directoryId !== undefined || quorum.isVoter);
@@ -52,15 +53,16 @@ function grantsPreVote(context: RaftContext, request: VoteRequest): boolean {
   if (role.name === 'follower' && role.hasFetched && !role.isLeaderSuspect) return false;
   if (role.name === 'prospective') {
     meetRival(context, role, request);
-    // About to stand for the real vote: a rival that won its pre-vote too would split it.
+    // This replica is about to become a candidate. If the rival also won its pre-vote, they would split the vote.
     if (role.ballot.outcome === 'won' && !role.outranked) return false;
   }
   return isUpToDate(context, request);
 }
 
 /**
- * Both may win now; the one of lower rank lets the other go first, or they would split the vote. The one of higher rank has
- * the other's pre-vote without asking: who stands itself refuses only logs behind its own.
+ * Breaks the tie between two prospective voters, to avoid a split vote: the lower-ranked one (by log end, then node id)
+ * yields. The higher-ranked one counts the rival's pre-vote as granted, because a prospective voter rejects only logs
+ * that are behind its own.
  */
 function meetRival(context: RaftContext, role: Prospective, { candidate, ...request }: VoteRequest): void {
   if (!context.history.latest.includes(candidate)) return;
@@ -70,8 +72,8 @@ function meetRival(context: RaftContext, role: Prospective, { candidate, ...requ
 }
 
 /**
- * A candidate that has the vote may ask again, and gets it again for a log that is no worse than ours: one that lost in a
- * power cut what it had not flushed asks with less than it got the vote for.
+ * Decides a standard vote, and records it if granted. The log of a candidate that already has this replica's vote is
+ * checked again: the candidate may have lost unflushed records in a power failure since.
  */
 function grantsVote(context: RaftContext, request: VoteRequest): boolean {
   const { role, votedFor, leaderId } = context.quorum;

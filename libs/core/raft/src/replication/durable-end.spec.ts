@@ -1,8 +1,8 @@
 import { offset, ZERO_OFFSET } from '@milena/model';
 import { DurableEnd } from './durable-end';
 
-describe('durable end', () => {
-  test('flushes move it forwards only', () => {
+describe('flushed offset', () => {
+  test('a flush only moves it forwards', () => {
     const durable = new DurableEnd(ZERO_OFFSET);
     const [first, second] = [durable.flush(offset(3), 1), durable.flush(offset(5), 1)];
     durable.flushed(second);
@@ -10,7 +10,7 @@ describe('durable end', () => {
     expect(durable.offset).toBe(5);
   });
 
-  test('a flush begun before a truncation says nothing about what was appended after it', () => {
+  test('a flush that started before a truncation is ignored', () => {
     const durable = new DurableEnd(ZERO_OFFSET);
     const stale = durable.flush(offset(9), 1);
     durable.truncatedTo(offset(4));
@@ -21,7 +21,7 @@ describe('durable end', () => {
     expect(durable.offset).toBe(5);
   });
 
-  test('a truncation is under way until a flush that began after it has ended', () => {
+  test('a truncation is pending until a flush that started after it completes', () => {
     const durable = new DurableEnd(offset(9));
     const stale = durable.flush(offset(9), 1);
     durable.truncatedTo(offset(4));
@@ -31,7 +31,7 @@ describe('durable end', () => {
     expect(durable.isTruncating).toBe(false);
   });
 
-  test('the first flush of an epoch is urgent, for the quorum serves nobody before', () => {
+  test('the first flush of an epoch is urgent, because the quorum is unavailable until it completes', () => {
     const durable = new DurableEnd(offset(0));
     const asked = [1, 1, 2, 2].map((epoch, index) => durable.flush(offset(index + 1), epoch).isUrgent);
     expect(asked).toEqual([true, false, true, false]);

@@ -1,11 +1,11 @@
 import { maxOffset, minOffset, type Offset } from '@milena/model';
 import type { LogFlush } from '../raft-effects';
 
-/** How far the log is known to be on disk. A flush begun before a truncation says nothing about what was appended after. */
+/** Tracks the flushed end offset of the log. A flush that started before a truncation is ignored when it completes. */
 export class DurableEnd {
   private generation = 0;
   private truncating = false;
-  /** Epoch of the last record that a flush was asked for. */
+  /** Epoch of the last record for which a flush was requested. */
   private askedForEpoch: number | undefined;
 
   constructor(private end: Offset) {}
@@ -15,14 +15,14 @@ export class DurableEnd {
   }
 
   /**
-   * Whether a truncation is not flushed yet. Nothing may be appended until it is: after a power cut the new records could
-   * stand before segments that were removed, whose names came back.
+   * Whether a truncation has yet to be flushed. Nothing may be appended until then: after a power failure the deleted
+   * segments could reappear after the new records.
    */
   get isTruncating(): boolean {
     return this.truncating;
   }
 
-  /** The flush that makes everything before `endOffset` durable, whose last record is of `lastEpoch`. */
+  /** Creates the flush request for all records before `endOffset`. `lastEpoch` is the epoch of the last of them. */
   flush(endOffset: Offset, lastEpoch: number): LogFlush {
     const isUrgent = lastEpoch !== this.askedForEpoch;
     this.askedForEpoch = lastEpoch;
@@ -35,7 +35,7 @@ export class DurableEnd {
     this.truncating = false;
   }
 
-  /** The log was emptied, durably, to start at `end`. Flushes begun before say nothing about it. */
+  /** Records that the log was durably emptied to start at `end`. Flushes that started earlier are ignored. */
   restartAt(end: Offset): void {
     this.generation += 1;
     this.truncating = false;

@@ -4,7 +4,7 @@ import { decideFetch } from './fetch-decision';
 import { MemoryRaftLog } from '../testing/memory-raft-log';
 import { encodeTextBatch } from '../testing/transcripts/text-batches';
 
-/** A log of one record per epoch listed, with snapshots that end at `snapshots`, cleaned up to `start`. */
+/** Creates a log with one record per listed epoch, snapshots that end at `snapshots`, and log start offset `start`. */
 function logOf(epochs: readonly number[], snapshots: readonly number[] = [], start = 0): MemoryRaftLog {
   const log = new MemoryRaftLog();
   epochs.forEach((epoch, baseOffset) => {
@@ -19,7 +19,7 @@ const records = { type: 'records' };
 const snapshot = (end: number, epoch: number) => ({ type: 'snapshot', snapshotId: { offset: end, epoch } });
 const diverging = (epoch: number, endOffset: number) => ({ type: 'diverging', divergingEpoch: { epoch, endOffset } });
 
-describe('what a leader has for a fetch', () => {
+describe("the leader's decision on a fetch", () => {
   // Offsets            0  1  2  3  4  5  6  7
   const epochs = [1, 1, 1, 3, 3, 3, 5, 5];
 
@@ -69,22 +69,22 @@ describe('what a leader has for a fetch', () => {
   });
 });
 
-describe('where epochs end', () => {
-  test('below the first record kept it is the snapshot that knows', () => {
+describe('end offset of an epoch', () => {
+  test('comes from the snapshot for epochs before the log start offset', () => {
     const log = logOf([1, 1, 2, 3, 3], [3], 3);
     expect(endOffsetForEpoch(log, 2)).toEqual({ offset: 3, epoch: 2 });
     expect(endOffsetForEpoch(log, 1)).toEqual({ offset: 3, epoch: 2 });
     expect(endOffsetForEpoch(log, 3)).toEqual({ offset: 5, epoch: 3 });
   });
 
-  test('an empty log behind a snapshot ends with the epoch of the snapshot', () => {
+  test("an empty log after a snapshot ends with the snapshot's epoch", () => {
     const log = logOf([1, 1, 2], [3], 3);
     expect(endOffsetForEpoch(log, 7)).toEqual({ offset: 3, epoch: 2 });
     expect(log.lastEpoch()).toBe(2);
   });
 });
 
-describe('whether a log goes on from a snapshot', () => {
+describe('whether a log continues a snapshot', () => {
   test.each<[string, boolean, MemoryRaftLog, number, number]>([
     ['it holds the records it stands for', true, logOf([1, 1, 2, 2]), 3, 2],
     ['it starts behind it', true, logOf([1, 1, 2, 2], [3], 3), 3, 2],

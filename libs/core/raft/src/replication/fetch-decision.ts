@@ -3,18 +3,18 @@ import { endOffsetForEpoch } from './epoch-ends';
 import type { DivergingEpoch, FetchRequest } from '../messages';
 import type { RaftLog } from '../raft-log';
 
-/** What a leader has for a replica whose log ends at some offset behind a record of some epoch. */
+/** The kind of response that the leader gives to a fetch offset and last fetched epoch. */
 export type FetchDecision =
   | { readonly type: 'records' }
   | { readonly type: 'diverging'; readonly divergingEpoch: DivergingEpoch }
   | { readonly type: 'snapshot'; readonly snapshotId: OffsetAndEpoch }
-  /** The log starts behind what the replica lacks, and no snapshot stands for that. */
+  /** The fetch offset is before the log start offset, and there is no snapshot. */
   | { readonly type: 'nothing' };
 
 /**
- * Decides between records, the place where the logs part (Raft's consistency check, KIP-595) and a snapshot (KIP-630;
- * kraft.md 3.6). Offered is always the newest snapshot, whichever made it necessary: what that one spares need not be
- * fetched afterwards (KAFKA-15076).
+ * Decides whether a fetch gets records, a diverging epoch (Raft's consistency check, KIP-595) or a snapshot id
+ * (KIP-630; kraft.md 3.6). The snapshot offered is always the latest, which leaves the fewest records to fetch
+ * afterwards (KAFKA-15076).
  */
 export function decideFetch(
   log: RaftLog,
@@ -34,9 +34,9 @@ export function decideFetch(
 function needsSnapshot(log: RaftLog, fetchOffset: number, lastFetchedEpoch: number): boolean {
   const start = log.startOffset();
   const oldest = log.oldestSnapshot();
-  // To an empty log a snapshot is less to carry than the records it stands for (KAFKA-15078).
+  // For an empty log, a snapshot is less data to transfer than the records it replaces (KAFKA-15078).
   if (fetchOffset === 0 || fetchOffset < start) return true;
-  // Below the oldest snapshot nobody can tell any more where the logs part.
+  // Below the epoch of the oldest snapshot, the leader can no longer find the point of divergence.
   if (oldest === undefined || lastFetchedEpoch < oldest.epoch) return oldest !== undefined;
   return fetchOffset === start && lastFetchedEpoch !== oldest.epoch;
 }

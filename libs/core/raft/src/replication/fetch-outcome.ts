@@ -2,10 +2,10 @@ import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext } from '../raft-context';
 import type { Follower } from '../roles/follower';
 
-/** Longest pause between fetches that bring nothing because no leader answers. */
+/** Maximum backoff between failed fetches. */
 const FETCH_BACKOFF_MAX_MS = 100;
 
-/** The leader answered what was asked of it: it lives, and this replica stays with it. */
+/** Records a successful response from the leader: resets the fetch timeout and clears any suspicion of the leader. */
 export function followsLeader(context: RaftContext, role: Follower): void {
   role.fetchDeadlineMs = context.nowMs + context.settings.fetchTimeoutMs;
   role.hasFetched = true;
@@ -15,16 +15,19 @@ export function followsLeader(context: RaftContext, role: Follower): void {
   context.quorum.eagerAttemptsLeft = 0;
 }
 
-/** The next fetch comes after a pause that grows. */
+/** Delays the next fetch with exponential backoff. */
 export function pauseFetch(context: RaftContext, sent: OutgoingRequest): void {
   context.outbox.failed(sent, context.nowMs, FETCH_BACKOFF_MAX_MS);
 }
 
-/** A fetch brought nothing: pause, and next ask somebody else whether there is a newer leader. */
+/**
+ * Handles a failed fetch: backs off and, if the leader did not respond at all, sends the next fetch to another node to
+ * discover a newer leader.
+ */
 export function failFetch(context: RaftContext, sent: OutgoingRequest, how: 'answered' | 'silent'): void {
   const { role } = context.quorum;
   pauseFetch(context, sent);
   if (role.name !== 'follower') return;
-  // Also when the fetch timeout said the same a moment ago; whoever is asked instead of the leader is asked once.
+  // Overrides the flag even if the fetch timeout has just set it: after one fetch elsewhere, retry the leader.
   role.asksElsewhere = how === 'silent' && sent.nodeId === role.leader.id;
 }

@@ -8,7 +8,9 @@ import { recordContact, recordFetch, REPLICAS_MAX, type Leader } from '../roles/
 
 const NO_RECORDS = new Uint8Array(0);
 
-/** The leader's side of replication: answers a fetch, now or when there is something new (kraft.md 3.6). */
+/**
+ * Handles a Fetch request on the leader. Responds at once, or parks the request until there is new data (kraft.md 3.6).
+ */
 export function receiveFetch(context: RaftContext, requestId: number, request: FetchRequest): void {
   const { role } = context.quorum;
   const refused = refusal(context, request);
@@ -23,7 +25,7 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
     progress.softwareVersion = request.softwareVersion;
   }
   if (decideFetch(context.log, request).type !== 'records') {
-    // Whatever it acknowledged in this epoch, its log no longer holds: its disk was lost.
+    // The replica's log no longer has what it acknowledged in this epoch, if anything: it may have lost its disk.
     if (progress !== undefined) progress.logEndOffset = undefined;
     context.effects.answer(requestId, response(context, request));
     return;
@@ -40,7 +42,9 @@ export function receiveFetch(context: RaftContext, requestId: number, request: F
   role.parked.set(requestId, { requestId, request, deadlineMs: context.nowMs + waitMs });
 }
 
-/** Why a request that only the leader of its epoch can serve is refused; undefined when it is not. */
+/**
+ * Validates a Fetch or FetchSnapshot request, which only the leader of its epoch may serve. Returns the error, if any.
+ */
 export function leaderOnlyRefusal(
   context: RaftContext,
   request: Extract<RaftRequest, { readonly type: 'fetch' | 'fetchSnapshot' }>,
@@ -59,7 +63,7 @@ function refusal(context: RaftContext, request: FetchRequest): ErrorName | undef
   const { role } = context.quorum;
   const { fetchOffset, lastFetchedEpoch, epoch, readRound = 0 } = request;
   const isPossible = fetchOffset >= 0 && lastFetchedEpoch >= 0 && lastFetchedEpoch <= epoch;
-  // Nobody can repeat what was not said yet, and it must not confirm a question that is still to come.
+  // Reject a read round that the leader has not issued yet: it would confirm a future ReadIndex request.
   const isRepeated = role.name !== 'leader' || (readRound >= 0 && readRound <= role.readRound);
   return leaderOnlyRefusal(context, request) ?? (isPossible && isRepeated ? undefined : 'INVALID_REQUEST');
 }
@@ -69,7 +73,7 @@ function hasNews(context: RaftContext, leader: Leader, request: FetchRequest): b
   return leader.highWatermark !== undefined && leader.highWatermark > (request.highWatermark ?? -1);
 }
 
-/** Records are served before they are committed: commitment is what the fetches then prove. */
+/** Builds the Fetch response. It includes uncommitted records, because replicating them is what commits them. */
 function response(context: RaftContext, request: FetchRequest): FetchResponse {
   const { log, settings } = context;
   const { fetchOffset } = request;
@@ -104,7 +108,7 @@ function bare(context: RaftContext, error: ErrorName): FetchResponse {
   };
 }
 
-/** Answers the parked fetches that have something new, or waited long enough. */
+/** Completes the parked fetches that have new data or whose wait has expired. */
 export function answerParkedFetches(context: RaftContext, leader: Leader): void {
   for (const { requestId, request, deadlineMs } of leader.parked.values()) {
     if (!hasNews(context, leader, request) && context.nowMs < deadlineMs) continue;
@@ -113,7 +117,9 @@ export function answerParkedFetches(context: RaftContext, leader: Leader): void 
   }
 }
 
-/** Sends parked fetches away when this replica ceases to lead: their senders must look for the new leader. */
+/**
+ * Fails all parked fetches with NOT_LEADER_OR_FOLLOWER when leadership ends, so that replicas look for the new leader.
+ */
 export function dismissParkedFetches(context: RaftContext, leader: Leader): void {
   for (const { requestId } of leader.parked.values()) {
     context.effects.answer(requestId, bare(context, 'NOT_LEADER_OR_FOLLOWER'));
@@ -122,9 +128,9 @@ export function dismissParkedFetches(context: RaftContext, leader: Leader): void
 }
 
 /**
- * Moves the high watermark to what a majority has on disk, but only past a record of the leader's own epoch: older records
- * on a majority may still be overwritten by another leader (Raft section 5.4.2, KAFKA-12619). The leader's own log
- * counts as far as it is flushed.
+ * Advances the high watermark to the offset that a majority has flushed, but only past a record of the leader's own
+ * epoch: until then another leader may overwrite older records even on a majority (Raft section 5.4.2, KAFKA-12619).
+ * The leader's own log counts only up to its flushed offset.
  */
 export function maybeAdvanceHighWatermark(context: RaftContext, leader: Leader): void {
   const ownEnd = context.durable.offset;

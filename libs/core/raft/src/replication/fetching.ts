@@ -12,12 +12,12 @@ import type { Follower } from '../roles/follower';
 import type { Prospective } from '../roles/prospective';
 import { beginSnapshotFetch, dropSnapshotFetch, nextPiece } from '../snapshots/snapshot-fetching';
 
-/** Sends the next fetch when it is due; returns when it will be. */
+/** Sends the next Fetch or FetchSnapshot request if one is due. Returns the time of the next poll. */
 export function pollFetch(context: RaftContext): number {
   const { quorum, log, durable, outbox } = context;
   if (durable.isTruncating || context.installing !== undefined) return Infinity;
   const isFlushed = durable.offset >= log.endOffset();
-  // A voter's fetch offset says that everything before it is on its disk.
+  // A voter's fetch offset acknowledges that all earlier records are flushed.
   if (context.mayVote && !isFlushed) return Infinity;
   const readyAtMs = outbox.readyAtMs(NO_NODE, 'fetch');
   if (readyAtMs > context.nowMs) return readyAtMs;
@@ -46,8 +46,8 @@ function readRoundOf(role: Role): { readonly readRound?: number } {
 }
 
 /**
- * A voter that has asked the others in vain for a while asks the bootstrap servers who leads: all that its log says of where
- * the others are may be old. Returns when to come back.
+ * Fetches from the bootstrap servers to discover the leader once a pre-vote has lasted half an election timeout: the
+ * voter endpoints in the local log may be stale. Returns the time of the next poll.
  */
 export function askBootstrapServers(context: RaftContext, { sinceMs }: Prospective): number {
   const { bootstrapServers, nowMs, settings } = context;
@@ -57,8 +57,8 @@ export function askBootstrapServers(context: RaftContext, { sinceMs }: Prospecti
 }
 
 /**
- * The leader; without one, or after it failed to answer, anybody else who may know a newer one (KAFKA-19354). Who stands for
- * election asks the other voters anyway.
+ * Chooses where to fetch from: the leader or, if it is unknown or did not respond, a random voter or bootstrap server
+ * (KAFKA-19354). A voter without a leader uses only the bootstrap servers, since its Vote requests reach the voters.
  */
 function chooseDestination(context: RaftContext): Destination | undefined {
   const { role, isVoter } = context.quorum;
@@ -72,7 +72,7 @@ function chooseDestination(context: RaftContext): Destination | undefined {
   return others.length === 0 ? undefined : others[context.random.below(others.length)];
 }
 
-/** Takes in the answer to this role's fetch. The epoch has not changed since, or the request had been forgotten. */
+/** Handles the response to a Fetch request sent in the current role, and therefore in the current epoch. */
 export function receiveRecords(context: RaftContext, sent: OutgoingRequest, response: FetchResponse): void {
   const { role } = context.quorum;
   if (role.name !== 'follower' || response.error !== 'NONE') {
@@ -86,7 +86,7 @@ export function receiveRecords(context: RaftContext, sent: OutgoingRequest, resp
     followsLeader(context, role);
     return;
   }
-  // Whatever made a snapshot necessary is over.
+  // The leader no longer requires a snapshot, so abandon any download in progress.
   dropSnapshotFetch(context);
   if (response.divergingEpoch !== undefined) truncate(context, response.divergingEpoch);
   else if (!appendFetched(context, role, response.records)) {
@@ -95,15 +95,15 @@ export function receiveRecords(context: RaftContext, sent: OutgoingRequest, resp
   }
   context.outbox.succeeded(sent);
   followsLeader(context, role);
-  // While the logs differ, the leader's high watermark says nothing about this log.
+  // While the logs diverge, the leader's high watermark does not apply to the local log.
   if (response.highWatermark !== undefined && response.divergingEpoch === undefined) {
     context.raiseHighWatermark(minOffset(response.highWatermark, context.log.endOffset()));
   }
 }
 
 /**
- * Cuts off what the leader does not have (KIP-595). The leader's answer may name an epoch this log has not; then the cut is
- * at the end of the largest smaller one, and the next fetch goes on with the search.
+ * Truncates the log to the point where it diverges from the leader's (KIP-595). If the local log lacks the diverging
+ * epoch, it is truncated to the end of the next lower epoch, and the next fetch continues the search.
  */
 function truncate(context: RaftContext, diverging: DivergingEpoch): void {
   const { log } = context;
@@ -111,19 +111,21 @@ function truncate(context: RaftContext, diverging: DivergingEpoch): void {
   const hasEpoch = diverging.epoch > 0 && own.epoch === diverging.epoch;
   const limit = diverging.epoch === 0 ? log.endOffset() : own.offset;
   const target = hasEpoch || diverging.epoch === 0 ? minOffset(limit, diverging.endOffset) : limit;
-  invariant(target >= (context.highWatermark ?? 0), 'committed records are never truncated', {
+  invariant(target >= (context.highWatermark ?? 0), 'the truncation offset must not be below the high watermark', {
     target,
     highWatermark: context.highWatermark,
   });
-  // A leader that cannot be brought together with what only a snapshot here still knows has lost committed records.
-  invariant(target < log.endOffset(), 'logs that part have something to cut', { target, diverging });
+  // If the leader diverges from records that are only in a local snapshot, the leader has lost committed records.
+  invariant(target < log.endOffset(), 'the truncation offset of a diverging log must be below its log end offset', { target, diverging });
   log.truncateTo(target);
   context.durable.truncatedTo(target);
   if (context.history.truncateTo(target)) context.votersChanged();
   context.wantFlush();
 }
 
-/** Appends what is sound; false when something was not. */
+/**
+ * Appends the fetched batches up to the first that is corrupt or out of order. Returns false if there was such a batch.
+ */
 function appendFetched(context: RaftContext, role: Follower, records: Uint8Array): boolean {
   if (records.length === 0) return true;
   const sound: RaftBatch[] = [];
@@ -153,7 +155,7 @@ function appendFetched(context: RaftContext, role: Follower, records: Uint8Array
   return isSound;
 }
 
-/** A voter set rules from the moment its record is in the log. Returns whether the batch holds one. */
+/** Adds the batch's voter sets to the history; a set takes effect when appended. Returns whether the batch had any. */
 export function rememberVoters(context: RaftContext, batch: RaftBatch): boolean {
   let holdsVoters = false;
   for (const { offset, record } of batch.controlRecords()) {

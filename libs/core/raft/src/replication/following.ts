@@ -6,14 +6,14 @@ import type { RaftContext } from '../raft-context';
 import { matchesReplica } from '../voters/replica-key';
 import type { Follower } from '../roles/follower';
 
-/** Acts for a follower; returns when it must act next. */
+/** Polls a follower: sends fetches and handles the fetch timeout. Returns the time of the next poll. */
 export function pollFollower(context: RaftContext, role: Follower): number {
   const { quorum, nowMs } = context;
   if (context.installing !== undefined) return Infinity;
   if (!quorum.mayStand) {
     if (nowMs >= role.fetchDeadlineMs) {
       role.asksElsewhere = true;
-      // Others may count this replica as a voter already, and need its pre-vote.
+      // Other replicas may already count this one as a voter and need its pre-vote.
       role.hasFetched = false;
       role.fetchDeadlineMs = nowMs + context.settings.fetchTimeoutMs;
     }
@@ -22,8 +22,8 @@ export function pollFollower(context: RaftContext, role: Follower): number {
   const electionMs = Math.min(role.fetchDeadlineMs, role.suspicionDeadlineMs ?? Infinity);
   if (nowMs >= electionMs) {
     if (nowMs >= role.fetchDeadlineMs) {
-      // Silence of that length says as much as a broken connection: nobody waits for the vote of the silent one, and when the
-      // votes are split, the next attempt comes soon.
+      // Treat a fetch timeout like a broken connection: do not wait for the old leader's vote, and retry soon after a
+      // split vote.
       context.outbox.rest(role.leader.id, nowMs + context.settings.suspectRestMs);
       quorum.beginEagerAttempts(role.hasFetched);
     }
@@ -34,9 +34,9 @@ export function pollFollower(context: RaftContext, role: Follower): number {
 }
 
 /**
- * Something is wrong with `nodeId`. If that is the leader, this voter grants pre-votes and stands for one after `delayMs`,
- * and again after short pauses, a bounded number of times (decision 11). A pre-vote harms no leader that lives, because
- * voters that still fetch from it refuse.
+ * Suspects the leader of having failed, if `nodeId` is the leader. This voter then grants pre-votes, starts its own
+ * after `delayMs`, and retries a bounded number of times with short backoffs (decision 11). A live leader is not
+ * disrupted, because voters that still fetch from it reject the pre-vote.
  */
 function suspect(context: RaftContext, nodeId: number, delayMs: number): void {
   const { quorum, nowMs } = context;
@@ -48,8 +48,8 @@ function suspect(context: RaftContext, nodeId: number, delayMs: number): void {
 }
 
 /**
- * The connection to `nodeId` broke or is refused: it is most likely dead, and an attempt to reach it would cost an election
- * more than its vote is worth.
+ * Handles a reset or refused connection to `nodeId`. If that is the leader, it is probably dead: a pre-vote starts at
+ * once, and leaves the leader out so that connecting to it does not delay the election.
  */
 export function suspectDead(context: RaftContext, nodeId: number): void {
   if (context.quorum.leaderId === nodeId) context.outbox.rest(nodeId, context.nowMs + context.settings.suspectRestMs);
@@ -57,15 +57,15 @@ export function suspectDead(context: RaftContext, nodeId: number): void {
 }
 
 /**
- * `nodeId` says that it does not lead: a leader that was restarted or is stopping has resigned, and nobody else knows it yet.
- * One that led until now is about to say who should follow.
+ * Handles NOT_LEADER_OR_FOLLOWER from `nodeId`. If that is the leader, it has resigned after a restart or to shut down.
+ * If it served fetches until now, its EndQuorumEpoch is imminent, so the pre-vote starts after a short delay.
  */
 export function suspectResigned(context: RaftContext, nodeId: number): void {
   const { role } = context.quorum;
   suspect(context, nodeId, role.name === 'follower' && role.hasFetched ? context.timing.retryJitterMs() : 0);
 }
 
-/** A leader makes itself known. */
+/** Handles a BeginQuorumEpoch request, by which a leader announces itself. */
 export function answerBeginQuorumEpoch(
   context: RaftContext,
   request: BeginQuorumEpochRequest,
@@ -82,8 +82,9 @@ export function answerBeginQuorumEpoch(
 }
 
 /**
- * The leader steps down: the first successor stands for election at once, the others later. The first one needs no
- * pre-vote, whose only purpose is not to disturb a leader that lives (Raft dissertation, section 3.10).
+ * Handles an EndQuorumEpoch request. The first preferred candidate starts an election at once, the others after a
+ * delay. The first skips the pre-vote, whose only purpose is to protect a live leader (Raft dissertation, section
+ * 3.10).
  */
 export function answerEndQuorumEpoch(context: RaftContext, request: EndQuorumEpochRequest): EndQuorumEpochResponse {
   const { quorum } = context;
@@ -99,16 +100,18 @@ export function answerEndQuorumEpoch(context: RaftContext, request: EndQuorumEpo
   return answer('NONE');
 }
 
-/** Takes this voter's place among the successors; one that stands already for lack of a leader, too. */
+/**
+ * Schedules this voter's election by its position among the preferred candidates, even if it is already prospective.
+ */
 function succeed(context: RaftContext, { leaderId, preferredCandidates }: EndQuorumEpochRequest): void {
   const { quorum, nowMs } = context;
   const { role } = quorum;
   if ((role.name !== 'follower' && role.name !== 'prospective') || !quorum.mayStand) return;
   const position = preferredCandidates.findIndex((key) => matchesReplica(key, context.self));
-  // What the leader knew of the logs may be old, and the first successor lose: then the next attempt comes soon.
+  // The leader's view of the logs may be stale and the first candidate may lose, so retry with short backoffs.
   quorum.beginEagerAttempts(role.name === 'follower' && role.hasFetched);
   if (position === 0) {
-    // It is busy stopping, and its vote is seldom needed.
+    // The old leader is busy shutting down, and its vote is seldom needed.
     context.outbox.rest(leaderId, nowMs + context.settings.suspectRestMs);
     if (role.name === 'follower') quorum.becomeProspective(nowMs);
     quorum.becomeCandidate(nowMs);

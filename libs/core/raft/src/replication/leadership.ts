@@ -22,8 +22,8 @@ import { isLeaderRemoved, pollVoterChange } from '../voters/voter-changes';
 import { sameVoter, type Voter, type VoterSet } from '../voters/voter-set';
 
 /**
- * Takes over leadership: the first batch of the epoch is Kafka's LeaderChange record, and behind it the voter set when so
- * far only the bootstrap checkpoint holds it, or this replica is reached elsewhere now than its entry says.
+ * Becomes the leader and appends the epoch's first batch: a LeaderChange record, followed by the voter set if only the
+ * bootstrap checkpoint has it so far, or if this replica's entry in it is out of date.
  */
 export function becomeLeader(context: RaftContext, grantingVoterIds: readonly number[]): void {
   const { quorum, log, history, nowMs } = context;
@@ -40,7 +40,10 @@ export function becomeLeader(context: RaftContext, grantingVoterIds: readonly nu
   context.wantFlush();
 }
 
-/** The bootstrap voters when the log holds none yet, and in any case the leader's own entry as it should be. */
+/**
+ * Returns the voter set that a new leader must write, if any: the bootstrap voters if the log has none yet, or the
+ * current set with the leader's own entry updated.
+ */
 function votersToWrite({ history, writesVoters, self, endpoint }: RaftContext): VoterSet | undefined {
   const { latest, isWritten } = history;
   if (!isWritten && !writesVoters) return undefined;
@@ -51,7 +54,7 @@ function votersToWrite({ history, writesVoters, self, endpoint }: RaftContext): 
   return latest.with(entry);
 }
 
-/** Appends a batch of the controller in `epoch`. */
+/** Appends a batch of metadata records, if this replica is the leader of `epoch`. */
 export function appendAsLeader(
   context: RaftContext,
   epoch: number,
@@ -60,21 +63,21 @@ export function appendAsLeader(
   const { log, settings } = context;
   const { role } = context.quorum;
   if (role.name !== 'leader' || role.epoch !== epoch) {
-    return failure('NOT_CONTROLLER', `this node does not lead epoch ${epoch} of the metadata log`);
+    return failure('NOT_CONTROLLER', `this node is not the leader of the metadata log in epoch ${epoch}`);
   }
   const baseOffset = log.endOffset();
   if (baseOffset - (role.highWatermark ?? role.epochStartOffset) >= settings.uncommittedRecordsMax) {
-    return failure('THROTTLING_QUOTA_EXCEEDED', 'too many records of the metadata log wait for a majority of voters');
+    return failure('THROTTLING_QUOTA_EXCEEDED', 'the metadata log has too many uncommitted records; retry when a majority of voters has caught up');
   }
   log.append(encode(baseOffset));
   const lastOffset = offset(log.endOffset() - 1);
-  invariant(lastOffset >= baseOffset, 'a batch has records', { baseOffset });
+  invariant(lastOffset >= baseOffset, 'an appended batch must contain at least one record', { baseOffset });
   context.wantFlush();
   answerParkedFetches(context, role);
   return success({ baseOffset, lastOffset });
 }
 
-/** Gives up leadership; the voters hear who should take over, most up to date first. */
+/** Resigns leadership, with the other voters as preferred successors, most up to date first. */
 export function resign(context: RaftContext, leader: Leader): void {
   context.quorum.becomeResigned(successors(context, leader), context.nowMs);
 }
@@ -85,7 +88,10 @@ function successors(context: RaftContext, leader: Leader): readonly ReplicaKey[]
   return voters.map((voter) => voter.key).toSorted((left, right) => compareLogEnds(end(right), end(left)));
 }
 
-/** Acts for a leader; returns when it must act next. */
+/**
+ * Polls a leader: check-quorum, voter changes, reads, parked fetches and BeginQuorumEpoch. Returns the time of the next
+ * poll.
+ */
 export function pollLeader(context: RaftContext, leader: Leader): number {
   const { nowMs } = context;
   if (nowMs >= contactDeadlineMs(context, leader)) {
@@ -104,7 +110,10 @@ export function pollLeader(context: RaftContext, leader: Leader): number {
   return nextMs;
 }
 
-/** Check-quorum: when a leader that no majority fetches from must step down (KAFKA-15489). Never for the only voter. */
+/**
+ * Returns the check-quorum deadline: the leader resigns unless a majority has fetched by then (KAFKA-15489). Infinity
+ * for the only voter.
+ */
 function contactDeadlineMs(context: RaftContext, leader: Leader): number {
   const voters = context.history.latest;
   const contacts = voters.voters
@@ -116,7 +125,7 @@ function contactDeadlineMs(context: RaftContext, leader: Leader): number {
   return (contacts[voters.majority - 1] ?? Infinity) + 1.5 * context.settings.fetchTimeoutMs;
 }
 
-/** Tells voters that do not fetch who leads (KAFKA-16926). */
+/** Sends BeginQuorumEpoch to voters that are not fetching (KAFKA-16926). Returns the time of the next poll. */
 function announceEpoch(context: RaftContext, leader: Leader): number {
   const leaderEndpoint = context.ownEndpoint;
   let nextMs = Infinity;
@@ -143,7 +152,7 @@ function announceEpoch(context: RaftContext, leader: Leader): number {
   return nextMs;
 }
 
-/** A voter could not be told: tried again soon at first, then at the ordinary period. */
+/** Handles a failed BeginQuorumEpoch request. It is retried with a backoff that grows to the regular interval. */
 export function failAnnouncement(context: RaftContext, sent: OutgoingRequest): void {
   const { role } = context.quorum;
   const voter = context.history.latest.voter(sent.nodeId);

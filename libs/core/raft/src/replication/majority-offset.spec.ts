@@ -16,7 +16,7 @@ describe('the offset a majority has reached', () => {
     expect(majorityOffset(given)).toBe(expected);
   });
 
-  test('a voter that has not fetched counts for nothing', () => {
+  test('a voter that has not fetched does not count', () => {
     expect(majorityOffset(ends(9, undefined, undefined))).toBeUndefined();
     expect(majorityOffset(ends(9, 4, undefined))).toBe(4);
     expect(majorityOffset(ends(9, 0, undefined))).toBe(0);

@@ -5,14 +5,14 @@ import { TestCluster } from '../testing/test-cluster';
 
 const { fetch } = sampleRequests;
 
-/** Three voters of which 3 leads epoch 1 with two records committed, and hears of the others only what a spec says. */
+/** Three voters; 3 leads epoch 1 with two records committed and receives only the requests that the test sends. */
 function loneLeader(): TestCluster {
   const cluster = startedQuorum({ observers: 1, values: ['a'], settleMs: 100 });
   for (const other of [1, 2, 101]) cluster.network.isolate(3, other);
   return cluster;
 }
 
-/** Asks for the read index; the list gets the answer. */
+/** Sends a ReadIndex request. The response is added to the returned array. */
 function read(cluster: TestCluster, timeoutMs = 400): RaftResponse[] {
   const answers: RaftResponse[] = [];
   cluster.node(3).serve({ type: 'readIndex', timeoutMs }, (response) => answers.push(response));
@@ -24,29 +24,29 @@ function serveFetch(cluster: TestCluster, request: FetchRequest): void {
   cluster.run(5);
 }
 
-describe('what confirms that the leader leads', () => {
-  test('a fetch that repeats the number of the question', () => {
+describe('leadership confirmation for a ReadIndex request', () => {
+  test('comes from a fetch that echoes its read round', () => {
     const cluster = loneLeader();
     const answers = read(cluster);
     serveFetch(cluster, { ...fetch, readRound: 1 });
     expect(answers).toMatchObject([{ error: 'NONE', readIndex: 2, epoch: 1 }]);
   });
 
-  test('whatever else that fetch says: a voter whose log is lost is in the epoch, too', () => {
+  test('comes from such a fetch even if the voter has lost its log', () => {
     const cluster = loneLeader();
     const answers = read(cluster);
     serveFetch(cluster, { ...fetch, fetchOffset: 99 as FetchRequest['fetchOffset'], readRound: 1 });
     expect(answers).toMatchObject([{ error: 'NONE', readIndex: 2 }]);
   });
 
-  test('one that repeats the number of a later question', () => {
+  test('comes from a fetch that echoes a later read round', () => {
     const cluster = loneLeader();
     const answers = [read(cluster), read(cluster), read(cluster)];
     serveFetch(cluster, { ...fetch, readRound: 2 });
     expect(answers.map(({ length }) => length)).toEqual([1, 1, 0]);
   });
 
-  test('not a fetch that was under way when the question came, in whatever order it arrives', () => {
+  test('does not come from a fetch that was in flight when the request arrived, in any arrival order', () => {
     const cluster = loneLeader();
     const first = read(cluster);
     serveFetch(cluster, { ...fetch, readRound: 1 });
@@ -58,14 +58,14 @@ describe('what confirms that the leader leads', () => {
     expect(second).toMatchObject([{ error: 'REQUEST_TIMED_OUT' }]);
   });
 
-  test('not an observer', () => {
+  test('does not come from an observer', () => {
     const cluster = loneLeader();
     const answers = read(cluster);
     serveFetch(cluster, { ...fetch, replica: { id: 101 }, readRound: 1 });
     expect(answers).toEqual([]);
   });
 
-  test('not the number of a question that is still to come', () => {
+  test('does not come from a read round that has not been issued yet', () => {
     const cluster = loneLeader();
     expect(cluster.ask(3, { ...fetch, readRound: 1 }).error).toBe('INVALID_REQUEST');
     const answers = read(cluster);
@@ -74,8 +74,8 @@ describe('what confirms that the leader leads', () => {
   });
 });
 
-describe('questions are bounded', () => {
-  test('in time, by the leader too', () => {
+describe('pending ReadIndex requests are bounded', () => {
+  test("in time, by their own timeout and by the leader's limit", () => {
     const cluster = loneLeader();
     const [short, long] = [read(cluster, 100), read(cluster, 1e9)];
     cluster.run(150);
@@ -92,7 +92,7 @@ describe('questions are bounded', () => {
     expect(answers[1000]).toHaveLength(1);
   });
 
-  test('in what they cost: a voter that confirmed one is not asked again while it waits for others', () => {
+  test("in cost: a voter's fetch is parked again once it has confirmed, while the leader waits for other voters", () => {
     let fetches = 0;
     const cluster = new TestCluster({
       voters: 5,
@@ -116,7 +116,7 @@ describe('questions are bounded', () => {
     expect(fetches).toBeLessThan(4);
   });
 
-  test('one that nobody waits for any more is not remembered', () => {
+  test('a cancelled request is dropped', () => {
     const cluster = loneLeader();
     const answers = read(cluster);
     cluster.node(3).input((raft) => {
@@ -127,7 +127,7 @@ describe('questions are bounded', () => {
   });
 });
 
-test('a reader of another cluster is refused', () => {
+test('a ReadIndex request with another cluster id is rejected', () => {
   const request = { type: 'readIndex', clusterId: 'other', timeoutMs: 100 } as const;
   expect(startedQuorum({ settleMs: 0 }).ask(3, request).error).toBe('INCONSISTENT_CLUSTER_ID');
 });

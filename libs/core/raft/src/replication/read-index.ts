@@ -3,35 +3,39 @@ import type { FetchRequest, ReadIndexRequest, ReadIndexResponse } from '../messa
 import type { RaftContext } from '../raft-context';
 import type { Leader, Progress } from '../roles/leader';
 
-/** Most questions that may wait at one time. */
+/** Maximum number of pending ReadIndex requests. */
 const READS_MAX = 1_000;
 
 /**
- * Someone asks how much of the log a read must see (read index: Raft dissertation, section 6.4; Raft paper, section 8). The
- * leader notes its high watermark, makes sure that nobody led a later epoch when the question came, and answers the mark.
- * Whoever has applied the log up to there sees whatever any leader had told anybody to be committed before the question.
+ * Handles a ReadIndex request, for linearizable reads (Raft dissertation, section 6.4; Raft paper, section 8).
  *
- * _The mark is enough_: once a record of the leader's own epoch is committed, its high watermark is past all that former
- * leaders committed (Raft section 5.4.2, KAFKA-12619); a question that comes earlier waits for that. Later leaders committed
- * nothing before the question, if there were none.
+ * The leader records its high watermark, confirms that no later epoch had a leader when the request arrived, and
+ * returns the recorded offset. A reader that has applied the log up to it sees everything that any leader had reported
+ * as committed before the request.
  *
- * _There was none_, if a majority of voters were still in this epoch at some moment behind the question: whoever gives its
- * vote to a later epoch leaves this one first, for ever, and writes that down. It must be a majority of the latest voter set
- * in the leader's log; a later leader may rule by the one before or after, of which any majority shares a voter with it.
+ * _Why the high watermark suffices._ Once a record of the leader's own epoch is committed, its high watermark covers
+ * everything that earlier leaders committed (Raft section 5.4.2, KAFKA-12619). A request that arrives earlier waits for
+ * that commit.
  *
- * _Which fetches say that_: those of this epoch that were sent behind the question. That they arrive behind it says nothing.
- * The fetch of a voter may lie in the network while this voter is elected in a later epoch and commits; counted when it
- * arrives, it would let the old leader answer with a mark that lacks those records. That a replica has one fetch under way
- * does not exclude it: one that got no answer in time is repeated on another stream, and the former may still come in. So
- * nothing is concluded from order or time. Every question has a number, larger than all before it in this epoch; the answers
- * to fetches carry the latest number, and the next fetches repeat the largest that this epoch's leader has told. A fetch
- * that repeats number n was sent behind an answer that was sent behind question n. Late, doubled and reordered fetches can
- * only repeat smaller numbers than they might. Since an epoch has one leader, who counts from 1 and never leads it again, a
- * number never means two questions. What else the fetch says does not matter: a voter whose log parts from the leader's, or
- * that is sent a snapshot first, is in this epoch as well.
+ * _Why there was no later leader._ A majority of voters were still in this epoch at some time after the request, and a
+ * voter durably leaves this epoch before it votes in a later one. The majority must be of the latest voter set in the
+ * leader's log. A later leader may use the previous or the next set, but every majority of those overlaps it.
  *
- * The leader cannot push, so it answers the parked fetches of voters at once while questions wait; a round takes one trip to
- * a majority and back, and all that came before it began share it. The only voter is a majority by itself.
+ * _Which fetches confirm this._ Only fetches of this epoch that were sent after the request; arriving after it is not
+ * enough. A voter's fetch may be delayed in the network while that voter is elected in a later epoch and commits
+ * records. Counting it would let the old leader return an offset that misses those records. One fetch in flight per
+ * replica does not prevent this: a timed-out fetch is retried on another stream, and the original may still arrive.
+ *
+ * So the protocol relies on neither arrival order nor clocks. Each ReadIndex request gets the next `readRound` of the
+ * epoch. Fetch responses carry the latest round, and each Fetch request echoes the highest round received from this
+ * epoch's leader. A fetch that echoes round n was therefore sent after request n arrived. Late, duplicated and
+ * reordered fetches can only echo lower rounds. An epoch has one leader, which counts from 1 and never leads that epoch
+ * again, so a round is never reused. A fetch that gets a diverging epoch or a snapshot id counts too, since its sender
+ * is in this epoch.
+ *
+ * The leader cannot push, so it completes the voters' parked fetches at once while reads are pending. Confirmation
+ * takes one round trip to a majority, shared by all requests that arrived before it began. A single voter is a
+ * majority.
  */
 export function receiveReadIndex(context: RaftContext, requestId: number, request: ReadIndexRequest): void {
   const { role } = context.quorum;
@@ -46,12 +50,12 @@ export function receiveReadIndex(context: RaftContext, requestId: number, reques
   role.reads.set(requestId, { requestId, round: role.readRound, readIndex: role.highWatermark, deadlineMs });
 }
 
-/** Notes what a fetch says of the questions: it was sent behind the one whose number it repeats. */
+/** Records the read round that a fetch echoes, which proves that the fetch was sent after that ReadIndex request. */
 export function confirmReads(progress: Progress, { readRound = 0 }: FetchRequest): void {
   progress.readRound = Math.max(progress.readRound, readRound);
 }
 
-/** Whether a fetch is to be answered at once, so that the voter's next one confirms the questions that wait. */
+/** Whether to respond to a voter's fetch at once, so that its next fetch confirms the pending ReadIndex requests. */
 export function isAskedToConfirm(
   context: RaftContext,
   leader: Leader,
@@ -60,7 +64,7 @@ export function isAskedToConfirm(
   return leader.reads.size > 0 && readRound < leader.readRound && context.history.latest.includes(replica);
 }
 
-/** Answers the questions that are confirmed, or whose time is up; returns when the next one's is. */
+/** Completes the ReadIndex requests that are confirmed or have timed out. Returns the next deadline. */
 export function pollReads(context: RaftContext, leader: Leader): number {
   if (leader.reads.size === 0) return Infinity;
   const confirmed = confirmedRound(context, leader);
@@ -77,14 +81,14 @@ export function pollReads(context: RaftContext, leader: Leader): number {
   return nextMs;
 }
 
-/** The largest number that a majority of voters repeated; a leader that is none itself does not count. */
+/** Returns the highest read round that a majority of voters has echoed. The leader counts only if it is a voter. */
 function confirmedRound({ history }: RaftContext, leader: Leader): number {
   const { voters, majority } = history.latest;
   const rounds = voters.map(({ key }) => leader.voter(key)?.readRound ?? Infinity);
   return rounds.toSorted((left, right) => right - left)[majority - 1] ?? 0;
 }
 
-/** This replica ceases to lead: whoever waits must ask its successor. */
+/** Fails all pending ReadIndex requests with NOT_LEADER_OR_FOLLOWER when leadership ends. */
 export function dismissReads(context: RaftContext, leader: Leader): void {
   for (const requestId of leader.reads.keys()) answer(context, requestId, 'NOT_LEADER_OR_FOLLOWER');
   leader.reads.clear();

@@ -1,12 +1,15 @@
 import type { Ballot } from '../elections/ballot';
 
-/** A voter that asks for votes in an epoch of its own, having voted for itself. */
+/** The role of a voter that has started a new epoch, has voted for itself, and is requesting votes. */
 export interface Candidate {
   readonly name: 'candidate';
   readonly epoch: number;
   readonly ballot: Ballot;
-  /** When it gives up this epoch. A lost candidate waits for it, so that rivals do not meet again at once (KAFKA-18345). */
+  /**
+   * When the election times out. Even a candidate that has lost waits for it, so that rivals do not collide again at
+   * once (KAFKA-18345).
+   */
   electionDeadlineMs: number;
-  /** Whether an eager attempt has shortened the wait already. */
+  /** Whether the deadline has already been shortened for an eager election attempt. */
   isShortened: boolean;
 }

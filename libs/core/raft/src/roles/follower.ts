@@ -1,30 +1,30 @@
 import type { Endpoint } from '@milena/model';
 
-/** A leader that can be reached. */
+/** A leader whose id and endpoint are both known. */
 export interface KnownLeader {
   readonly id: number;
   readonly endpoint: Endpoint;
 }
 
-/** Fetches from the leader of its epoch; a voter or an observer. */
+/** The role of a voter or observer that fetches from the leader of its epoch. */
 export interface Follower {
   readonly name: 'follower';
   readonly epoch: number;
   readonly leader: KnownLeader;
-  /** When the leader counts as gone; moved by every successful fetch. */
+  /** When the fetch timeout expires. Reset by every successful fetch. */
   fetchDeadlineMs: number;
-  /** Whether a fetch from this leader has succeeded in this epoch: from then on pre-votes are refused. */
+  /** Whether a fetch from this leader has succeeded in this epoch. If so, the follower rejects pre-votes. */
   hasFetched: boolean;
-  /** The largest number of a question for the read index that this leader has told (read-index.ts). */
+  /** The highest read round received from this leader (read-index.ts). */
   readRound: number | undefined;
-  /** Whether the connection to the leader broke since: pre-votes are granted again (decision 11). */
+  /** Whether the leader is suspected to have failed or resigned. If so, pre-votes are granted again (decision 11). */
   isLeaderSuspect: boolean;
-  /** When the suspicion makes this voter stand for election once more; undefined: no eager attempt is due. */
+  /** When this voter starts a pre-vote because it suspects the leader; undefined if no eager attempt is scheduled. */
   suspicionDeadlineMs: number | undefined;
   /** Whether the next fetch goes to another node, to learn whether there is a newer leader. */
   asksElsewhere: boolean;
-  /** Whether the leader knows the directory of this static voter. */
+  /** Whether this static voter has reported its directory id to the leader with UpdateVoter. */
   isAnnounced: boolean;
-  /** When it looks next whether its own entry in the voter set is as it should be, or missing. */
+  /** When this replica may next send a request to add, update or remove its own entry in the voter set. */
   ownVoterDueMs: number;
 }

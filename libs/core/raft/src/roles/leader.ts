@@ -3,90 +3,93 @@ import type { DescribeReplicaRequest, Fetcher, FetchRequest, KraftVersions, Vote
 import { matchesReplica, replicaKeyText, type ReplicaKey } from '../voters/replica-key';
 import type { VoterSet } from '../voters/voter-set';
 
-/** What the leader knows of one other replica. */
+/** The leader's state for one other replica (Kafka's LeaderState.ReplicaState). */
 export interface Progress {
   key: ReplicaKey;
-  /** The last fetch offset: everything before it is on that replica's disk. */
+  /** The replica's last fetch offset. A voter has flushed all records before it. */
   logEndOffset: Offset | undefined;
   lastFetchMs: number | undefined;
-  /** When it was last heard from: by a fetch, or while it fetches a snapshot. */
+  /** Time of the replica's last Fetch or FetchSnapshot request. */
   lastContactMs: number | undefined;
   lastCaughtUpMs: number | undefined;
-  /** The leader's log end at that fetch. */
+  /** The leader's log end offset at the replica's last fetch. */
   leaderEndAtLastFetch: Offset;
-  /** When BeginQuorumEpoch is sent to it next, unless it fetches before. */
+  /** When the leader next sends BeginQuorumEpoch to the replica. Postponed by every fetch. */
   beginEpochAtMs: number;
-  /** The largest `readRound` that a fetch of its repeated, 0 for none. */
+  /** The highest `readRound` that the replica has echoed in a fetch, or 0. */
   readRound: number;
   /** Milena version that the replica sent with its last fetch. */
   softwareVersion: string | undefined;
-  /** Whether a sender that may not act as a voter reported this progress. It then never counts for a new voter. */
+  /**
+   * Whether the fetches came from a sender that is not authorized to be a voter. Such progress never counts for
+   * AddVoter.
+   */
   isObserverOnly: boolean;
 }
 
-/** What a static voter said of itself: more than the configuration knows (KIP-853). */
+/** The directory id and supported versions that a static voter reported with UpdateVoter (KIP-853). */
 export interface VoterAnnouncement {
   readonly directoryId: Uuid | undefined;
   readonly kraftVersions: KraftVersions;
 }
 
-/** A fetch that waits for something new. */
+/** A Fetch request that the leader delays until there is new data or `deadlineMs` passes. */
 export interface ParkedFetch {
   readonly requestId: number;
   readonly request: FetchRequest;
   readonly deadlineMs: number;
 }
 
-/** A question for the read index that waits for a majority of voters to confirm that this replica leads. */
+/** A pending ReadIndex request, waiting for a majority of voters to confirm this replica's leadership. */
 export interface ReadQuestion {
   readonly requestId: number;
-  /** Its number: fetches that repeat it, or a larger one, were sent after it came. */
+  /** The request's read round. A fetch that echoes this round or a higher one was sent after the request arrived. */
   readonly round: number;
-  /** The high watermark when it came; undefined while the leader did not know it. */
+  /** The high watermark when the request arrived; undefined if the leader did not know it yet. */
   readonly readIndex: Offset | undefined;
   readonly deadlineMs: number;
 }
 
-/** A voter change the leader works on, one at a time (KIP-853). */
+/** A voter set change in progress. The leader handles one at a time (KIP-853). */
 export interface VoterChange {
   readonly requestId: number;
   readonly request: VoterChangeRequest;
-  /** When whoever asked hears REQUEST_TIMED_OUT. */
+  /** When the request fails with REQUEST_TIMED_OUT. */
   readonly deadlineMs: number;
   /**
-   * `probing`: the endpoint is not known to be that replica's yet. `catchingUp`: the newcomer lacks records. `ready`: the new
-   * voter set may be appended. `committing`: it was, and waits for its majority.
+   * Stage of the change. `probing`: verifying the replica at the endpoint. `catchingUp`: waiting for the new voter to
+   * reach the log end. `ready`: the new voter set may be appended. `committing`: appended but not yet committed.
    */
   stage: 'probing' | 'catchingUp' | 'ready' | 'committing';
-  /** The probe whose answer counts. */
+  /** The latest DescribeReplica request. Responses to earlier ones are ignored. */
   probe: DescribeReplicaRequest | undefined;
-  /** What the newcomer said that it supports. */
+  /** The kraft.version range that the probed replica supports. */
   kraftVersions: KraftVersions | undefined;
 }
 
-/** Observers are forgotten after so long without contact (as Kafka does). */
+/** How long the leader tracks an observer after its last fetch (as in Kafka). */
 const OBSERVER_SESSION_MS = 300_000;
-/** Most observers remembered and most fetches parked. */
+/** Maximum number of tracked observers, and of parked fetches. */
 export const REPLICAS_MAX = 10_000;
 
-/** Leads its epoch: appends, answers fetches, moves the high watermark. */
+/** The leader role: tracks replica progress, the high watermark and pending requests for one epoch. */
 export class Leader {
   readonly name = 'leader';
-  /** Undefined until a record of this epoch is committed (KAFKA-12619). */
+  /** The high watermark. Undefined until a record of this epoch is committed (KAFKA-12619). */
   highWatermark: Offset | undefined;
   readonly parked = new Map<number, ParkedFetch>();
-  /** Number of the last question for the read index. */
+  /** The read round of the latest ReadIndex request. */
   readRound = 0;
-  /** The questions that wait, in the order they came, by request id. */
+  /** Pending ReadIndex requests by request id, in arrival order. */
   readonly reads = new Map<number, ReadQuestion>();
-  /** The voter change under way. */
+  /** The voter set change in progress, if any. */
   change: VoterChange | undefined;
-  /** The static voters that announced themselves to this leader, by id. */
+  /** What static voters have reported to this leader with UpdateVoter, by node id. */
   readonly announced = new Map<number, VoterAnnouncement>();
   private readonly voterProgress = new Map<number, Progress>();
   private readonly observerProgress = new Map<string, Progress>();
 
-  /** `epochStartOffset` is where this epoch's leader change record stands. */
+  /** `epochStartOffset` is the offset of this epoch's LeaderChange record. */
   constructor(
     readonly epoch: number,
     readonly epochStartOffset: Offset,
@@ -94,7 +97,7 @@ export class Leader {
     private readonly self: ReplicaKey,
   ) {}
 
-  /** What is known of the voter; made when missing. Undefined for this replica itself. */
+  /** Returns a voter's progress, creating it if needed. Returns undefined for the leader itself. */
   voter(key: ReplicaKey): Progress | undefined {
     if (matchesReplica(key, this.self)) return undefined;
     let progress = this.voterProgress.get(key.id);
@@ -105,7 +108,10 @@ export class Leader {
     return progress;
   }
 
-  /** What is known of a replica that fetches, voter or not; undefined when there are too many observers. */
+  /**
+   * Returns the progress of a fetching voter or observer, creating it if needed; undefined if there are too many
+   * observers.
+   */
   fetcher({ replica: key, isObserverOnly = false }: Fetcher, voters: VoterSet, nowMs: number): Progress | undefined {
     const voter = voters.voter(key.id);
     if (voter !== undefined && matchesReplica(voter.key, key)) return this.voter(voter.key);
@@ -124,18 +130,18 @@ export class Leader {
     return [...this.observerProgress.values()];
   }
 
-  /** The progress of an observer that fetched lately and may become a voter. */
+  /** Returns the progress of a tracked observer, if that observer is authorized to become a voter. */
   observer(key: ReplicaKey): Progress | undefined {
     const progress = this.observerProgress.get(replicaKeyText(key));
     return progress?.isObserverOnly === true ? undefined : progress;
   }
 
-  /** What is known of replicas goes with them when they become voters, or cease to be. */
+  /** Moves replicas' progress between the voters and the observers after a voter set change. */
   votersChanged(voters: VoterSet): void {
     for (const [id, progress] of this.voterProgress) {
       const voter = voters.voter(id);
       if (voter !== undefined && matchesReplica(progress.key, voter.key)) {
-        // What was fetched before the directory was known may have come to another one.
+        // Offsets acknowledged before the directory id was known may have come from a different directory.
         if (progress.key.directoryId !== voter.key.directoryId) progress.logEndOffset = undefined;
         progress.key = voter.key;
         continue;
@@ -172,19 +178,22 @@ function newProgress(key: ReplicaKey, nowMs: number): Progress {
   };
 }
 
-/** Notes that the replica lives and follows; it need not be told who leads for `quietMs`. */
+/** Records a request from the replica, and postpones the next BeginQuorumEpoch to it by `quietMs`. */
 export function recordContact(progress: Progress, nowMs: number, quietMs: number): void {
   progress.lastContactMs = nowMs;
   progress.beginEpochAtMs = nowMs + quietMs;
 }
 
-/** Notes a valid fetch. Caught up means: it has all there is now, or all there was at its previous fetch (kraft.md 3.12). */
+/**
+ * Records a valid fetch. A replica is caught up if it has reached the leader's log end offset as of now or as of its
+ * previous fetch (kraft.md 3.12).
+ */
 export function recordFetch(progress: Progress, fetchOffset: Offset, leaderEnd: Offset, nowMs: number): void {
   if (fetchOffset >= leaderEnd) progress.lastCaughtUpMs = nowMs;
   else if (progress.lastFetchMs !== undefined && fetchOffset >= progress.leaderEndAtLastFetch) {
     progress.lastCaughtUpMs = progress.lastFetchMs;
   }
-  // A wiped voter comes back with a smaller offset; it is believed (KAFKA-12181).
+  // Accept a lower offset than before: the voter's disk may have been wiped (KAFKA-12181).
   progress.logEndOffset = fetchOffset;
   progress.lastFetchMs = nowMs;
   progress.leaderEndAtLastFetch = leaderEnd;

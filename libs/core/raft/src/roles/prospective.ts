@@ -1,21 +1,21 @@
 import type { Ballot } from '../elections/ballot';
 import type { KnownLeader } from './follower';
 
-/** A voter that asks whether it would be elected (KIP-996), without disturbing anybody's epoch. */
+/** The role of a voter that runs a pre-vote, to learn whether it could win without raising the epoch (KIP-996). */
 export interface Prospective {
   readonly name: 'prospective';
   readonly epoch: number;
-  /** The leader it followed and returns to when it loses. */
+  /** The previous leader, which the voter follows again if it loses the pre-vote. */
   readonly leader: KnownLeader | undefined;
   readonly ballot: Ballot;
-  /** When it began to ask. */
+  /** When the pre-vote started. */
   readonly sinceMs: number;
   readonly electionDeadlineMs: number;
   /**
-   * Set when it granted a pre-vote to somebody of higher rank meanwhile: both would become candidates of the same epoch
-   * and split the vote, so this one waits a moment before it does.
+   * Whether a higher-ranked voter is running for election too. This voter then delays its candidacy to avoid a split
+   * vote.
    */
   outranked: boolean;
-  /** End of that moment. */
+  /** When the delay in favour of the higher-ranked voter ends. */
   yieldUntilMs: number | undefined;
 }

@@ -1,14 +1,14 @@
 import type { ReplicaKey } from '../voters/replica-key';
 
-/** Led this epoch and does not any more. It grants votes to others but must never answer a fetch as leader of the epoch. */
+/** The role of a former leader of the current epoch. It may grant votes, but must never serve fetches in this epoch. */
 export interface Resigned {
   readonly name: 'resigned';
   readonly epoch: number;
   readonly electionDeadlineMs: number;
-  /** Voters to take over, the most up to date first. */
+  /** The preferred successors, most up to date first. */
   readonly preferredCandidates: readonly ReplicaKey[];
-  /** Voters that still have to be told with EndQuorumEpoch; empty after a restart. */
+  /** Voters that have not yet responded to EndQuorumEpoch. Empty after a restart. */
   readonly untold: Set<number>;
-  /** Voters that could not be told at the last try. */
+  /** Voters to which an EndQuorumEpoch request has failed. */
   readonly unreachable: Set<number>;
 }

@@ -25,17 +25,17 @@ function check(end: number, epoch: number, snapshotAt?: number): string {
   return result.ok ? 'ok' : result.error.message;
 }
 
-test('a snapshot may end at any batch border up to the high watermark', () => {
+test('a snapshot may end at any batch boundary up to the high watermark', () => {
   expect(check(2, 1)).toBe('ok');
   expect(check(4, 1)).toBe('ok');
   expect(check(6, 3)).toBe('ok');
 });
 
-test('what is not committed is not in a snapshot', () => {
+test('a snapshot must not include uncommitted records', () => {
   expect(check(8, 3)).toBe('the snapshot ends above the high watermark 6');
 });
 
-test('KAFKA-14619: a snapshot that ends inside a batch is refused, for the log could not start there', () => {
+test('KAFKA-14619: a snapshot that ends inside a batch is rejected, because the log could not start there', () => {
   expect(check(3, 1)).toBe('the snapshot ends inside a batch');
   expect(check(5, 3)).toBe('the snapshot ends inside a batch');
 });
@@ -45,7 +45,7 @@ test('KAFKA-14618: the epoch is that of the last record contained, not of the ne
   expect(check(4, 1)).toBe('ok');
 });
 
-test('a snapshot is of records in the log and newer than the newest one', () => {
+test('a snapshot must match a record in the log and be newer than the latest snapshot', () => {
   expect(check(6, 4)).toBe('the snapshot is of no record in the log');
   expect(check(2, 1, 4)).toBe('the snapshot is of no record in the log');
   expect(check(4, 1, 4)).toBe('the snapshot is not newer than 4');

@@ -4,8 +4,8 @@ import type { RaftBatches } from '../raft-batches';
 import type { RaftLog } from '../raft-log';
 
 /**
- * Whether a replica may make a snapshot named `id` of its own: what it stands for is committed, in the log, ends where a
- * batch ends (KAFKA-14619: the log could not start there otherwise) and is newer than the newest snapshot. Fails with
+ * Validates the id of a snapshot that the replica wants to create. The end offset must be committed, in the log, on a
+ * batch boundary (or the log could not start there, KAFKA-14619), and after the latest snapshot. Fails with
  * INVALID_REQUEST.
  */
 export function checkNewSnapshot(
@@ -14,9 +14,9 @@ export function checkNewSnapshot(
 ): Result<undefined> {
   const { log, batches, highWatermark = 0 } = replica;
   if (id.offset > highWatermark) return refuse(`ends above the high watermark ${highWatermark}`);
-  if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return refuse('is of no record in the log');
+  if (id.offset < log.startOffset() || !continuesSnapshot(log, id)) return refuse('id matches no record in the log');
   const latest = log.latestSnapshot();
-  if (id.offset <= (latest?.offset ?? 0)) return refuse(`is not newer than ${latest?.offset ?? 0}`);
+  if (id.offset <= (latest?.offset ?? 0)) return refuse(`is not newer than the latest snapshot, which ends at offset ${latest?.offset ?? 0}`);
   const [next] = id.offset === log.endOffset() ? [] : batches.read(log.read(id.offset, 1));
   if (next !== undefined && next.baseOffset !== id.offset) return refuse('ends inside a batch');
   return success(undefined);

@@ -1,13 +1,16 @@
 import type { OffsetAndEpoch } from '@milena/model';
 
-/** A snapshot of which a part was received. */
+/** The state of a snapshot download in progress. */
 export interface SnapshotFetch {
   readonly id: OffsetAndEpoch;
-  /** Whose file it is, and in which epoch: replicas make their snapshots themselves, so the bytes of another's may differ. */
+  /**
+   * The leader that the download comes from. Each replica writes its own snapshots, so the same id may have different
+   * bytes on another replica.
+   */
   readonly leaderId: number;
   readonly epoch: number;
-  /** Bytes received, which is where the next piece begins. */
+  /** Number of bytes received, which is the position of the next chunk. */
   readonly position: number;
-  /** Bytes in all; undefined before the first piece. */
+  /** Total size in bytes; undefined before the first chunk. */
   readonly size: number | undefined;
 }

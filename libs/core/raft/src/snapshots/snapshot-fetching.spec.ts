@@ -23,7 +23,7 @@ function piece(position: number, length: number, more: Partial<FetchSnapshotResp
 class Follower {
   readonly cluster: TestCluster;
   readonly node: TestNode;
-  /** What it asked for, newest last: `fetch 0` or `piece 20`. */
+  /** The requests that the follower sent, oldest first: `fetch 0` or `piece 20`. */
   readonly asked: string[] = [];
 
   constructor(
@@ -52,7 +52,9 @@ class Follower {
   }
 }
 
-/** Answers the first fetch with the snapshot's name and every later one with no news; `give` answers for the pieces. */
+/**
+ * Responds to the first fetch with the snapshot id, to later fetches with no records, and to FetchSnapshot with `give`.
+ */
 function offering(give: (position: number, asked: readonly string[]) => RaftResponse | undefined) {
   return (request: RaftRequest, asked: readonly string[]): RaftResponse | undefined => {
     if (request.type === 'fetchSnapshot') return give(request.position, asked);
@@ -61,7 +63,7 @@ function offering(give: (position: number, asked: readonly string[]) => RaftResp
   };
 }
 
-test('pieces are fetched one behind the other, and then what comes behind the snapshot', () => {
+test('fetches the chunks in order, then the records after the snapshot', () => {
   const follower = new Follower(offering((position) => piece(position, 50)));
   follower.cluster.run(60);
   expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'piece 50', 'fetch 5']);
@@ -69,7 +71,7 @@ test('pieces are fetched one behind the other, and then what comes behind the sn
   expect(follower.node.raft?.highWatermark).toBe(5);
 });
 
-test('a voter fetches nothing behind a snapshot before it is durable in its place', () => {
+test('a voter does not fetch past a snapshot until the snapshot is durably installed', () => {
   const follower = new Follower(
     offering((position) => piece(position, 100)),
     { flushMs: 100 },
@@ -80,7 +82,7 @@ test('a voter fetches nothing behind a snapshot before it is durable in its plac
   expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'fetch 5']);
 });
 
-test('what was flushed of a longer log before says nothing of what comes behind the snapshot', () => {
+test('the flushed offset of a longer previous log does not apply to records after the snapshot', () => {
   const behind = encodeTextBatch({ baseOffset: 5, epoch: 4, values: ['new'] });
   const script = (request: RaftRequest): RaftResponse | undefined => {
     if (request.type === 'fetchSnapshot') return piece(request.position, 100);
@@ -93,14 +95,14 @@ test('what was flushed of a longer log before says nothing of what comes behind 
   expect(follower.asked.slice(2)).toEqual(['fetch 5']);
 });
 
-test('after a piece was lost it goes on where its bytes end', () => {
+test('resumes at the last received byte after a chunk is lost', () => {
   const follower = new Follower(offering((position, asked) => (asked.length === 3 ? undefined : piece(position, 50))));
   follower.cluster.run(1000);
   expect(follower.asked.filter((what) => what.startsWith('piece'))).toEqual(['piece 0', 'piece 50', 'piece 50']);
   expect(follower.node.log.history()).toEqual(records);
 });
 
-describe('an answer that does not fit drops what was received', () => {
+describe('a mismatched response abandons the download', () => {
   test.each<[string, Partial<FetchSnapshotResponse>]>([
     ['of another position', { position: 10 }],
     ['of another snapshot', { snapshotId: { ...id, epoch: 1 } }],
@@ -118,29 +120,29 @@ describe('an answer that does not fit drops what was received', () => {
   });
 });
 
-test('a file that turns out to be damaged is fetched again', () => {
+test('a corrupt snapshot is fetched again', () => {
   const damaged = Buffer.from(file.toString().replace('3 2:d', '2 2:d'));
   const follower = new Follower(
     offering((position, asked) => piece(position, 100, asked.length === 2 ? { bytes: damaged } : {})),
   );
   follower.cluster.run(60);
-  expect(follower.asked).toHaveLength(2); // the leader gets the time to look at its own
+  expect(follower.asked).toHaveLength(2); // the leader gets time to check its own copy
   follower.cluster.run(1000);
   expect(follower.asked).toEqual(['fetch 0', 'piece 0', 'fetch 0', 'piece 0', 'fetch 5']);
   expect(follower.node.log.history()).toEqual(records);
 });
 
-test('an unanswered fetch for a new leader keeps the part as long as the leader stays the same', () => {
+test('a partial download survives a fetch timeout if the leader stays the same', () => {
   const follower = new Follower(
     offering((position, asked) => (asked.length >= 3 && asked.length < 5 ? undefined : piece(position, 50))),
   );
-  // Longer than the fetch timeout: it stands for a pre-vote, which nobody grants, and returns to its leader.
+  // Longer than the fetch timeout: the follower starts a pre-vote, gets no votes, and returns to its leader.
   follower.cluster.run(9000);
   expect(follower.asked.filter((what) => what === 'piece 0')).toHaveLength(1);
   expect(follower.node.log.history()).toEqual(records);
 });
 
-test('the whole log gives way to the snapshot, what lies beyond its end too', () => {
+test('the snapshot replaces the entire log, including records beyond its end offset', () => {
   const follower = new Follower(
     (request) =>
       request.type === 'fetchSnapshot'
@@ -155,7 +157,7 @@ test('the whole log gives way to the snapshot, what lies beyond its end too', ()
   expect(follower.node.log.history()).toEqual(records);
 });
 
-test('the high watermark of the leader says nothing about a log that a snapshot must replace', () => {
+test("the leader's high watermark is ignored while a snapshot has yet to replace the log", () => {
   const follower = new Follower(
     (request) => (request.type === 'fetch' ? fetched({ snapshotId: id, highWatermark: offset(9) }) : undefined),
     { log: [1, 1, 1] },
@@ -164,10 +166,10 @@ test('the high watermark of the leader says nothing about a log that a snapshot 
   expect(follower.node.raft?.highWatermark).toBeUndefined();
 });
 
-describe('what is committed stays', () => {
+describe('committed records are never removed', () => {
   const committed = fetched({ highWatermark: offset(7) });
 
-  test('KAFKA-12460: to be told to truncate below the high watermark is fatal', () => {
+  test('KAFKA-12460: a truncation below the high watermark is fatal', () => {
     const follower = new Follower(
       (_, asked) => (asked.length === 1 ? committed : fetched({ divergingEpoch: { epoch: 1, endOffset: offset(6) } })),
       { log: [1, 1, 1, 1, 1, 1, 1] },
@@ -177,7 +179,7 @@ describe('what is committed stays', () => {
     }).toThrow('committed records are never truncated');
   });
 
-  test('to be offered an older snapshot is fatal', () => {
+  test('a snapshot older than the high watermark is fatal', () => {
     const follower = new Follower((_, asked) => (asked.length === 1 ? committed : fetched({ snapshotId: id })), {
       log: [1, 1, 1, 1, 1, 1, 1],
     });
@@ -186,7 +188,7 @@ describe('what is committed stays', () => {
     }).toThrow('committed records are never replaced by an older snapshot');
   });
 
-  test('a leader whose log parts from what the snapshot here stands for is fatal, and not asked for ever', () => {
+  test('a leader that diverges from the local snapshot is fatal instead of causing endless fetches', () => {
     const follower = new Follower(() => fetched({ divergingEpoch: { epoch: 1, endOffset: offset(1) } }));
     follower.node.kill({ losesUnflushed: true });
     follower.node.log.append(encodeTextBatch({ baseOffset: 0, epoch: 2, values: ['x', 'y'] }));

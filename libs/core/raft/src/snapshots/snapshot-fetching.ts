@@ -6,10 +6,10 @@ import type { OutgoingRequest } from '../raft-effects';
 import type { RaftContext } from '../raft-context';
 import type { Follower } from '../roles/follower';
 
-/** The leader's log no longer holds what this one lacks: its snapshot is fetched first. */
+/** Starts downloading the snapshot that the leader named in a Fetch response, unless that download is in progress. */
 export function beginSnapshotFetch(context: RaftContext, role: Follower, id: OffsetAndEpoch): void {
   const { highWatermark = 0, log } = context;
-  invariant(id.offset > highWatermark, 'committed records are never replaced by an older snapshot', {
+  invariant(id.offset > highWatermark, "the leader's snapshot must end above the local high watermark", {
     snapshot: id,
     highWatermark,
   });
@@ -19,7 +19,7 @@ export function beginSnapshotFetch(context: RaftContext, role: Follower, id: Off
   context.snapshotFetch = { id, leaderId: role.leader.id, epoch: role.epoch, position: 0, size: undefined };
 }
 
-/** The request for the next piece; undefined when no snapshot is being received from `destination`. */
+/** Builds the request for the next snapshot chunk; undefined if no download from that node is in progress. */
 export function nextPiece(context: RaftContext, { nodeId }: Destination): FetchSnapshotRequest | undefined {
   const { snapshotFetch, quorum, settings } = context;
   if (snapshotFetch === undefined || nodeId !== snapshotFetch.leaderId) return undefined;
@@ -34,14 +34,14 @@ export function nextPiece(context: RaftContext, { nodeId }: Destination): FetchS
   };
 }
 
-/** Takes in a piece; the last one asks for the snapshot to be installed. */
+/** Handles a FetchSnapshot response. After the last chunk, requests the installation of the snapshot. */
 export function receivePiece(context: RaftContext, sent: OutgoingRequest, response: FetchSnapshotResponse): void {
   const { role } = context.quorum;
   const { snapshotFetch } = context;
   const { error, position, size, bytes } = response;
   if (role.name !== 'follower' || snapshotFetch === undefined) return failFetch(context, sent, 'answered');
   if (error === 'SNAPSHOT_NOT_FOUND' || error === 'POSITION_OUT_OF_RANGE') {
-    // The leader has cleaned it away. The next fetch names a newer one.
+    // The leader has deleted the snapshot. The next Fetch returns the id of a newer one.
     dropSnapshotFetch(context);
     followsLeader(context, role);
     return pauseFetch(context, sent);
@@ -66,14 +66,14 @@ export function receivePiece(context: RaftContext, sent: OutgoingRequest, respon
   context.effects.installSnapshot(snapshotFetch.id);
 }
 
-/** Drops what was received. */
+/** Abandons the snapshot download in progress, if any. */
 export function dropSnapshotFetch(context: RaftContext): void {
   if (context.snapshotFetch === undefined) return;
   context.snapshotFetch = undefined;
   context.log.abandonSnapshot();
 }
 
-/** After a change of role: what was received counts on only while this replica stays with the leader it came from. */
+/** Abandons the snapshot download after a role change, unless the epoch and the leader are unchanged. */
 export function dropSnapshotOfFormerLeader(context: RaftContext): void {
   const { snapshotFetch, quorum } = context;
   if (snapshotFetch === undefined) return;

@@ -2,28 +2,28 @@ import { invariant, type OffsetAndEpoch } from '@milena/model';
 import type { RaftContext } from '../raft-context';
 
 /**
- * The log was emptied to start at the end of a snapshot that came from the leader. Everything kept in memory about the log
- * is told anew: the voters are those of the snapshot, all before its end is committed, and durable.
+ * Updates the in-memory state after a leader's snapshot has replaced the log. The voter set becomes the snapshot's, and
+ * everything before its end offset counts as committed and flushed.
  */
 export function snapshotInstalled(context: RaftContext, id: OffsetAndEpoch): void {
   const { log, nowMs } = context;
   const { role } = context.quorum;
   endInstall(context, id);
-  invariant(role.name !== 'leader', 'a leader has no use for a snapshot', { snapshot: id });
+  invariant(role.name !== 'leader', 'a leader must not install a snapshot', { snapshot: id });
   const ends = { start: log.startOffset(), end: log.endOffset(), lastEpoch: log.lastEpoch() };
   const isInPlace = ends.start === id.offset && ends.end === id.offset && ends.lastEpoch === id.epoch;
-  invariant(isInPlace, 'an installed snapshot is all there is', { snapshot: id, ...ends });
+  invariant(isInPlace, 'after a snapshot is installed, the log must be empty and start at its end offset', { snapshot: id, ...ends });
   context.history.restoreFromSnapshot(id, log.snapshotVoters(id));
   context.votersChanged();
   context.durable.restartAt(id.offset);
   context.raiseHighWatermark(id.offset);
-  // The leader could not be asked meanwhile.
+  // The follower could not fetch during the installation, so restart the fetch timeout.
   if (role.name === 'follower') role.fetchDeadlineMs = nowMs + context.settings.fetchTimeoutMs;
 }
 
 /**
- * The snapshot that was received is damaged: the next fetch begins it, or a newer one, again. The leader gets the time to
- * find out whether it is damaged there.
+ * Handles a downloaded snapshot that turned out to be corrupt. The replica fetches again after a delay, which gives the
+ * leader time to check its own copy.
  */
 export function snapshotRefused(context: RaftContext, id: OffsetAndEpoch): void {
   endInstall(context, id);
@@ -32,6 +32,6 @@ export function snapshotRefused(context: RaftContext, id: OffsetAndEpoch): void 
 
 function endInstall(context: RaftContext, id: OffsetAndEpoch): void {
   const { installing } = context;
-  invariant(installing?.offset === id.offset && installing.epoch === id.epoch, 'an install was asked for', { id });
+  invariant(installing?.offset === id.offset && installing.epoch === id.epoch, 'the snapshot must be the one whose installation was requested', { id });
   context.installing = undefined;
 }

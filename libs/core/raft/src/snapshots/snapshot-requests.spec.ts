@@ -27,7 +27,7 @@ const piece: FetchSnapshotRequest = {
 };
 const fetch: FetchRequest = { ...sampleRequests.fetch, fetchOffset: offset(5) };
 
-describe('a request for a piece is checked in order', () => {
+describe('FetchSnapshot validation order', () => {
   test.each<[string, FetchSnapshotRequest]>([
     ['INCONSISTENT_CLUSTER_ID', { ...piece, clusterId: 'other', epoch: 0 }],
     ['FENCED_LEADER_EPOCH', { ...piece, epoch: 0, snapshotId: { ...id, epoch: 0 } }],
@@ -44,12 +44,12 @@ describe('a request for a piece is checked in order', () => {
     expect(quorum().ask(3, request)).toMatchObject({ error, size: 0, bytes: new Uint8Array(0) });
   });
 
-  test('who does not lead says who does', () => {
+  test('a non-leader returns the current leader', () => {
     expect(quorum().ask(2, piece)).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3 });
   });
 });
 
-test('pieces are cut by what was asked for and by the limit of the leader, and together are the file', () => {
+test("chunks are limited by the request and by the leader's maximum, and add up to the file", () => {
   const cluster = quorum({ settings: { fetchSnapshotMaxBytes: 50 } });
   const first = cluster.ask(3, piece);
   const second = cluster.ask(3, { ...piece, position: 50, maxBytes: 20 });
@@ -63,8 +63,8 @@ test('pieces are cut by what was asked for and by the limit of the leader, and t
   expect(file).toEqual(cluster.node(3).log.readSnapshot(id, 0, 1000));
 });
 
-describe('whoever fetches a snapshot is alive', () => {
-  test('a leader does not step down while the only other voter up fetches a snapshot for longer than check-quorum allows', () => {
+describe('FetchSnapshot counts as contact', () => {
+  test('a leader does not resign while the only other live voter downloads a snapshot for longer than the check-quorum timeout', () => {
     const cluster = quorum({ settings: { fetchSnapshotMaxBytes: 1 } });
     cluster.node(1).kill({ losesUnflushed: true });
     cluster.node(2).kill({ losesUnflushed: true });
@@ -78,7 +78,7 @@ describe('whoever fetches a snapshot is alive', () => {
     expect(leader.raft?.leadership.role).not.toBe('leader');
   });
 
-  test('an observer that fetches a snapshot is remembered, without a log end that it acknowledged', () => {
+  test('an observer that fetches a snapshot is tracked, without a log end offset', () => {
     const cluster = quorum();
     cluster.ask(3, { ...piece, replica: { id: 101 } });
     cluster.run(299_000);
@@ -89,7 +89,7 @@ describe('whoever fetches a snapshot is alive', () => {
   });
 });
 
-test('KAFKA-12181: a voter that lost its disk is believed, and what it acknowledged before counts no more', () => {
+test('KAFKA-12181: the earlier acknowledgements of a voter that lost its disk no longer count', () => {
   const cluster = startedQuorum({ settleMs: 0 });
   const leader = cluster.node(3);
   for (const node of [1, 2]) cluster.node(node).kill({ losesUnflushed: false });
@@ -105,7 +105,7 @@ test('KAFKA-12181: a voter that lost its disk is believed, and what it acknowled
   expect(voter()?.logEndOffset).toBe(-1);
 });
 
-test('a fetch that waits while the log is cleaned is answered with what was appended', () => {
+test('a fetch that is parked while the log is cleaned still gets the appended records', () => {
   const cluster = quorum();
   const leader = cluster.node(3);
   leader.append(['e']);
@@ -128,7 +128,7 @@ test('a fetch that waits while the log is cleaned is answered with what was appe
   ]);
 });
 
-test('a restart of a replica whose log starts at a snapshot knows at once what is committed', () => {
+test('a replica whose log starts at a snapshot has a high watermark right after a restart', () => {
   const cluster = quorum({ source: 'checkpoint' });
   const node = cluster.node(1);
   const { voters } = node.raft ?? {};

@@ -7,8 +7,8 @@ import { recordContact } from '../roles/leader';
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * The leader's side of FetchSnapshot (KIP-630). A snapshot never changes, so pieces need no state here: each request says
- * where it goes on. Whoever asks lives and follows, which counts for check-quorum like a fetch.
+ * Handles a FetchSnapshot request on the leader (KIP-630). Snapshots are immutable and each request has a position, so
+ * the leader has no state per download. The request counts for check-quorum like a Fetch.
  */
 export function answerFetchSnapshot(context: RaftContext, request: FetchSnapshotRequest): FetchSnapshotResponse {
   const { log, nowMs, settings } = context;
@@ -21,7 +21,7 @@ export function answerFetchSnapshot(context: RaftContext, request: FetchSnapshot
   if (request.maxBytes <= 0 || snapshotId.epoch > request.epoch) return refuse(context, request, 'INVALID_REQUEST');
   const progress = role.fetcher(request, context.history.latest, nowMs);
   if (progress !== undefined) recordContact(progress, nowMs, settings.fetchTimeoutMs / 2);
-  // The bootstrap checkpoint is each node's own, and what it says is in the log (KIP-853).
+  // The bootstrap checkpoint is local to each node and never served; its content is in the log (KIP-853).
   const size = snapshotId.offset === 0 ? undefined : log.snapshotSize(snapshotId);
   if (size === undefined) return refuse(context, request, 'SNAPSHOT_NOT_FOUND');
   if (position < 0 || position >= size) return refuse(context, request, 'POSITION_OUT_OF_RANGE');

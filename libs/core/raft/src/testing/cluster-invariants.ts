@@ -8,9 +8,9 @@ import { VoterInvariants } from './voter-invariants';
 import { rulingVoters } from './voters-in-log';
 
 /**
- * Watches a whole cluster from outside: election safety, leader completeness, log matching, the committed prefix, what a
- * majority has on disk, epochs and votes on disk, snapshots (invariants R1 to R8 of libs/harness/simulation), and who
- * votes (R9, R10).
+ * Checks Raft's safety properties across a test cluster: election safety, leader completeness, log matching, the
+ * committed prefix, durability on a majority, persisted epochs and votes, and snapshots (invariants R1 to R8 of
+ * libs/harness/simulation), and the voter set rules (R9, R10).
  */
 export class ClusterInvariants {
   private readonly leaderOfEpoch = new Map<number, number>();
@@ -33,7 +33,7 @@ export class ClusterInvariants {
     return this.leaderOfEpoch.size;
   }
 
-  /** Cheap enough to run after every event. */
+  /** Checks the invariants that are cheap enough to run after every event. */
   check(): void {
     for (const node of this.cluster.nodes.values()) {
       this.checkDisk(node);
@@ -45,18 +45,22 @@ export class ClusterInvariants {
     this.voters.check();
   }
 
-  /** Voter sets that were committed. */
+  /** Number of committed voter sets. */
   get voterSetCount(): number {
     return this.committed.filter((record) => record.endsWith(':<voters>')).length;
   }
 
-  /** What an answer says of a replica's epoch, and so the vote it grants there, is on that replica's disk. */
+  /**
+   * Checks that the epoch in a response, and so any vote that it grants, was persisted before the response was sent.
+   */
   checkAnswer(node: TestNode, response: RaftResponse): void {
     const { file } = node;
     demand(response.epoch <= file.leaderEpoch, `${node.id} told of epoch ${response.epoch} before it was on disk`);
   }
 
-  /** Records of one offset and epoch are equal, and so is everything before them. */
+  /**
+   * Checks log matching: if two logs have a record with the same offset and epoch, they are equal up to that record.
+   */
   checkLogMatching(): void {
     const logs = [...this.cluster.nodes.values()].map((node) => node.log.history());
     for (const left of logs) {
@@ -100,7 +104,7 @@ export class ClusterInvariants {
       this.committed.push(log[offset] ?? 'nothing');
     }
     this.checkPrefix(node, highWatermark, 'committed records differ');
-    // What a snapshot holds was committed by others, or in a former life.
+    // A snapshot's records were committed by another leader or before a restart.
     const isOfSnapshot = node.log.snapshotIds.some(({ offset }) => offset === highWatermark);
     if (raft.leadership.role === 'leader' && !isOfSnapshot) this.checkCommit(node, highWatermark);
   }

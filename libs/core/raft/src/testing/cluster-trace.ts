@@ -8,7 +8,7 @@ import type { NodeObserver, TestNode } from './test-node';
 /** Kinds of events a transcript can show. */
 export type TraceTopic = 'roles' | 'votes' | 'epochs' | 'fetches' | 'commits' | 'persists' | 'voters';
 
-/** Writes down what happens in a cluster, one line per event, for the topics asked for. */
+/** Records the events of a test cluster as transcript lines, for the enabled topics. */
 export class ClusterTrace implements NodeObserver {
   topics = new Set<TraceTopic>(['roles', 'votes', 'commits']);
   private lines: string[] = [];
@@ -18,7 +18,7 @@ export class ClusterTrace implements NodeObserver {
 
   constructor(private readonly nowMs: () => number) {}
 
-  /** The lines since the last call. */
+  /** Returns and clears the lines recorded since the last call. */
   take(): readonly string[] {
     const { lines } = this;
     this.lines = [];
@@ -60,15 +60,15 @@ export class ClusterTrace implements NodeObserver {
   }
 
   answers(): void {
-    // The receiver's line shows it.
+    // Not traced: the response is shown when it is received.
   }
 
-  /** Writes a line that is no topic's. */
+  /** Records a line regardless of the enabled topics. */
   tell(line: string): void {
     this.lines.push(`${this.time()}  ${line}`);
   }
 
-  /** The voter set that rules on a node is another one than after the effects before. */
+  /** Records a line if the node's voter set has changed since its previous effects. */
   private tellVoters(node: TestNode, life: string): void {
     const voters = node.raft?.voters.voters.map(({ key }) => replicaKeyText(key)).join(' ') ?? '';
     const before = this.voters.get(life);

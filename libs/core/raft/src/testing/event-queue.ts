@@ -23,7 +23,7 @@ export class EventQueue {
     this.events.splice(low, 0, event);
   }
 
-  /** Runs every event due within `ms`, then stands at the end of it; `afterEach` runs behind every event. */
+  /** Advances time by `ms`, running every event that becomes due. Calls `afterEach` after each event. */
   run(ms: number, afterEach: () => void = () => undefined): void {
     const untilMs = this.nowMs + ms;
     for (let next = this.events[0]; next !== undefined && next.atMs <= untilMs; next = this.events[0]) {

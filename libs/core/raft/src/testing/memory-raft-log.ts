@@ -16,13 +16,13 @@ interface Records {
 }
 
 /**
- * A log in memory whose unflushed part a crash loses, with snapshots beside it, which are durable from the moment they have
- * their name. `maker` is written into the snapshots made here, so that no two replicas' are equal byte by byte.
+ * An in-memory RaftLog. A crash loses its unflushed records; snapshots are durable once they have their final name.
+ * `maker` is written into each snapshot created here, so that the snapshots of two replicas differ byte for byte.
  */
 export class MemoryRaftLog implements RaftLog {
   private records: Records = { start: ZERO_OFFSET, batches: [] };
   private durable: Records = this.records;
-  /** Ordered by offset. */
+  /** The snapshots, ordered by end offset. */
   private snapshots: readonly StoredSnapshot[] = [];
   private part: { readonly id: OffsetAndEpoch; bytes: Buffer } | undefined;
   private restarts = 0;
@@ -38,24 +38,27 @@ export class MemoryRaftLog implements RaftLog {
     return this.records.batches;
   }
 
-  /** The same array as long as no snapshot comes or goes. */
+  /** The snapshot ids. The array's identity changes only when a snapshot is added or deleted. */
   get snapshotIds(): readonly OffsetAndEpoch[] {
     return this.ids;
   }
 
-  /** What the snapshot says of the records before its end, as `history` has them. */
+  /** Returns the records that a snapshot covers, in the format of `history`. */
   recordsIn(id: OffsetAndEpoch): readonly string[] {
     return this.find(id)?.records ?? [];
   }
 
-  /** Everything from offset 0 on as `epoch:value`, what a snapshot stands for included; `durably`: what a crash leaves. */
+  /**
+   * Returns all records from offset 0 as `epoch:value`, including those in snapshots. With `durably`, only those that
+   * would survive a crash.
+   */
   history(how?: 'durably'): readonly string[] {
     const known = this.historyOf(how === 'durably' ? this.durable : this.records);
     const latest = this.snapshots.at(-1);
     return how === 'durably' && latest !== undefined && known.length < latest.id.offset ? latest.records : known;
   }
 
-  /** Begins a flush; what it returns completes it. */
+  /** Starts a flush and returns a function that completes it. */
   beginFlush(): () => void {
     const { records, restarts } = this;
     return () => {
@@ -68,7 +71,9 @@ export class MemoryRaftLog implements RaftLog {
     this.records = this.durable;
   }
 
-  /** What a driver does before the state machine starts: nothing half done is left. */
+  /**
+   * Runs the driver's startup recovery: discards a partial download and finishes an interrupted snapshot installation.
+   */
   recover(): void {
     this.part = undefined;
     const latest = this.latestSnapshot();
@@ -155,7 +160,10 @@ export class MemoryRaftLog implements RaftLog {
     this.part = undefined;
   }
 
-  /** Gives the received file its final name: the first step of an install. False when it is damaged; then it is dropped. */
+  /**
+   * First step of an installation: gives the downloaded snapshot its final name. If it is corrupt, discards it and
+   * returns false.
+   */
   placeReceived(): boolean {
     const { part } = this;
     invariant(part !== undefined, 'a snapshot was begun');
@@ -165,7 +173,7 @@ export class MemoryRaftLog implements RaftLog {
     return isIntact;
   }
 
-  /** Empties the log to start at the end of the snapshot, durably: the second step of an install. */
+  /** Second step of an installation: durably empties the log to start at the snapshot's end offset. */
   restartAt(id: OffsetAndEpoch): void {
     this.restarts += 1;
     this.records = { start: id.offset, batches: [] };
@@ -173,7 +181,7 @@ export class MemoryRaftLog implements RaftLog {
     this.setSnapshots(this.snapshots.filter((stored) => stored.id.offset >= id.offset));
   }
 
-  /** Makes a snapshot of everything before `end`. */
+  /** Creates a snapshot of all records before `end`. */
   makeSnapshot(end: Offset): void {
     const records = this.history().slice(0, end);
     const epoch = Number(records.at(-1)?.split(':', 1)[0]);
@@ -182,7 +190,7 @@ export class MemoryRaftLog implements RaftLog {
     this.keep({ id, records, voters, bytes: encodeTextSnapshot({ id, maker: this.maker, voters, records }) });
   }
 
-  /** Drops what the snapshot stands for, older snapshots included. */
+  /** Deletes the records that the snapshot covers, and all older snapshots. */
   cleanTo({ offset: start }: OffsetAndEpoch): void {
     this.records = { start, batches: behind(start, this.records) };
     this.durable = { start, batches: behind(start, this.durable) };

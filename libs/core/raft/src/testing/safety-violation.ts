@@ -1,9 +1,9 @@
-/** A broken rule of Raft. */
+/** Thrown when a Raft safety property is violated. */
 export class SafetyViolation extends Error {
   override readonly name = 'SafetyViolation';
 }
 
-/** Throws a SafetyViolation unless the rule holds. */
+/** Throws a SafetyViolation unless the condition holds. */
 export function demand(condition: boolean, complaint: string): void {
   if (!condition) throw new SafetyViolation(complaint);
 }

@@ -39,7 +39,7 @@ const updateVoter: UpdateVoterRequest = {
 };
 
 /**
- * Sound requests in a quorum of three (`startedQuorum`): voter 1 asks 3 for its vote in epoch 2, and fetches behind the two
- * records it has of epoch 1; controller 4 is to be added; voter 1 announces its entry as it is.
+ * Valid requests for the three-voter cluster of `startedQuorum`: voter 1 requests the vote of 3 in epoch 2, fetches
+ * after its two records of epoch 1, and sends UpdateVoter with its unchanged entry; AddVoter adds controller 4.
  */
 export const sampleRequests = { vote, fetch, addVoter, updateVoter };

@@ -3,14 +3,14 @@ import { demand } from './safety-violation';
 import type { TestNode } from './test-node';
 
 /**
- * Watches the snapshots of a cluster from outside (invariant R8): each says what the committed records before its end say,
- * none ends above what is committed, and what lies before a log start is in one.
+ * Checks the snapshots of a test cluster (invariant R8): each matches the committed records before its end offset, none
+ * includes uncommitted records, and all records before a log start offset are in a snapshot.
  */
 export class SnapshotInvariants {
   private readonly seen = new Set<string>();
   private readonly checked = new Map<number, readonly OffsetAndEpoch[]>();
 
-  /** `committed` grows: `epoch:value` of every committed record. */
+  /** `committed` is the growing list of all committed records, as `epoch:value`. */
   constructor(private readonly committed: readonly string[]) {}
 
   check({ id: nodeId, log, installsRefused }: TestNode): void {

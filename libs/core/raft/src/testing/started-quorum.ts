@@ -1,14 +1,14 @@
 import { TestCluster, type TestClusterOptions } from './test-cluster';
 
-/** What a quorum for specs is made of: three voters and seed 1 unless said. */
+/** Options of `startedQuorum`. The defaults are three voters and seed 1. */
 export interface StartedQuorumOptions extends Partial<TestClusterOptions> {
-  /** What the leader appends at once; nothing unless said. */
+  /** Values that the leader appends right after its election. Default: none. */
   readonly values?: readonly string[];
-  /** How long it runs afterwards. */
+  /** How long the cluster runs after the election and the append. */
   readonly settleMs: number;
 }
 
-/** A cluster whose nodes all run, of which 3 leads epoch 1 and has committed its leader change. */
+/** Starts a test cluster and runs it until node 3 leads epoch 1 and has committed its LeaderChange record. */
 export function startedQuorum({ values, settleMs, ...options }: StartedQuorumOptions): TestCluster {
   const cluster = new TestCluster({ voters: 3, seed: 1, ...options });
   for (const node of cluster.nodes.values()) node.start();

@@ -7,19 +7,22 @@ import { EventQueue } from './event-queue';
 import { TestNetwork, type Weather } from './test-network';
 import { testDirectory, testEndpoint, TestNode, type NodeObserver } from './test-node';
 
-/** What a test cluster is made of. Voters are 1..n, joiners the next ids, observers 101... */
+/** Options of a TestCluster. Voters have the ids 1 to n, joiners the following ids, and observers start at 101. */
 export interface TestClusterOptions {
   readonly voters: number;
-  /** Controllers that are no voters, and become some only while kraft.version is 1. */
+  /** Number of controllers outside the initial voter set. They can be added only at kraft.version 1. */
   readonly joiners?: number;
-  /** How long a flush of theirs takes; `flushMs` unless said. */
+  /** Duration of a flush on a joiner. Default: `flushMs`. */
   readonly joinerFlushMs?: number;
-  /** Whether controllers ask to become voters by themselves. */
+  /** Whether controllers add themselves to the voter set. */
   readonly autoJoin?: boolean;
   readonly observers?: number;
   readonly seed?: number;
   readonly source?: 'static' | 'checkpoint';
-  /** Whether static voters have directory ids, which their configuration does not name: dynamic ones always have. */
+  /**
+   * Whether static voters have directory ids, which are not in the voter configuration. Dynamic voters always have
+   * them.
+   */
   readonly directories?: boolean;
   readonly weather?: Weather;
   readonly persistMs?: number;
@@ -30,12 +33,12 @@ export interface TestClusterOptions {
 
 const NOBODY: NodeObserver = { effects: () => undefined, received: () => undefined, answers: () => undefined };
 
-/** The voters 1..n, as configuration names them or with the directory ids that dynamic voters have. */
+/** Creates the voter set 1 to `count`: static, or with directory ids for `checkpoint`. */
 export function testVoters(count: number, how: 'static' | 'checkpoint' = 'static'): VoterSet {
   return VoterSet.of(Array.from({ length: count }, (_, index) => testVoter(index + 1, how)));
 }
 
-/** Voter `id` with an endpoint of its own. */
+/** Creates the voter `id` with its test endpoint. */
 export function testVoter(id: number, how: 'static' | 'checkpoint' = 'static'): Voter {
   return { key: testReplica(id, how), endpoint: testEndpoint(id), kraftVersions: { min: 0, max: 1 } };
 }
@@ -95,7 +98,7 @@ export class TestCluster {
     return leaders.toSorted((left, right) => epoch(right) - epoch(left))[0];
   }
 
-  /** What the node answers to a request that comes from outside the cluster. */
+  /** Sends a client request to a node and runs the cluster until the response arrives. */
   ask<Request extends RaftRequest>(
     id: number,
     request: Request,

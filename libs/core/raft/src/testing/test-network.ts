@@ -3,20 +3,20 @@ import type { SeededRandom } from '@milena/platform/testing';
 import type { RaftRequest, RaftResponse } from '../messages';
 import type { EventQueue } from './event-queue';
 
-/** What a node offers to the network. */
+/** A node as seen by the test network. */
 export interface NetworkPeer {
   isUp(): boolean;
-  /** The only port it listens at; undefined: at any. */
+  /** The port that the node listens on; undefined to accept any port. */
   readonly port?: number | undefined;
-  /** Counts its starts; a request to a former life never gets an answer. */
+  /** Returns the node's incarnation: its number of starts. Requests to an earlier incarnation never get a response. */
   life(): number;
   serve(request: RaftRequest, reply: (response: RaftResponse) => void): void;
 }
 
-/** How the network misbehaves. */
+/** Latency and message loss of the test network. */
 export interface Weather {
   readonly latencyMs: { readonly min: number; readonly max: number };
-  /** Probability that a message is lost; its sender hears of it when the timeout ends. */
+  /** Probability that a message is lost. The request then fails with a timeout. */
   readonly loss: number;
 }
 
@@ -42,7 +42,7 @@ export class TestNetwork {
     public weather: Weather,
   ) {}
 
-  /** Nothing passes between the two any more, in silence. */
+  /** Partitions two nodes: messages between them are dropped silently. */
   isolate(left: number, right: number): void {
     this.cut.add(`${left}/${right}`).add(`${right}/${left}`);
   }
@@ -51,7 +51,7 @@ export class TestNetwork {
     this.cut.clear();
   }
 
-  /** The process of `id` is gone: who waits for its answer sees the connection break. */
+  /** Simulates the death of process `id`: all in-flight requests to it fail with a connection reset. */
   reset(id: number): void {
     for (const { call, settle } of this.open) {
       if (call.to === id && !this.isCut(call.from, id) && settle())

@@ -14,20 +14,20 @@ import { MemoryRaftLog } from './memory-raft-log';
 import type { NetworkPeer, TestNetwork } from './test-network';
 import { encodeTextBatch, textBatches } from './transcripts/text-batches';
 
-/** Watches what a node does. */
+/** Callbacks that observe a test node. */
 export interface NodeObserver {
   effects(node: TestNode, effects: RaftEffects): void;
-  /** A request came, or the answer of node `from` to a request of this node's. */
+  /** Called when the node receives a request, or a response from node `from`. */
   received(node: TestNode, message: RaftRequest | RaftResponse, from?: number): void;
-  /** The answer leaves the node. */
+  /** Called when the node sends a response. */
   answers(node: TestNode, response: RaftResponse): void;
 }
 
 /** Settings of one node. */
 export type TestNodeOptions = Pick<RaftOptions, 'self' | 'endpoint' | 'bootstrap' | 'settings' | 'autoJoin'> & {
-  /** Whom it asks for the leader while it knows no voters. */
+  /** Bootstrap servers, used while the node knows no voters. */
   readonly servers: readonly Endpoint[];
-  /** Whom it asks when its disk was replaced, for the first voters may be gone by then. */
+  /** Bootstrap servers after a disk replacement, when the initial voters may be gone. */
   readonly controllers: readonly Endpoint[];
   readonly persistMs: number;
   readonly flushMs: number;
@@ -43,25 +43,25 @@ export function testDirectory(id: number, disk = 1): string {
   return disk === 1 ? `disk${id}` : `disk${id}-${disk}`;
 }
 
-/** A replica with its disk and a driver that keeps the order RaftEffects demands. */
+/** A test replica with an in-memory disk and a minimal driver that follows the ordering contract of RaftEffects. */
 export class TestNode implements NetworkPeer {
   raft: Raft | undefined;
   log: MemoryRaftLog;
   /** The quorum-state file. */
   file: QuorumState = INITIAL_QUORUM_STATE;
-  /** Another one once the disk was replaced. */
+  /** The node's replica key. It changes when the disk is replaced. */
   self: ReplicaKey;
-  /** Where it serves the quorum, when it does. */
+  /** The node's endpoint for Raft RPCs; undefined for a pure observer. */
   endpoint: Endpoint | undefined;
-  /** Whom its configuration names since somebody changed it. */
+  /** Bootstrap servers that a test has set, overriding the defaults. */
   addresses: readonly Endpoint[] | undefined;
   private bootstrap: BootstrapVoters;
   private disks = 1;
   private readonly lostDisks = new Map<string, readonly string[]>();
-  /** Snapshots installed, and refused as damaged, since the node was made. */
+  /** Numbers of snapshots that the node has installed, and rejected as corrupt, across restarts. */
   installs = 0;
   installsRefused = 0;
-  /** Whether the log is that of a snapshot of which the state machine does not know yet. */
+  /** Whether a snapshot has replaced the log but the state machine has not been notified yet. */
   isInstalling = false;
   private lives = 0;
   private nextRequestId = 1;
@@ -92,7 +92,7 @@ export class TestNode implements NetworkPeer {
     return this.endpoint?.port;
   }
 
-  /** The voters it knows before its log says anything. */
+  /** The node's bootstrap voter set. */
   get bootstrapVoters(): VoterSet {
     return this.bootstrap.voters;
   }
@@ -136,7 +136,7 @@ export class TestNode implements NetworkPeer {
     return this.disks > 1 ? this.options.controllers : this.options.servers;
   }
 
-  /** A node that is down gets an empty disk, formatted to join the quorum that is there. */
+  /** Gives a stopped node an empty disk, formatted to join the existing quorum. */
   replaceDisk(): void {
     this.lostDisks.set(replicaKeyText(this.self), this.log.history('durably'));
     this.disks += 1;
@@ -146,17 +146,17 @@ export class TestNode implements NetworkPeer {
     this.file = INITIAL_QUORUM_STATE;
   }
 
-  /** What the disk of that replica of this node holds durably, or held when it was replaced. */
+  /** Returns the durable records of one of this node's disks: the current one, or a replaced one as it was last. */
   durableHistory(key: ReplicaKey): readonly string[] {
     return this.lostDisks.get(replicaKeyText(key)) ?? this.log.history('durably');
   }
 
-  /** A node that is down will be reached at another port from its next start on. */
+  /** Changes the port of a stopped node, effective from its next start. */
   move(port: number): void {
     this.endpoint = { ...testEndpoint(this.id), port };
   }
 
-  /** The process is gone; `losesUnflushed`: the machine with it. */
+  /** Kills the node's process. With `losesUnflushed`, simulates a power failure. */
   kill({ losesUnflushed }: { readonly losesUnflushed: boolean }): void {
     if (this.raft === undefined) return;
     this.raft = undefined;
@@ -174,7 +174,7 @@ export class TestNode implements NetworkPeer {
     return outcome;
   }
 
-  /** Makes a snapshot of everything committed; says why not when it must not. */
+  /** Creates a snapshot at the high watermark. Returns the outcome as a transcript line. */
   makeSnapshot(): string {
     const { raft, log } = this;
     const highWatermark = raft?.highWatermark;
@@ -186,11 +186,11 @@ export class TestNode implements NetworkPeer {
     return `has snapshot ${id.offset}-${id.epoch}`;
   }
 
-  /** Drops the records its newest snapshot stands for. */
+  /** Deletes the records that the latest snapshot covers. Returns the outcome as a transcript line. */
   clean(): string {
     const newest = this.log.latestSnapshot();
     if (newest === undefined) return 'has no snapshot';
-    // A driver that installs one leaves the log to the install.
+    // Like the real driver, do not clean the log while a snapshot is being installed.
     if (this.raft !== undefined && newest.offset > (this.raft.highWatermark ?? 0)) return 'is installing a snapshot';
     this.log.cleanTo(newest);
     return `log starts at ${newest.offset}`;
@@ -205,7 +205,7 @@ export class TestNode implements NetworkPeer {
     });
   }
 
-  /** Gives the state machine an input and carries out what comes of it. */
+  /** Passes an input to the state machine and carries out the resulting effects. */
   input(give: (raft: Raft) => void): void {
     const { raft } = this;
     if (raft === undefined) return;
@@ -219,7 +219,7 @@ export class TestNode implements NetworkPeer {
     this.release();
   }
 
-  /** Runs later, unless the node died meanwhile. */
+  /** Schedules a callback that is skipped if the node is killed or restarted first. */
   private inThisLife(delayMs: number, run: () => void): void {
     const life = this.lives;
     this.events.after(delayMs, () => {

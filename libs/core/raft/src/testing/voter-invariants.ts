@@ -6,9 +6,9 @@ import type { TestNode } from './test-node';
 import { rulingVoters, votersInLog } from './voters-in-log';
 
 /**
- * Watches who votes: the voter set that rules is the last one in the log (R9), two sets in a row differ by one voter and
- * one change at most is not committed (R9), only voters stand for election, or who was one before a removal that is not
- * committed, and no epoch comes from a pre-vote (R10).
+ * Checks the voter rules. R9: the effective voter set is the last one in the log, consecutive sets differ by at most
+ * one voter, and at most one change is uncommitted. R10: only a voter, or one whose removal is uncommitted, starts an
+ * election, and a pre-vote never raises the epoch.
  */
 export class VoterInvariants {
   private highestEpoch = 0;
@@ -20,7 +20,7 @@ export class VoterInvariants {
     private readonly committedCount: () => number,
   ) {}
 
-  /** Runs after every event. */
+  /** Checks the voter invariants. Called after every event. */
   check(): void {
     for (const node of this.cluster.nodes.values()) {
       if (node.raft === undefined || node.isInstalling) continue;
@@ -64,7 +64,7 @@ export class VoterInvariants {
     let uncommitted = 0;
     for (const [index, { voters, offset }] of sets.entries()) {
       const before = sets[index - 1];
-      // What ruled before the log began may be unknown to a newcomer.
+      // A new replica may not know the voter set that applied before the start of its log.
       if (before === undefined || before.voters.size === 0 || before.offset < 0) continue;
       const difference = changedKeys(before.voters, voters);
       demand(difference <= 1, `two sets in the log of ${node.id} differ by ${difference} voters`);
@@ -78,7 +78,7 @@ export class VoterInvariants {
   }
 }
 
-/** How many voters are in one of the sets only. */
+/** Counts the voters that are in exactly one of the two sets. */
 function changedKeys(left: VoterSet, right: VoterSet): number {
   const has = (set: VoterSet, key: VoterSet['voters'][number]['key']) =>
     set.voters.some((voter) => voter.key.id === key.id && matchesReplica(voter.key, key));

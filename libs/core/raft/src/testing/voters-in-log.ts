@@ -3,21 +3,21 @@ import { VoterSet } from '../voters/voter-set';
 import type { TestNode } from './test-node';
 import type { TextBatch } from './transcripts/text-batches';
 
-/** A voter set as a log has it. */
+/** A voter set and its position in a log. */
 export interface VotersInLog {
-  /** Where its record stands; -1 for the set that ruled before the log begins. */
+  /** Offset of the voters record; -1 for the set that applied before the log start offset. */
   readonly offset: number;
   readonly voters: VoterSet;
 }
 
 const cache = new WeakMap<readonly TextBatch[], readonly VotersInLog[]>();
 
-/** The voter sets of a node's log, oldest first, read from its records: what the state machine should know by itself. */
+/** Reads the voter sets from a node's log, oldest first, as a reference for the state machine's own history. */
 export function votersInLog(node: TestNode): readonly [VotersInLog, ...VotersInLog[]] {
   return [{ offset: -1, voters: votersBeforeLog(node) }, ...writtenVoters(node.log.contents)];
 }
 
-/** The voter set that a node's log makes rule, committed or not. */
+/** Returns the latest voter set in a node's log, committed or not. */
 export function rulingVoters(node: TestNode): VoterSet {
   return writtenVoters(node.log.contents).at(-1)?.voters ?? votersBeforeLog(node);
 }

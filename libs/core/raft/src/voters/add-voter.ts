@@ -3,13 +3,13 @@ import type { AddVoterRequest, KraftVersions } from '../messages';
 import { refusedChange, type RefusedChange } from './refused-change';
 import type { VoterSet } from './voter-set';
 
-/** Why `voters` cannot take this newcomer. An id is there once: whoever replaced its disk must be removed first. */
+/** Validates an AddVoter request. Node ids are unique, so a voter with a replaced disk must be removed first. */
 export function newcomerRefusal(voters: VoterSet, { voter }: AddVoterRequest): RefusedChange | undefined {
   if (voters.voter(voter.id) === undefined) return undefined;
-  return refusedChange('DUPLICATE_VOTER', `a voter with id ${voter.id} is in the voter set already`);
+  return refusedChange('DUPLICATE_VOTER', `a voter with id ${voter.id} is already in the voter set`);
 }
 
-/** The voter set with the newcomer; `kraftVersions` is what it told the probe. */
+/** Returns the voter set with the new voter added. `kraftVersions` comes from its DescribeReplica response. */
 export function withNewcomer(
   voters: VoterSet,
   { voter, endpoint }: AddVoterRequest,

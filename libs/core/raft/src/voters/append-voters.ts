@@ -4,8 +4,8 @@ import type { RaftContext } from '../raft-context';
 import type { VoterSet } from './voter-set';
 
 /**
- * The leader appends a voter set, behind `before` in the same batch. It rules from here on, for the leader's own counting
- * too.
+ * Appends a voter set on the leader, after the `before` records in the same batch. The set takes effect at once, also
+ * for the leader's own majority calculation.
  */
 export function appendVoters(
   context: RaftContext,

@@ -2,7 +2,7 @@ import type { RaftContext } from '../raft-context';
 import type { RefusedChange } from './refused-change';
 import type { Leader, VoterChange } from '../roles/leader';
 
-/** Answers a request to change the voter set; `refused` is undefined when it was done. */
+/** Sends the response to a voter change request. `refused` is the error, or undefined on success. */
 export function answerVoterChange(
   context: RaftContext,
   { requestId, request }: Pick<VoterChange, 'requestId' | 'request'>,
@@ -13,7 +13,7 @@ export function answerVoterChange(
   context.effects.answer(requestId, { ...facts, ...message, type: request.type });
 }
 
-/** Ends the change under way, if there is one; whoever asked for it is told. */
+/** Ends the voter change in progress, if any, and responds to its request. */
 export function endVoterChange(context: RaftContext, leader: Leader, refused?: RefusedChange): void {
   const { change } = leader;
   leader.change = undefined;

@@ -6,7 +6,7 @@ import { testDirectory } from '../testing/test-node';
 
 const { fetch, updateVoter, vote } = sampleRequests;
 
-/** Static voters 1 to 3 with directories that nobody was told, of which 3 leads epoch 1. */
+/** Static voters 1 to 3, whose directory ids are not in the configuration. Voter 3 leads epoch 1. */
 function quorum(): TestCluster {
   return startedQuorum({ directories: true, joiners: 1, settleMs: 600 });
 }
@@ -19,8 +19,8 @@ function upgrade(cluster: TestCluster, id: number, { epoch = 1, version = 1, val
   return outcome;
 }
 
-describe('kraft.version is raised (KAFKA-16538)', () => {
-  test('by the leader of that epoch only', () => {
+describe('kraft.version is upgraded (KAFKA-16538)', () => {
+  test('only by the leader of the given epoch', () => {
     const cluster = quorum();
     expect(upgrade(cluster, 1)).toMatchObject({ error: { code: 'NOT_CONTROLLER' } });
     expect(upgrade(cluster, 3, { epoch: 0 })).toMatchObject({ error: { code: 'NOT_CONTROLLER' } });
@@ -52,7 +52,7 @@ describe('kraft.version is raised (KAFKA-16538)', () => {
 });
 
 describe('a static voter', () => {
-  test('announces itself once to every leader, until the leader has heard it', () => {
+  test('sends UpdateVoter to each leader until that leader has accepted it', () => {
     const cluster = quorum();
     const announced: number[] = [];
     const leader = cluster.node(3);
@@ -75,13 +75,13 @@ describe('a static voter', () => {
     ['UNKNOWN_LEADER_EPOCH', { ...updateVoter, epoch: 2 }],
     ['VOTER_NOT_FOUND', { ...updateVoter, voter: { id: 4, directoryId: testDirectory(4) } }],
     ['INVALID_REQUEST', { ...updateVoter, voter: { id: 1 } }],
-  ])('is heard when its announcement is sound, else %s', (error, request) => {
+  ])('gets %s for its UpdateVoter request', (error, request) => {
     expect(quorum().ask(3, request)).toMatchObject({ error });
   });
 });
 
-describe('from the upgrade on a voter is its id and its directory (KAFKA-17426)', () => {
-  test('what was fetched to another disk before counts no more', () => {
+describe('after the upgrade a voter is identified by node id and directory id (KAFKA-17426)', () => {
+  test('offsets acknowledged from another directory no longer count', () => {
     const cluster = quorum();
     for (const id of [1, 2]) cluster.node(id).kill({ losesUnflushed: false });
     const leader = cluster.node(3);
@@ -96,7 +96,7 @@ describe('from the upgrade on a voter is its id and its directory (KAFKA-17426)'
     expect(leader.raft?.highWatermark).toBe(2);
   });
 
-  test('an acknowledgement from before the upgrade is asked for again', () => {
+  test('an offset acknowledged before the upgrade must be acknowledged again', () => {
     const cluster = quorum();
     const progress = () => cluster.node(3).raft?.describe().voters[0];
     expect(progress()).toMatchObject({ replica: { id: 1 }, logEndOffset: 1 });
@@ -106,7 +106,7 @@ describe('from the upgrade on a voter is its id and its directory (KAFKA-17426)'
     expect(progress()).toMatchObject({ logEndOffset: 3 });
   });
 
-  test('a replica on a new disk grants no vote to who asks for the voter that it was', () => {
+  test('a replica on a new disk rejects a Vote request addressed to its former self', () => {
     const cluster = quorum();
     upgrade(cluster, 3);
     cluster.run(600);

@@ -7,25 +7,27 @@ import type { RaftContext } from '../raft-context';
 import type { Leader } from '../roles/leader';
 import { VoterSet, type Voter } from './voter-set';
 
-/** The level of kraft.version that is wanted. */
+/** A request to upgrade kraft.version. */
 export interface KraftUpgrade {
-  /** The epoch in which this replica is believed to lead. */
+  /** The epoch in which the caller expects this replica to be the leader. */
   readonly epoch: number;
   readonly version: number;
-  /** Only says whether it could be done. */
+  /** Whether to only validate the upgrade without applying it. */
   readonly validateOnly: boolean;
 }
 
-/** A static voter says which directory it has and what it supports. The leader keeps that in memory (KIP-853). */
+/** Stores in the leader's memory the directory id and supported versions that a static voter reported (KIP-853). */
 export function announceVoter(leader: Leader, { voter, kraftVersions }: UpdateVoterRequest): void {
   leader.announced.set(voter.id, { directoryId: voter.directoryId, kraftVersions });
 }
 
 /**
- * Makes a quorum of static voters one whose voters are in its log (KIP-853, KAFKA-16538): kraft.version 1 and the voter set
- * are appended as one batch, which rules from its append on and is undone with it. Nothing happens when the level is in
- * force. Failures: NOT_CONTROLLER; INVALID_UPDATE_VERSION for a level that cannot be had; FEATURE_UPDATE_FAILED while a voter
- * has not announced itself; REQUEST_TIMED_OUT before the leader has committed a record of its epoch.
+ * Upgrades a static quorum to a dynamic one (KIP-853, KAFKA-16538). kraft.version 1 and the voter set are appended as
+ * one batch, which takes effect at once and is undone only by truncation. Does nothing if the level is already in
+ * effect.
+ *
+ * Errors: NOT_CONTROLLER; INVALID_UPDATE_VERSION for a downgrade or an unsupported level; FEATURE_UPDATE_FAILED until
+ * every voter has reported its directory id; REQUEST_TIMED_OUT until the leader has committed a record of its epoch.
  */
 export function upgradeKraftVersion(
   context: RaftContext,
@@ -34,15 +36,15 @@ export function upgradeKraftVersion(
   const { history, quorum } = context;
   const { role } = quorum;
   if (role.name !== 'leader' || role.epoch !== epoch) {
-    return failure('NOT_CONTROLLER', `this node does not lead epoch ${epoch} of the metadata log`);
+    return failure('NOT_CONTROLLER', `this node is not the leader of the metadata log in epoch ${epoch}`);
   }
   const current = history.isWritten ? DYNAMIC_VOTERS : 0;
   if (version === current) return success(undefined);
   if (version < current) {
-    return failure('INVALID_UPDATE_VERSION', 'a quorum whose voters are in its log does not go back to static ones');
+    return failure('INVALID_UPDATE_VERSION', 'kraft.version cannot be downgraded: a dynamic quorum cannot become static');
   }
   const { max } = SUPPORTED_KRAFT_VERSIONS;
-  if (version > max) return failure('INVALID_UPDATE_VERSION', `kraft.version ${max} is the highest that is known`);
+  if (version > max) return failure('INVALID_UPDATE_VERSION', `the highest supported kraft.version is ${max}`);
   if (role.highWatermark === undefined) {
     return failure('REQUEST_TIMED_OUT', 'the leader has not committed a record of its epoch yet');
   }
@@ -55,8 +57,9 @@ export function upgradeKraftVersion(
 }
 
 /**
- * The static voters with the directories they have. They stay where the configuration says, which the quorum has proved to
- * be right; whoever announces another endpoint is probed there once the set is in the log (KAFKA-20661).
+ * Builds the voter set for the upgrade from the static voters and their reported directory ids. It uses the configured
+ * endpoints, which are known to work. A voter that reports another endpoint is probed there after the upgrade
+ * (KAFKA-20661).
  */
 function announcedVoters({ self, history }: RaftContext, leader: Leader): Result<VoterSet> {
   const voters: Voter[] = [];
@@ -65,11 +68,11 @@ function announcedVoters({ self, history }: RaftContext, leader: Leader): Result
     const own = { directoryId: self.directoryId, kraftVersions: SUPPORTED_KRAFT_VERSIONS };
     const { directoryId, kraftVersions } = (isSelf ? own : leader.announced.get(key.id)) ?? {};
     if (directoryId === undefined || kraftVersions === undefined) {
-      return failure('FEATURE_UPDATE_FAILED', `voter ${key.id} has not told the leader which log directory it has`);
+      return failure('FEATURE_UPDATE_FAILED', `voter ${key.id} has not reported its directory id to the leader; check that it is running and retry`);
     }
     if (!supportsDynamicVoters(kraftVersions)) {
       const { min, max } = kraftVersions;
-      return failure('INVALID_UPDATE_VERSION', `voter ${key.id} supports kraft.version ${min} to ${max} only`);
+      return failure('INVALID_UPDATE_VERSION', `voter ${key.id} supports only kraft.version ${min} to ${max}`);
     }
     voters.push({ key: { id: key.id, directoryId }, endpoint, kraftVersions });
   }

@@ -11,7 +11,7 @@ export function supportsDynamicVoters({ min, max }: KraftVersions): boolean {
   return min <= DYNAMIC_VOTERS && max >= DYNAMIC_VOTERS;
 }
 
-/** Whether two replicas support the same. */
+/** Whether two kraft.version ranges are equal. */
 export function sameKraftVersions(left: KraftVersions, right: KraftVersions): boolean {
   return left.min === right.min && left.max === right.max;
 }

@@ -5,11 +5,12 @@ import type { Follower } from '../roles/follower';
 import { sameVoter } from './voter-set';
 
 /**
- * What a follower does about its own place in the voter set (KIP-853): a voter whose endpoint or supported versions differ
- * from its entry sends UpdateVoter, and a static voter sends it once to every leader; an observer that is to join by itself
- * sends AddVoter, and before that RemoveVoter for the voter it was before its disk was replaced. One request per two fetch
- * timeouts, whatever becomes of it (KAFKA-17751, KAFKA-19605), and one at once when the voter set changed. Returns when to
- * come back.
+ * Keeps a follower's own entry in the voter set up to date (KIP-853). Returns the time of the next poll.
+ *
+ * A voter sends UpdateVoter if its endpoint or supported versions differ from its entry; a static voter sends it once
+ * to each leader. With auto-join, an observer sends AddVoter, preceded by RemoveVoter for its old entry if its disk was
+ * replaced. At most one request is sent per two fetch timeouts, whatever the outcome (KAFKA-17751, KAFKA-19605), plus
+ * one right after a voter set change.
  */
 export function pollOwnVoter(context: RaftContext, role: Follower): number {
   const { nowMs, outbox, settings } = context;
@@ -22,7 +23,7 @@ export function pollOwnVoter(context: RaftContext, role: Follower): number {
   return role.ownVoterDueMs;
 }
 
-/** The leader has the announcement of this static voter, or has no use for it. */
+/** Handles an UpdateVoter response. A static voter stops sending once the leader accepts it or does not support it. */
 export function receiveAnnouncement({ quorum, history }: RaftContext, { error }: UpdateVoterResponse): void {
   const { role } = quorum;
   const isSettled = error === 'NONE' || error === 'UNSUPPORTED_VERSION';
@@ -43,7 +44,7 @@ function wanted(context: RaftContext, role: Follower): VoterChangeRequest | unde
   }
   if (!context.autoJoin) return undefined;
   if (entry !== undefined) return { type: 'removeVoter', clusterId, voter: entry.key };
-  // The leader answers before this replica takes it for silent.
+  // Shorter than the request timeout, so that the leader responds before this replica gives up.
   const timeoutMs = settings.requestTimeoutMs / 2;
   return { type: 'addVoter', clusterId, voter: self, endpoint, timeoutMs, ackWhenCommitted: false };
 }

@@ -9,8 +9,8 @@ import { matchesReplica } from './replica-key';
 import type { VoterChange } from '../roles/leader';
 
 /**
- * Asks the endpoint that is to enter the voter set who is there, as often as it takes: an address that nobody can reach
- * would outlive every restart once it is committed (KAFKA-20661). Returns when to come back.
+ * Sends DescribeReplica to verify an endpoint before it enters the voter set. Once committed, an unreachable endpoint
+ * would persist across restarts (KAFKA-20661). Returns the time of the next poll.
  */
 export function sendProbe(context: RaftContext, change: VoterChange): number {
   const { request } = change;
@@ -18,12 +18,12 @@ export function sendProbe(context: RaftContext, change: VoterChange): number {
   const readyAtMs = context.outbox.readyAtMs(NO_NODE, 'describeReplica');
   if (readyAtMs > context.nowMs) return readyAtMs;
   change.probe = { type: 'describeReplica', clusterId: context.clusterId, replica: request.voter };
-  // The endpoint is not known to be that node's: what becomes of the connection says nothing about the node.
+  // Use NO_NODE: the endpoint is unverified, so a connection failure must not be attributed to the node.
   context.outbox.send({ nodeId: NO_NODE, endpoint: request.endpoint }, change.probe);
   return Infinity;
 }
 
-/** The endpoint answered. */
+/** Handles the DescribeReplica response of the endpoint being verified. */
 export function receiveProbe(context: RaftContext, sent: OutgoingRequest, response: DescribeReplicaResponse): void {
   const { role } = context.quorum;
   context.outbox.succeeded(sent);
@@ -32,7 +32,7 @@ export function receiveProbe(context: RaftContext, sent: OutgoingRequest, respon
   const { voter } = change.request;
   const isExpected = response.error === 'NONE' && matchesReplica(voter, response.replica);
   if (!isExpected) {
-    const message = `at that endpoint is replica ${response.replica.id}, not voter ${voter.id} with that directory id`;
+    const message = `voter identity mismatch at endpoint: replica ${response.replica.id} responded, not voter ${voter.id} with the given directory id`;
     endVoterChange(context, role, refusedChange('INVALID_VOTER_KEY', message));
     return;
   }
@@ -48,12 +48,14 @@ export function receiveProbe(context: RaftContext, sent: OutgoingRequest, respon
   change.stage = change.request.type === 'addVoter' ? 'catchingUp' : 'ready';
 }
 
-/** The endpoint did not answer, or not as one of this cluster: it is tried again after a pause until time is up. */
+/**
+ * Handles a DescribeReplica request that failed or reached another cluster. It is retried until the change times out.
+ */
 export function failProbe(context: RaftContext, sent: OutgoingRequest): void {
   context.outbox.failed(sent, context.nowMs, context.settings.fetchTimeoutMs / 2);
 }
 
-/** Answers a probe. */
+/** Handles a DescribeReplica request. */
 export function answerDescribeReplica(context: RaftContext, request: DescribeReplicaRequest): DescribeReplicaResponse {
   const isSelf = matchesReplica(request.replica, context.self);
   const isOfCluster = request.clusterId === context.clusterId;

@@ -1,13 +1,13 @@
 import type { ErrorName } from '@milena/model';
 
-/** Why the voter set is not changed. REQUEST_TIMED_OUT is worth another try. */
+/** The error of a rejected voter change. REQUEST_TIMED_OUT is retriable. */
 export interface RefusedChange {
   readonly error: ErrorName;
-  /** For people. */
+  /** Human-readable reason for the error. */
   readonly message: string;
 }
 
-/** Makes a refusal. */
+/** Creates the error of a rejected voter change. */
 export function refusedChange(error: ErrorName, message: string): RefusedChange {
   return { error, message };
 }

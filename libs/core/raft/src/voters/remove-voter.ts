@@ -2,16 +2,16 @@ import type { RemoveVoterRequest } from '../messages';
 import { refusedChange, type RefusedChange } from './refused-change';
 import type { VoterSet } from './voter-set';
 
-/** Why the voter cannot be removed from `voters`. */
+/** Validates a RemoveVoter request against the voter set. Returns the error, if any. */
 export function removalRefusal(voters: VoterSet, { voter }: RemoveVoterRequest): RefusedChange | undefined {
   if (!voters.includes(voter)) {
-    return refusedChange('VOTER_NOT_FOUND', `no voter has id ${voter.id} and that directory id`);
+    return refusedChange('VOTER_NOT_FOUND', `the voter set has no voter with id ${voter.id} and the given directory id`);
   }
   if (voters.size === 1) return refusedChange('INVALID_REQUEST', 'the only voter cannot be removed');
   return undefined;
 }
 
-/** The voter set without the one to remove. */
+/** Returns the voter set with the request's voter removed. */
 export function withoutVoter(voters: VoterSet, { voter }: RemoveVoterRequest): VoterSet {
   return voters.without(voter.id);
 }

@@ -1,22 +1,22 @@
 import type { Uuid } from '@milena/model';
 
 /**
- * Names a replica of the metadata log: the node and, when known, the log directory that holds its copy. A node whose
- * disk was replaced is another replica (KIP-853).
+ * Identifies a replica of the metadata log by node id and, if known, directory id. A node whose disk was replaced is a
+ * different replica (KIP-853).
  */
 export interface ReplicaKey {
   readonly id: number;
   readonly directoryId?: Uuid;
 }
 
-/** A ReplicaKey without an absent directory id spelt out. */
+/** Creates a ReplicaKey, omitting the `directoryId` property if it is undefined. */
 export function replicaKey(id: number, directoryId: Uuid | undefined): ReplicaKey {
   return directoryId === undefined ? { id } : { id, directoryId };
 }
 
 /**
- * Whether `replica` is the one that is `expected`: equal ids, and equal directory ids unless the expected one was never
- * known. A replica that does not tell its directory is not the one of a certain directory.
+ * Whether `replica` matches `expected`: the ids are equal, and so are the directory ids if `expected` has one. A
+ * replica without a directory id does not match a key that has one.
  */
 export function matchesReplica(expected: ReplicaKey, replica: ReplicaKey): boolean {
   const isDirectory = expected.directoryId === undefined || expected.directoryId === replica.directoryId;

@@ -4,15 +4,15 @@ import { rememberVoters } from '../replication/fetching';
 import type { RaftContext } from '../raft-context';
 
 /**
- * Learns from the newest snapshot and the log behind it, at the start, who votes and what is committed at least. Headers
- * only, but for control batches.
+ * Restores the voter set history and a lower bound of the high watermark at startup, from the latest snapshot and the
+ * log after it. Only control batches are decoded beyond their header.
  */
 export function restoreVoters(context: RaftContext): void {
   const { log, batches, settings, history } = context;
   const latest = log.latestSnapshot();
-  invariant(latest !== undefined || log.startOffset() === 0, 'what is before the log start is in a snapshot');
+  invariant(latest !== undefined || log.startOffset() === 0, 'a log that starts above offset 0 must have a snapshot');
   if (latest !== undefined) {
-    invariant(continuesSnapshot(log, latest), 'the log goes on from the newest snapshot', { latest });
+    invariant(continuesSnapshot(log, latest), 'the log must continue from the latest snapshot', { latest });
     history.restoreFromSnapshot(latest, log.snapshotVoters(latest));
     context.raiseHighWatermark(latest.offset);
   }
@@ -23,6 +23,6 @@ export function restoreVoters(context: RaftContext): void {
       if (batch.baseOffset >= from) rememberVoters(context, batch);
       position = addOffset(batch.lastOffset, 1);
     }
-    invariant(position > from, 'a log read brings at least one batch', { from });
+    invariant(position > from, 'a read below the log end offset must return at least one batch', { from });
   }
 }

@@ -12,7 +12,7 @@ function quorum(source: 'static' | 'checkpoint' = 'checkpoint', autoJoin = false
   return startedQuorum({ joiners: 1, observers: 1, source, autoJoin, settleMs: 600 });
 }
 
-describe('changes of the voter set are checked', () => {
+describe('voter change validation', () => {
   test.each<[string, RaftRequest]>([
     ['INCONSISTENT_CLUSTER_ID', { ...add, clusterId: 'other' }],
     ['INVALID_REQUEST', { ...add, voter: { id: 4 } }],
@@ -35,7 +35,7 @@ describe('changes of the voter set are checked', () => {
     ['UNSUPPORTED_VERSION', add],
     ['UNSUPPORTED_VERSION', { type: 'removeVoter', voter: { id: 1, directoryId: 'disk1' } }],
     ['NONE', { ...update, endpoint: testEndpoint(2) }],
-  ])('nothing changes voters that are fixed by configuration: %s to %j', (error, request) => {
+  ])('a static voter set never changes: %s to %j', (error, request) => {
     const cluster = quorum('static');
     const { voters } = cluster.node(3).raft ?? {};
     expect(cluster.node(3).raft?.kraftVersion).toBe(0);
@@ -43,13 +43,13 @@ describe('changes of the voter set are checked', () => {
     expect(cluster.node(3).raft?.voters).toBe(voters);
   });
 
-  test('who does not lead says who does', () => {
+  test('a non-leader returns the current leader', () => {
     const cluster = quorum();
     const answer = cluster.ask(1, add);
     expect(answer).toMatchObject({ error: 'NOT_LEADER_OR_FOLLOWER', leaderId: 3, leaderEndpoint: testEndpoint(3) });
   });
 
-  test('the only voter stays', () => {
+  test('the only voter cannot be removed', () => {
     const cluster = new TestCluster({ voters: 1, source: 'checkpoint' });
     cluster.node(1).start();
     cluster.run(50);
@@ -69,14 +69,14 @@ describe('changes of the voter set are checked', () => {
 });
 
 describe('the voter set', () => {
-  test('KAFKA-20661: an endpoint that nobody can reach does not get into it', () => {
+  test('KAFKA-20661: never gets an unreachable endpoint', () => {
     const cluster = quorum();
     const unreachable = { ...update, endpoint: { ...testEndpoint(1), port: 9999 } };
     expect(cluster.ask(3, unreachable)).toMatchObject({ error: 'REQUEST_TIMED_OUT' });
     expect(cluster.node(3).raft?.voters.endpoint(1)).toEqual(testEndpoint(1));
   });
 
-  test('KAFKA-17751, KAFKA-19605: a voter whose update fails tries again once in two fetch timeouts', () => {
+  test('KAFKA-17751, KAFKA-19605: a voter retries a failed UpdateVoter once per two fetch timeouts', () => {
     const cluster = quorum();
     const asked: number[] = [];
     const leader = cluster.node(3);
@@ -110,7 +110,7 @@ describe('the voter set', () => {
     expect(voters?.find(({ replica }) => replica.id === 4)).toMatchObject({ endpoint: moved });
   });
 
-  test('a snapshot holds the one written last before its end', () => {
+  test('of a snapshot is the last one written before its end offset', () => {
     const cluster = quorum();
     const { raft } = cluster.node(3);
     expect(cluster.ask(3, add)).toMatchObject({ error: 'NONE' });
@@ -120,7 +120,7 @@ describe('the voter set', () => {
     expect(raft?.votersAt(offset(4))).toMatchObject({ kraftVersion: 1, voters: { ids: [1, 2, 3, 4] } });
   });
 
-  test('a replica that was removed is described as an observer, and forgotten when it is gone for five minutes', () => {
+  test('a removed voter is described as an observer, and dropped after five minutes without a fetch', () => {
     const cluster = quorum();
     const request: RaftRequest = { type: 'removeVoter', voter: { id: 1, directoryId: 'disk1' } };
     expect(cluster.ask(3, request)).toMatchObject({ error: 'NONE' });
@@ -138,7 +138,7 @@ describe('the voter set', () => {
     expect(ids('observers')).toEqual([4, 101]);
   });
 
-  test('who may be counted as a voter without knowing it keeps nobody from standing when its leader is silent', () => {
+  test('an observer, which may be a voter without knowing it, grants pre-votes when its leader stops responding', () => {
     const cluster = quorum();
     const { raft, log } = cluster.node(4);
     const ask = () =>
@@ -158,7 +158,7 @@ describe('the voter set', () => {
     expect(ask()).toMatchObject({ error: 'NONE', voteGranted: true });
   });
 
-  test('an observer without an endpoint neither joins nor answers for another', () => {
+  test('an observer without an endpoint does not auto-join and rejects a probe for another replica', () => {
     const cluster = quorum('checkpoint', true);
     cluster.run(2000);
     expect(cluster.leader?.raft?.voters.ids).toEqual([1, 2, 3, 4]);

@@ -14,13 +14,13 @@ import type { Leader, VoterChange } from '../roles/leader';
 import { updateRefusal, withUpdate } from './update-voter';
 import type { VoterSet } from './voter-set';
 
-/** Longest time an AddVoter may take; nobody else can change the voter set meanwhile. */
+/** Upper limit on the timeout of an AddVoter request, which blocks all other voter changes while it runs. */
 const ADD_TIMEOUT_MAX_MS = 60_000;
 
 /**
- * A request to change the voter set (KIP-853). One change at a time, and none before the leader has committed a record of
- * its own epoch: so two sets that may rule at once differ by one voter, and any two majorities of theirs have one in common
- * (Raft dissertation, section 4.1).
+ * Handles AddVoter, RemoveVoter and UpdateVoter (KIP-853). The leader allows one change at a time, and none before it
+ * has committed a record of its own epoch. So two voter sets that can be in effect at once differ by one voter, and
+ * their majorities always overlap (Raft dissertation, section 4.1).
  */
 export function receiveVoterChange(context: RaftContext, requestId: number, request: VoterChangeRequest): void {
   const { role } = context.quorum;
@@ -29,7 +29,7 @@ export function receiveVoterChange(context: RaftContext, requestId: number, requ
     answerVoterChange(
       context,
       { requestId, request },
-      refused ?? refusedChange('NOT_LEADER_OR_FOLLOWER', 'another node leads'),
+      refused ?? refusedChange('NOT_LEADER_OR_FOLLOWER', 'another node is the quorum leader'),
     );
     return;
   }
@@ -48,7 +48,10 @@ export function receiveVoterChange(context: RaftContext, requestId: number, requ
   };
 }
 
-/** How long a change may take; a voter that tells of itself waits for its answer itself, and no longer than for any other. */
+/**
+ * Returns the timeout of a voter change. UpdateVoter gets half the request timeout, so that the response arrives before
+ * the sending voter gives up.
+ */
 function timeoutOf(request: VoterChangeRequest, { requestTimeoutMs }: RaftSettings): number {
   if (request.type === 'addVoter') return Math.min(request.timeoutMs, ADD_TIMEOUT_MAX_MS);
   return request.type === 'updateVoter' ? requestTimeoutMs / 2 : requestTimeoutMs;
@@ -57,25 +60,25 @@ function timeoutOf(request: VoterChangeRequest, { requestTimeoutMs }: RaftSettin
 function refusal(context: RaftContext, request: VoterChangeRequest): RefusedChange | undefined {
   const { clusterId, history, quorum } = context;
   if (request.clusterId !== undefined && request.clusterId !== clusterId) {
-    return refusedChange('INCONSISTENT_CLUSTER_ID', 'the request is meant for another cluster');
+    return refusedChange('INCONSISTENT_CLUSTER_ID', "the request's cluster id does not match this cluster");
   }
-  if (quorum.role.name !== 'leader') return refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node does not lead');
+  if (quorum.role.name !== 'leader') return refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node is not the quorum leader');
   if (!history.isWritten && request.type !== 'updateVoter') {
-    return refusedChange('UNSUPPORTED_VERSION', 'the voters are fixed by configuration (kraft.version 0)');
+    return refusedChange('UNSUPPORTED_VERSION', 'the voter set is static (kraft.version 0); upgrade kraft.version to 1 to change it');
   }
   if (request.voter.directoryId === undefined) {
-    return refusedChange('INVALID_REQUEST', 'the request does not name the directory id of the voter');
+    return refusedChange('INVALID_REQUEST', "the request must include the voter's directory id");
   }
   if (!history.isWritten) return specificRefusal(context, request);
   if (quorum.role.change !== undefined) {
-    return refusedChange('REQUEST_TIMED_OUT', 'another change of the voter set is under way');
+    return refusedChange('REQUEST_TIMED_OUT', 'another voter set change is in progress; retry later');
   }
   const { highWatermark } = quorum.role;
   if (highWatermark === undefined) {
     return refusedChange('REQUEST_TIMED_OUT', 'the leader has not committed a record of its epoch yet');
   }
   if ((history.latestOffset ?? 0) >= highWatermark) {
-    return refusedChange('REQUEST_TIMED_OUT', 'the change of the voter set before is not committed yet');
+    return refusedChange('REQUEST_TIMED_OUT', 'the previous voter set change is not committed yet; retry later');
   }
   return specificRefusal(context, request);
 }
@@ -94,7 +97,7 @@ function specificRefusal(context: RaftContext, request: VoterChangeRequest): Ref
   }
 }
 
-/** Does what is due for the change under way; returns when it must be looked at next. */
+/** Advances the voter change in progress through its stages. Returns the time of the next poll. */
 export function pollVoterChange(context: RaftContext, leader: Leader): number {
   const { change } = leader;
   if (change === undefined) return Infinity;
@@ -112,15 +115,15 @@ export function pollVoterChange(context: RaftContext, leader: Leader): number {
 }
 
 /**
- * Whether the newcomer has all that the log held a moment ago. Whoever adds a replica that lags makes a majority that may
- * commit nothing until it has caught up.
+ * Whether the new voter was caught up within the last fetch timeout. Adding a lagging voter could block commits until
+ * it catches up.
  */
 function isCaughtUp({ nowMs, settings }: RaftContext, leader: Leader, { request }: VoterChange): boolean {
   const caughtUpMs = leader.observer(request.voter)?.lastCaughtUpMs;
   return caughtUpMs !== undefined && nowMs - caughtUpMs <= settings.fetchTimeoutMs;
 }
 
-/** The new voter set rules from its append on, for the leader's own counting too. */
+/** Appends the new voter set. It takes effect at once, also for the leader's own majority calculation. */
 function append(context: RaftContext, leader: Leader, change: VoterChange): void {
   appendVoters(context, leader.epoch, changed(context.history.latest, change));
   change.stage = 'committing';
@@ -147,17 +150,20 @@ function isCommitted({ history }: RaftContext, leader: Leader): boolean {
 }
 
 function overdue({ stage, request }: VoterChange): string {
-  if (stage === 'committing') return 'the new voter set is appended, and not committed yet';
+  if (stage === 'committing') return 'the new voter set was appended but is not committed yet';
   if (stage === 'catchingUp') return `voter ${request.voter.id} is still catching up with the log`;
   return `voter ${request.voter.id} could not be reached at its endpoint`;
 }
 
-/** This replica ceases to lead: what it appended may be committed by its successor, or undone. */
+/**
+ * Fails the voter change in progress when leadership ends. The next leader may still commit an appended change, or
+ * truncate it.
+ */
 export function dismissVoterChange(context: RaftContext, leader: Leader): void {
-  endVoterChange(context, leader, refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node ceased to lead meanwhile'));
+  endVoterChange(context, leader, refusedChange('NOT_LEADER_OR_FOLLOWER', 'this node lost the quorum leadership during the voter set change'));
 }
 
-/** Whether the leader's own removal is committed, so that it has nothing left to do. */
+/** Whether the leader's own removal from the voter set is committed, so that it must resign. */
 export function isLeaderRemoved(context: RaftContext, leader: Leader): boolean {
   const { history, self } = context;
   return history.isWritten && !history.latest.includes(self) && isCommitted(context, leader);

@@ -7,25 +7,25 @@ interface WrittenVoters {
 }
 
 /**
- * The voter sets of the log by the offset of the record that wrote them (KIP-853). The latest one rules from the moment it
- * is appended, committed or not, and ceases to when its record is truncated away.
+ * The voter sets of the log, by the offset of their record (KIP-853). The latest set is in effect from the moment it is
+ * appended, committed or not, unless its record is truncated.
  */
 export class VoterSetHistory {
   private written: WrittenVoters[] = [];
 
-  /** `bootstrap` rules before the first record. */
+  /** `bootstrap` is in effect until the first voter set is appended. */
   constructor(private readonly bootstrap: VoterSet) {}
 
   get latest(): VoterSet {
     return this.written.at(-1)?.voters ?? this.bootstrap;
   }
 
-  /** The voter set that ruled before the latest one was written. */
+  /** The voter set that was in effect before the latest one. */
   get previous(): VoterSet {
     return this.written.at(-2)?.voters ?? this.bootstrap;
   }
 
-  /** Where the latest voter set was written; undefined while the bootstrap one rules. */
+  /** Offset of the latest voter set's record; undefined while the bootstrap set is in effect. */
   get latestOffset(): Offset | undefined {
     return this.written.at(-1)?.offset;
   }
@@ -35,30 +35,30 @@ export class VoterSetHistory {
     return this.written.length > 0;
   }
 
-  /** The voter set written last before `end`, as a snapshot that ends there must hold it; undefined when there is none. */
+  /** Returns the last voter set written before `end`, if any. A snapshot that ends there must contain it. */
   writtenBefore(end: Offset): VoterSet | undefined {
     return this.written.findLast((entry) => entry.offset < end)?.voters;
   }
 
   append(at: Offset, voters: VoterSet): void {
     const last = this.written.at(-1);
-    invariant(last === undefined || last.offset < at, 'voter sets are appended in log order', { offset: at });
+    invariant(last === undefined || last.offset < at, 'voter sets must be appended in offset order', { offset: at });
     this.written.push({ offset: at, voters });
   }
 
-  /** Forgets what was written at or after `end`; returns whether the ruling set changed. */
+  /** Removes the voter sets written at or after `end`. Returns whether the latest set changed. */
   truncateTo(end: Offset): boolean {
     const before = this.written.length;
     while ((this.written.at(-1)?.offset ?? -1) >= end) this.written.pop();
     return this.written.length !== before;
   }
 
-  /** Begins anew with a snapshot that the log now starts behind; `voters` is undefined when it holds none. */
+  /** Resets the history to the voter set of a snapshot. `voters` is undefined if the snapshot has none. */
   restoreFromSnapshot(id: OffsetAndEpoch, voters: VoterSet | undefined): void {
     this.written = voters === undefined ? [] : [{ offset: offset(id.offset - 1), voters }];
   }
 
-  /** Forgets what no snapshot at or after `start` can need: all before it but the last. */
+  /** Removes the voter sets written before `start` except the last, which snapshots at or after `start` still need. */
   forgetBefore(start: Offset): void {
     const kept = this.written.findLastIndex((entry) => entry.offset < start);
     if (kept > 0) this.written.splice(0, kept);

@@ -14,7 +14,7 @@ describe('voter set', () => {
     expect(testVoters(size).majority).toBe(majority);
   });
 
-  test('a node with another directory, or with none that it tells, is another replica, unless the voter has none', () => {
+  test('a key with another directory id or none does not match a voter, unless the voter has no directory id', () => {
     const voters = VoterSet.of([{ ...testVoter(1), key: { id: 1, directoryId: 'old' } }, testVoter(2)]);
     expect(voters.includes({ id: 1, directoryId: 'new' })).toBe(false);
     expect(voters.includes({ id: 1, directoryId: 'old' })).toBe(true);
@@ -23,7 +23,7 @@ describe('voter set', () => {
     expect(voters.includes({ id: 3 })).toBe(false);
   });
 
-  test('a set with or without a voter is another set', () => {
+  test('with() and without() return a new set', () => {
     const three = testVoters(3);
     const moved = { ...testVoter(2), endpoint: { host: 'elsewhere', port: 1 } };
     expect(three.with(testVoter(4)).ids).toEqual([1, 2, 3, 4]);
@@ -33,13 +33,13 @@ describe('voter set', () => {
     expect([sameVoter(moved, moved), sameVoter(testVoter(2), moved)]).toEqual([true, false]);
   });
 
-  test('an id is there once', () => {
+  test('rejects duplicate ids', () => {
     expect(() => VoterSet.of([testVoter(1), testVoter(1)])).toThrow('voter ids are unique');
   });
 });
 
 describe('voter set history', () => {
-  test('a set rules from its append until its record is truncated', () => {
+  test('a set is in effect from its append until its record is truncated', () => {
     const [bootstrap, three, five] = [testVoters(1), testVoters(3), testVoters(5)];
     const history = new VoterSetHistory(bootstrap);
     expect(history.isWritten).toBe(false);
@@ -54,7 +54,7 @@ describe('voter set history', () => {
     expect(history.isWritten).toBe(false);
   });
 
-  test('a snapshot begins it anew', () => {
+  test('a snapshot resets the history', () => {
     const [bootstrap, three, five] = [testVoters(1), testVoters(3), testVoters(5)];
     const history = new VoterSetHistory(bootstrap);
     history.append(offset(2), five);
@@ -67,7 +67,7 @@ describe('voter set history', () => {
     expect(history).toMatchObject({ latest: bootstrap, isWritten: false });
   });
 
-  test('it knows what was written before an offset, as far back as a snapshot may ask', () => {
+  test('returns the set written before an offset, as far back as a snapshot may need', () => {
     const [three, four, five] = [testVoters(3), testVoters(4), testVoters(5)];
     const history = new VoterSetHistory(testVoters(1));
     history.append(offset(2), three);

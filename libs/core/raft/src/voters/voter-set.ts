@@ -3,14 +3,14 @@ import { sameKraftVersions } from './kraft-versions';
 import type { KraftVersions } from '../messages';
 import { matchesReplica, type ReplicaKey } from './replica-key';
 
-/** A voter: its key, where it serves the quorum's RPCs, and the kraft.version levels it supports. */
+/** A voter: its replica key, its endpoint for Raft RPCs, and the kraft.version levels it supports. */
 export interface Voter {
   readonly key: ReplicaKey;
   readonly endpoint: Endpoint;
   readonly kraftVersions: KraftVersions;
 }
 
-/** Whether two entries say the same. */
+/** Whether two voters have the same key, endpoint and supported versions. */
 export function sameVoter(left: Voter, right: Voter): boolean {
   return (
     left.key.id === right.key.id &&
@@ -27,7 +27,7 @@ export class VoterSet {
 
   private constructor(readonly voters: readonly Voter[]) {
     this.byId = new Map(voters.map((voter) => [voter.key.id, voter]));
-    invariant(this.byId.size === voters.length, 'voter ids are unique', { ids: voters.map((voter) => voter.key.id) });
+    invariant(this.byId.size === voters.length, 'voter ids must be unique', { ids: voters.map((voter) => voter.key.id) });
   }
 
   static of(voters: readonly Voter[]): VoterSet {
@@ -55,23 +55,23 @@ export class VoterSet {
     return this.byId.get(id)?.endpoint;
   }
 
-  /** Whether `key` names a voter: the same id and the same directory, unless the voters are told apart by id alone. */
+  /** Whether `key` is a voter. The id must match, and so must the directory id if the voter's entry has one. */
   includes(key: ReplicaKey): boolean {
     const voter = this.byId.get(key.id);
     return voter !== undefined && matchesReplica(voter.key, key);
   }
 
-  /** This set with `voter` in it, in place of the one with its id if there is one. */
+  /** Returns a copy with `voter` added, replacing any voter with the same id. */
   with(voter: Voter): VoterSet {
     return VoterSet.of([...this.without(voter.key.id).voters, voter]);
   }
 
-  /** This set without the voter of that id. */
+  /** Returns a copy without the voter that has this id. */
   without(id: number): VoterSet {
     return VoterSet.of(this.voters.filter((voter) => voter.key.id !== id));
   }
 
-  /** Whether `key` is the one and only voter, which needs nobody's vote. */
+  /** Whether `key` is the only voter. */
   isOnly(key: ReplicaKey): boolean {
     return this.size === 1 && this.includes(key);
   }

@@ -1,10 +1,13 @@
 import type { Platform, Span } from '@milena/platform';
 import type { CommittedBatch } from '../metadata-log';
 
-/** A batch older than this is history that is read again, as at every start; its trace was finished long ago. */
+/** Batches older than this are not traced: they are being replayed, as at startup, and their trace ended long ago. */
 const TRACED_AGE_MAX_MS = 60_000;
 
-/** Begins the span `metadata apply` in the trace of the request that caused a batch; undefined when nothing did, or long ago. */
+/**
+ * Starts a `metadata apply` span in the trace of the request that caused the batch. Returns undefined if the batch has
+ * no trace context, is too old, or tracing is off.
+ */
 export function applySpan(
   { clock, tracer }: Pick<Platform, 'clock' | 'tracer'>,
   { traceparent, timestamp, baseOffset, records }: CommittedBatch,

@@ -6,20 +6,20 @@ import { ListenerProgress } from './listener-progress';
 import type { MetadataLogListener } from '../metadata-log';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 
-/** Tells the listeners what is committed and who leads, in the order that MetadataLogListener states. */
+/** Delivers committed records and leader changes to the listeners, in the order that MetadataLogListener specifies. */
 export interface CommitDelivery {
-  /** Adds a listener, which gets everything from the newest snapshot, or offset 0, on. */
+  /** Adds a listener. It receives everything from the latest snapshot on, or from offset 0 if there is none. */
   add(listener: MetadataLogListener): void;
-  /** What is true now. Nothing is told before `run`. */
+  /** Records the current leadership. Listeners are not notified until `run`. */
   leadership(leadership: Leadership): void;
   committed(highWatermark: Offset): void;
   /** The log was truncated to `end`. Fatal if a listener may have replayed records beyond it. */
   truncated(end: Offset): void;
-  /** Tells what is not told yet: a part now, the rest soon. Called by a listener, it tells soon. */
+  /** Delivers one chunk of pending events now and schedules the rest. If called from a listener, only schedules. */
   run(): void;
-  /** As `run`, but never inside this call. */
+  /** Schedules `run` for a later turn of the event loop. */
   runSoon(): void;
-  /** The listeners, for what is not about the log. */
+  /** The registered listeners, for notifications that do not come from the log. */
   readonly listeners: readonly MetadataLogListener[];
   close(): void;
 }
@@ -29,7 +29,7 @@ export interface CommitDeliveryOptions {
   readonly log: RaftLog;
   readonly snapshots: SnapshotStore;
   readonly timers: Timers;
-  /** The committed offset that this node found on its disk. */
+  /** The committed offset that was stored on this node's disk at startup. */
   readonly committedAtStart: Offset;
   onFatal(error: unknown): void;
 }
@@ -55,7 +55,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
     else if (leadership !== undefined && !progress.isLoading) progress.tellActive(leadership);
   }
 
-  /** Whether somebody has more to be told afterwards. */
+  /** Delivers one chunk to each listener. Returns whether more is pending. */
   function tellAll(): boolean {
     for (const progress of progresses) if (isOpen()) tell(progress);
     const isBehind = progresses.some(({ nextOffset, isReplaying }) => isReplaying || nextOffset < highWatermark);
@@ -104,7 +104,7 @@ export function createCommitDelivery(options: CommitDeliveryOptions): CommitDeli
       return progresses.map(({ listener }) => listener);
     },
     close() {
-      // Who is being told something in this moment is closed when that returns.
+      // If a listener callback is running, its progress is closed when the callback returns.
       const isTelling = state === 'running' || state === 'changed while running';
       state = 'closed';
       if (!isTelling) for (const progress of progresses) progress.close();

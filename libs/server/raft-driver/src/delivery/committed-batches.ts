@@ -4,28 +4,30 @@ import { batchesOf, type BatchView } from '@milena/record-batch';
 import { committedBatch } from '../log/committed-batch';
 import type { CommittedBatch } from '../metadata-log';
 
-/** Bytes of the log that are read, and handed to one listener, before anything else may run: some 2,000 records of partitions. */
+/**
+ * Bytes of the log that are delivered to one listener before yielding to the event loop: about 2,000 partition records.
+ */
 const CHUNK_BYTES = 256 * 1024;
 
-/** One batch of the log, for all listeners. */
+/** A committed batch of the log, decoded once and shared by all listeners. */
 export class DeliveredBatch {
   #committed: CommittedBatch | undefined;
 
   constructor(readonly view: BatchView) {}
 
-  /** As listeners get it, when it is no control batch: the same object for all of them. Throws MalformedInput. */
+  /** The decoded form of a data batch. All listeners get the same object. Throws MalformedInput. */
   get committed(): CommittedBatch {
     return (this.#committed ??= committedBatch(this.view));
   }
 }
 
-/** Reads what is committed. Listeners that are equally far get the same batches, which are read once. */
+/** Reads committed batches. The last read is cached, so listeners at the same offset share it. */
 export class CommittedBatches {
   #last: { readonly from: Offset; readonly upTo: Offset; readonly batches: readonly DeliveredBatch[] } | undefined;
 
   constructor(private readonly log: Pick<RaftLog, 'read'>) {}
 
-  /** The next batches from `from` on, at least one, of what lies before `highWatermark`. */
+  /** Returns the next chunk of batches between `from` and `highWatermark`, at least one. */
   next(from: Offset, highWatermark: Offset): readonly DeliveredBatch[] {
     if (this.#last?.from === from && this.#last.upTo === highWatermark) return this.#last.batches;
     const records = this.log.read(from, CHUNK_BYTES);
@@ -34,7 +36,7 @@ export class CommittedBatches {
       if (view.header.lastOffset >= highWatermark) break;
       batches.push(new DeliveredBatch(view));
     }
-    invariant(batches.length > 0, 'what is committed is in the log', { from, highWatermark });
+    invariant(batches.length > 0, 'the log must contain the records below the high watermark', { from, highWatermark });
     this.#last = { from, upTo: highWatermark, batches };
     return batches;
   }

@@ -16,38 +16,38 @@ import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { type LeaderInfo, type MetadataLogListener } from '../metadata-log';
 
 /**
- * Steps of a listener that takes a snapshot in, before anything else may run: some milliseconds. There is one in the first
- * turn, so that every snapshot takes two: what may come between is met early, and in every simulation.
+ * Snapshot loading steps that a listener runs before yielding to the event loop: a few milliseconds of work. The first
+ * turn runs only one, so that every snapshot takes at least two turns and every simulation exercises the interleaving.
  */
 const SNAPSHOT_STEPS = { firstTurn: 1, turn: 4 } as const;
 
-/** A snapshot that the listener takes in step by step. */
+/** A snapshot that a listener is loading incrementally. */
 interface Loading {
   readonly id: OffsetAndEpoch;
   readonly timestamp: TimestampMs;
   readonly steps: Iterator<void>;
 }
 
-/** Who leads, as listeners and callers get it. */
+/** Converts the state machine's Leadership to the LeaderInfo that listeners and callers get. */
 export function leaderInfo({ leaderId, epoch, leaderEndpoint }: Leadership): LeaderInfo {
   return leaderEndpoint === undefined ? { leaderId, epoch } : { leaderId, epoch, endpoint: leaderEndpoint };
 }
 
-/** What listeners are told from. */
+/** The log and snapshots from which listeners are served. */
 export interface ListenerSources {
   readonly log: Pick<RaftLog, 'startOffset'>;
   readonly batches: CommittedBatches;
   readonly snapshots: Pick<SnapshotStore, 'latest' | 'load'>;
 }
 
-/** How far one listener is, and what it is told next. */
+/** Tracks one listener's position in the log and delivers its next events (Kafka's ListenerContext). */
 export class ListenerProgress {
   #nextOffset: Offset = ZERO_OFFSET;
   #toldLeader: LeaderInfo | undefined;
-  /** The epoch whose leader the snapshot left out, as long as that is not told. */
+  /** Epoch and timestamp of a loaded snapshot whose leader has not yet been reported to the listener. */
   #untold: { readonly epoch: number; readonly timestamp: TimestampMs } | undefined;
   #isElectionOpen = false;
-  /** Epoch of the `onLeader` that no `onResigned` followed yet. */
+  /** The epoch of the last `onLeader` call, until `onResigned` is called. */
   #activeEpoch: number | undefined;
   #loading: Loading | undefined;
   #isReplaying: boolean;
@@ -64,24 +64,24 @@ export class ListenerProgress {
     return this.#isReplaying;
   }
 
-  /** Everything before it was delivered. */
+  /** The next offset to deliver to the listener. */
   get nextOffset(): Offset {
     return this.#nextOffset;
   }
 
-  /** Whether the listener is in the middle of a snapshot and may be told nothing else. */
+  /** Whether the listener is loading a snapshot. It gets no other callbacks meanwhile. */
   get isLoading(): boolean {
     return this.#loading !== undefined;
   }
 
-  /** Gives up a snapshot in the middle of it: nothing is told any more. */
+  /** Aborts any snapshot load in progress. Called when delivery stops. */
   close(): void {
     const { steps } = this.#loading ?? {};
     this.#loading = undefined;
     steps?.return?.();
   }
 
-  /** Tells that this node resigned, and who leads, if the listener does not know. */
+  /** Notifies the listener of this node's resignation and of a leader change, unless it has been notified already. */
   tellLeader(now: Leadership): void {
     const activeEpoch = this.#activeEpoch;
     if (activeEpoch !== undefined && (now.role !== 'leader' || now.epoch !== activeEpoch)) {
@@ -103,7 +103,9 @@ export class ListenerProgress {
     this.listener.onElection?.(isOpen);
   }
 
-  /** Delivers the next chunk of what lies before `highWatermark`, while `mayGoOn`; part of a snapshot is a chunk of its own. */
+  /**
+   * Delivers the next chunk below `highWatermark`, either batches or part of a snapshot. Stops when `mayGoOn` is false.
+   */
   deliverChunk(highWatermark: Offset, mayGoOn: () => boolean): void {
     if (this.#nextOffset >= highWatermark) return;
     if (this.#loading !== undefined) this.#takeSteps(this.#loading, SNAPSHOT_STEPS.turn, mayGoOn);
@@ -130,17 +132,17 @@ export class ListenerProgress {
     }
   }
 
-  /** The snapshot to deliver next: to begin with, or because the log no longer holds what comes next. */
+  /** Returns the snapshot to deliver, if the listener is at offset 0 or before the log start offset. */
   #dueSnapshot(): OffsetAndEpoch | undefined {
     const { log, snapshots } = this.sources;
     return this.#nextOffset === 0 || this.#nextOffset < log.startOffset() ? snapshots.latest : undefined;
   }
 
-  /** Whether a snapshot was due. */
+  /** Starts delivering a snapshot if one is needed. Returns whether it did. */
   #beginSnapshot(highWatermark: Offset, mayGoOn: () => boolean): boolean {
     const latest = this.#dueSnapshot();
     if (latest === undefined) return false;
-    invariant(latest.offset <= highWatermark, 'a snapshot holds committed records only', { latest, highWatermark });
+    invariant(latest.offset <= highWatermark, 'a snapshot must not end above the high watermark', { latest, highWatermark });
     const snapshot = this.sources.snapshots.load(latest);
     const { id, timestamp } = snapshot;
     const steps = this.listener.onSnapshot(snapshot);
@@ -166,7 +168,9 @@ export class ListenerProgress {
     this.#untold = { epoch, timestamp };
   }
 
-  /** A snapshot says in which epoch it ends, not who led then; where that epoch goes on, its leader is known. */
+  /**
+   * A snapshot records its last epoch but not that epoch's leader. Reports the leader if the epoch is still current.
+   */
   #tellLeaderOfSnapshot({ leaderId, epoch }: Leadership): void {
     const untold = this.#untold;
     if (untold?.epoch !== epoch || leaderId === undefined) return;
@@ -183,7 +187,7 @@ export class ListenerProgress {
     this.listener.onCommittedLeaderChange(change);
   }
 
-  /** Tells that this node leads once the first record of its epoch, and so everything before, was delivered. */
+  /** Calls `onLeader` once the first record of this node's epoch, and so everything before it, has been delivered. */
   tellActive(now: Leadership): void {
     const { role, epoch, epochStartOffset } = now;
     this.#tellLeaderOfSnapshot(now);

@@ -1,6 +1,6 @@
 import type { Clock } from '@milena/platform';
 
-/** Kafka's default metrics.sample.window.ms; values count for one to two windows. */
+/** Length of a sample window: Kafka's default metrics.sample.window.ms. A value counts for one to two windows. */
 const WINDOW_MS = 30_000;
 
 interface Window {
@@ -10,7 +10,7 @@ interface Window {
   max: number;
 }
 
-/** Values of the last half to whole minute: how many a second, their mean and their maximum. */
+/** Computes the rate, mean and maximum of the values recorded in the last 30 to 60 seconds. */
 export class RecentValues {
   #current: Window;
   #former: Window;
@@ -52,7 +52,7 @@ export class RecentValues {
     const nowMs = this.clock.monotonicMs();
     const age = nowMs - this.#current.startMs;
     if (age >= WINDOW_MS) {
-      // After a long silence the former window is as empty as the new one.
+      // After a long idle period the previous window is empty too.
       this.#former = age < 2 * WINDOW_MS ? this.#current : emptyWindow(nowMs - WINDOW_MS);
       this.#current = emptyWindow(nowMs);
     }

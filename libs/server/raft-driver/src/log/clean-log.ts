@@ -3,37 +3,38 @@ import { invariant, type OffsetAndEpoch, type TimestampMs } from '@milena/model'
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableSnapshot } from '../snapshots/unusable-snapshot';
 
-/** How much of the metadata log and its snapshots is kept (`metadata.max.retention.*`); undefined for no limit. */
+/** Retention limits for the metadata log and its snapshots (`metadata.max.retention.*`); undefined means no limit. */
 export interface MetadataRetention {
-  /** Bytes of log and snapshots together. */
+  /** Maximum combined size of the log and the snapshots, in bytes. */
   readonly bytes: number | undefined;
-  /** Age of the last record that a snapshot stands for, milliseconds. */
+  /** Maximum age of a snapshot, measured from its last record, in milliseconds. */
   readonly ms: number | undefined;
-  /** How often that is looked at, milliseconds; Kafka has no key for it. */
+  /** Interval between retention checks, in milliseconds. Kafka has no config key for it. */
   readonly periodMs: number;
 }
 
-/** Kafka's defaults. */
+/** Kafka's default retention for the metadata log. */
 export const DEFAULT_METADATA_RETENTION: MetadataRetention = {
   bytes: 100 * 1024 * 1024,
   ms: 7 * 24 * 3_600_000,
   periodMs: 60_000,
 };
 
-/** What cleaning works on. */
+/** The inputs of `cleanLog`. */
 export interface Cleaning {
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   readonly retention: MetadataRetention;
   readonly now: TimestampMs;
-  /** False ends it early. */
+  /** Returns false to stop the cleaning early. */
   mayGoOn(): boolean;
 }
 
 /**
- * Deletes the oldest snapshots that are too old or too much, never the last one, and with each the records before the next
- * snapshot, as whole segments (KIP-630). The log then starts where its oldest snapshot ends. That one is read whole before
- * anything it stands for is deleted; where none can be read, everything stays. Resolves to how often something went.
+ * Enforces retention on the metadata log (KIP-630). Deletes the oldest snapshots while a limit is exceeded, but never
+ * the last one, along with the segments before the next snapshot. The log then starts at the end offset of its oldest
+ * snapshot. That snapshot is verified in full before the records it covers are deleted; if none is readable, nothing is
+ * deleted. Resolves to the number of times that the log start offset advanced.
  */
 export async function cleanLog(cleaning: Cleaning): Promise<number> {
   const { log, snapshots, mayGoOn } = cleaning;
@@ -41,10 +42,10 @@ export async function cleanLog(cleaning: Cleaning): Promise<number> {
   for (let [oldest] = snapshots.ids; oldest !== undefined && mustGo(oldest, cleaning); [oldest] = snapshots.ids) {
     const next = await wholeSnapshotAfter(oldest, cleaning);
     if (next === undefined || !mayGoOn()) break;
-    // A snapshot of the leader may have taken its place meanwhile.
+    // A snapshot from the leader may have replaced it meanwhile.
     if (!snapshots.has(next)) continue;
     const moved = log.deleteRecordsBefore(next.offset);
-    invariant(moved.ok, 'a snapshot ends inside the log', { snapshot: next });
+    invariant(moved.ok, "the snapshot's end offset must be within the log", { snapshot: next });
     snapshots.removeBefore(next.offset);
     removed += 1;
   }
@@ -75,7 +76,7 @@ function mustGo(oldest: OffsetAndEpoch, { log, snapshots, retention, now }: Clea
   return log.sizeInBytes + snapshotBytes > bytes;
 }
 
-/** One that cannot be read any more is as old as can be. */
+/** Returns a snapshot's timestamp, or -Infinity if the snapshot is unreadable. */
 function writtenAt(id: OffsetAndEpoch, snapshots: SnapshotStore): number {
   try {
     return snapshots.head(id).timestamp;

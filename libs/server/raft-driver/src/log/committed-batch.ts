@@ -3,7 +3,7 @@ import { decodeControlRecord, decodeRecords } from '@milena/record-batch';
 import type { CommittedBatch, CommittedLeaderChange } from '../metadata-log';
 import { originOf } from './origin-headers';
 
-/** A data batch of the metadata log as its listeners get it. Throws MalformedInput when it is not one. */
+/** Decodes a data batch of the metadata log for listeners. Throws MalformedInput. */
 export function committedBatch({ header, bytes }: BatchView): CommittedBatch {
   const records = decodeRecords(bytes);
   return {
@@ -16,7 +16,7 @@ export function committedBatch({ header, bytes }: BatchView): CommittedBatch {
   };
 }
 
-/** What a control batch says of leadership; undefined when it says nothing. Throws MalformedInput when it is damaged. */
+/** Decodes the leader change in a control batch, if it has one. Throws MalformedInput if the batch is corrupt. */
 export function committedLeaderChange({ header, bytes }: BatchView): CommittedLeaderChange | undefined {
   const change = decodeRecords(bytes)
     .map(decodeControlRecord)

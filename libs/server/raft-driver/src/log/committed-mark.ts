@@ -2,19 +2,23 @@ import { crc32c } from '@milena/bytes';
 import { maxOffset, type Offset, offset, ZERO_OFFSET } from '@milena/model';
 import type { Disk, DiskFile, Timer, Timers } from '@milena/platform';
 
-/** Name of the file beside the metadata log's segments. */
+/** Name of the file that stores the committed offset, next to the metadata log's segments. */
 export const COMMITTED_MARK_FILE = 'committed-mark';
 
-/** How long after the first commit that it lacks the mark is written: it costs one sync, at most five a second. */
+/**
+ * Delay between a commit and the write of the mark. Each write costs one sync, so there are at most five per second.
+ */
 const DELAY_MS = 200;
-/** A sector each, so that a torn write spoils one slot at most. */
+/** Each slot fills one sector, so that a torn write corrupts at most one slot. */
 const SLOT_BYTES = 512;
 const MAGIC = 0x6d696c31;
 
 /**
- * An offset before which everything is committed and was synced on this disk. A log that is found to end before it has
- * lost what this voter may have acknowledged: that is damage, where a log that is cut behind it may be a torn tail. The mark
- * follows commitment by a moment, only ever grows, and lies in two slots that are written in turn, each with a CRC.
+ * The `committed-mark` file: an offset below which all records are committed and were synced to this disk.
+ *
+ * It distinguishes corruption from a torn tail. A log that ends before the mark has lost records that this voter may
+ * have acknowledged; a log cut off after the mark may only have a torn tail. The mark lags slightly behind the high
+ * watermark and never decreases. It is written alternately to two slots, each with a CRC.
  */
 export class CommittedMark {
   readonly #file: DiskFile;
@@ -27,7 +31,7 @@ export class CommittedMark {
   #timer: Timer | undefined;
   #writing: Promise<void> = Promise.resolve();
   #isClosed = false;
-  /** True when what was once written can be read in neither slot. */
+  /** True if a mark was written before but neither slot is readable. */
   readonly isDamaged: boolean;
   readonly path: string;
 
@@ -41,11 +45,11 @@ export class CommittedMark {
     this.#written = maxOffset(first ?? ZERO_OFFSET, second ?? ZERO_OFFSET);
     this.#noted = this.#written;
     this.#slot = this.#written === first ? 1 : 0;
-    // The first mark of all goes to the first slot, and may have been torn there.
+    // The very first write goes to the first slot and may be torn. That is not corruption.
     this.isDamaged = first === undefined && second === undefined && !isBlank(file, 1);
   }
 
-  /** Opens or creates the mark in the metadata log's folder, whose name entry is durable when this resolves. */
+  /** Opens or creates the mark in the metadata log's directory. A new file is durable when this resolves. */
   static async open(options: CommittedMarkOptions): Promise<CommittedMark> {
     const { disk, folder } = options;
     const path = pathIn(folder);
@@ -59,12 +63,14 @@ export class CommittedMark {
     return new CommittedMark(options, file);
   }
 
-  /** The mark as it was found; 0 when none was ever written. */
+  /** The offset that is stored on disk; 0 if none was ever written. */
   get offset(): Offset {
     return this.#written;
   }
 
-  /** Everything before `committed` is committed, and durable here unless there is `syncLog`; written a little later. */
+  /**
+   * Schedules a write of the mark. Records before `committed` must be committed, and flushed unless `syncLog` is set.
+   */
   note(committed: Offset): void {
     if (committed <= this.#noted || this.#isClosed) return;
     this.#noted = committed;
@@ -74,7 +80,7 @@ export class CommittedMark {
     });
   }
 
-  /** Makes what was noted durable. Rejects with DiskError. */
+  /** Writes the latest noted offset durably. Rejects with DiskError. */
   async write(): Promise<void> {
     const { file, mark } = { file: this.#file, mark: this.#noted };
     if (mark <= this.#written) return;
@@ -85,27 +91,27 @@ export class CommittedMark {
     this.#slot = 1 - this.#slot;
   }
 
-  /** Writes what was noted, then nothing more; resolves when nothing is being written. */
+  /** Writes the latest noted offset and closes the file. */
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#timer?.cancel();
     await this.#writing;
-    // What cannot be written any more leaves the mark before it, which holds as well.
+    // If this write fails, the previous mark remains, which is still valid.
     await this.write().catch(() => undefined);
     this.#file.close();
   }
 }
 
-/** What a mark is opened with. */
+/** Options for opening a CommittedMark. */
 export interface CommittedMarkOptions {
   readonly disk: Disk;
   readonly timers: Timers;
-  /** The metadata log's folder. */
+  /** The metadata log's directory. */
   readonly folder: string;
   /** Called before each write of the mark, on a node that does not sync its log otherwise. */
   readonly syncLog?: () => Promise<unknown>;
-  /** A write or sync failed. */
+  /** Called when a write or sync fails. */
   readonly onFatal: (error: unknown) => void;
 }
 
@@ -118,7 +124,7 @@ export async function openObserverMark(options: CommittedMarkOptions, logEndOffs
   return CommittedMark.open(options);
 }
 
-/** The mark in a file that holds `content`; 0 when none can be read. For tools and the simulator. */
+/** Decodes the content of a `committed-mark` file; 0 if neither slot is readable. For tools and the simulator. */
 export function decodeCommittedMark(content: Buffer): Offset {
   const slots = [0, 1].map((index) => decodeSlot(content.subarray(index * SLOT_BYTES)));
   return maxOffset(slots[0] ?? ZERO_OFFSET, slots[1] ?? ZERO_OFFSET);

@@ -17,7 +17,7 @@ import {
 /** Listener name under which voters are reached, and written when a voter set is stored. */
 const CONTROLLER_LISTENER = 'CONTROLLER';
 
-/** The raft state machine's view of record batches: Kafka's format, Kafka's control records. */
+/** Creates the Raft state machine's batch codec, for Kafka's record batch format and control records. */
 export function createMetadataRaftBatches(clock: Clock): RaftBatches {
   return {
     *read(records) {
@@ -33,7 +33,7 @@ export function createMetadataRaftBatches(clock: Clock): RaftBatches {
   };
 }
 
-/** A voter of the state machine as the voters record has it. */
+/** Converts a Voter to its entry in a voters record. */
 export function voterEntry({ key, endpoint, kraftVersions }: Voter): VoterEntry {
   return {
     voterId: key.id,
@@ -44,10 +44,13 @@ export function voterEntry({ key, endpoint, kraftVersions }: Voter): VoterEntry 
   };
 }
 
-/** Voters of a voters record as the state machine has them. MalformedInput when one has no listener or an id is twice there. */
+/**
+ * Converts the entries of a voters record to a VoterSet. Throws MalformedInput for a duplicate id or a missing
+ * listener.
+ */
 export function voterSet(entries: readonly VoterEntry[]): VoterSet {
   if (new Set(entries.map((entry) => entry.voterId)).size !== entries.length) {
-    throw new MalformedInput('a voter id is named twice');
+    throw new MalformedInput('the voters record has a duplicate voter id');
   }
   return VoterSet.of(entries.map(voter));
 }

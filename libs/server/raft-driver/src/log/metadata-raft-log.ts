@@ -7,16 +7,16 @@ import { voterSet } from './metadata-raft-batches';
 import type { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 
-/** What else a view of the log does. */
+/** Options of `createMetadataRaftLog`. */
 export interface MetadataRaftLogOptions {
-  /** Somebody begins to fetch a snapshot. */
+  /** Called when a replica fetches the first chunk of a snapshot. */
   onSnapshotAsked?(id: OffsetAndEpoch): void;
 }
 
 /**
- * The raft state machine's view of a log of log-store and of the snapshots beside it. What the stores refuse here is a
- * broken log, so it throws. What has rotted since it was written is neither applied nor sent to anybody: the node ends, and its
- * next start fetches again what it lost.
+ * Adapts a log-store partition log and its snapshots to the RaftLog interface. Any storage error throws. Records that
+ * were corrupted on disk are neither applied nor sent to other replicas: the node exits, and fetches the lost records
+ * again at its next startup.
  */
 export function createMetadataRaftLog(
   log: PartitionLog,
@@ -36,14 +36,14 @@ export function createMetadataRaftLog(
     },
     read(from, maxBytes) {
       const read = log.read({ from, upTo: log.logEndOffset, maxBytes, minOneBatch: true });
-      if (!read.ok) throw new UnusableMetadataLog(log.folder, `reading from offset ${from}, ${read.error.message}`);
+      if (!read.ok) throw new UnusableMetadataLog(log.folder, `failed to read from offset ${from}: ${read.error.message}`);
       if (!isSound(log, from, read.value.records))
-        throw new UnusableMetadataLog(log.folder, `a batch from offset ${from} on is damaged`);
+        throw new UnusableMetadataLog(log.folder, `a batch at or after offset ${from} is corrupt`);
       return read.value.records;
     },
     append(batches) {
       const appended = log.appendAsFollower(Buffer.from(batches.buffer, batches.byteOffset, batches.byteLength));
-      if (!appended.ok) throw new Error(`the metadata log cannot be appended to: ${appended.error.message}`);
+      if (!appended.ok) throw new Error(`failed to append to the metadata log: ${appended.error.message}`);
     },
     truncateTo(end) {
       log.truncateTo(end);
@@ -65,7 +65,9 @@ export function createMetadataRaftLog(
   };
 }
 
-/** Whether these are the batches from the one with `from` on: their offsets and epochs are not covered by their CRCs. */
+/**
+ * Validates the batches read at `from`: their CRCs, and also their offsets and epochs, which the CRC does not cover.
+ */
 function isSound(log: PartitionLog, from: Offset, records: Buffer): boolean {
   if (records.length === 0) return from === log.logEndOffset;
   let next = from;

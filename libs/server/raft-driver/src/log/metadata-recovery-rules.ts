@@ -3,12 +3,12 @@ import { NO_EPOCH, type Offset, type OffsetAndEpoch } from '@milena/model';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 
 /**
- * What is known of every metadata log: its offsets have no gap; its first record, and the first of each epoch, is the
- * leader's change record, a control record; and where an undamaged snapshot ends, the record before is of that snapshot's
- * epoch. A voter that believed a damaged epoch or offset could be elected over the records of others.
+ * Creates the rules that log recovery checks on the metadata log: offsets have no gaps; each epoch starts with a
+ * control record (LeaderChange); and the record before an intact snapshot's end offset has that snapshot's epoch. A
+ * voter that trusted a corrupt epoch or offset could win an election and overwrite committed records.
  *
- * `mustKeep` is the offset before which nothing may be cut: there the log stays as it is, and UnusableMetadataLog names the
- * segment.
+ * Recovery must not truncate below `mustKeep`. It then leaves the log unchanged and throws UnusableMetadataLog with the
+ * segment's path.
  */
 export function metadataRecoveryRules(known: {
   readonly snapshots: readonly OffsetAndEpoch[];
@@ -29,7 +29,7 @@ export function metadataRecoveryRules(known: {
   };
 }
 
-/** Why a log that ends at `end` is not whole. */
+/** Formats the error reason for a log that ends before its committed offset. */
 export function missingRecords(end: Offset, committed: Offset): string {
-  return `it can be read up to offset ${end}, but records up to ${committed} were committed and stored here`;
+  return `it is readable only up to offset ${end}, but records up to offset ${committed} were committed and stored on this node`;
 }

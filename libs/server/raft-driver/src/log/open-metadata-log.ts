@@ -24,39 +24,41 @@ import { SnapshotStore } from '../snapshots/snapshot-store';
 import { UnusableMetadataLog } from './unusable-metadata-log';
 import { UnusableSnapshot } from '../snapshots/unusable-snapshot';
 
-const INTERRUPTED = 'lost records were being fetched again, and what else was acknowledged here is not known';
-const DAMAGED_MARK = 'both its copies are damaged, so how much was committed and stored here is not known';
+const INTERRUPTED = 'a repair of lost records was interrupted, so acknowledged records may still be missing';
+const DAMAGED_MARK = 'both copies of the committed mark are corrupt, so the committed offset of this node is unknown';
 
-/** What the metadata log is opened with. */
+/** Options of `openMetadataLog`. */
 export interface OpenMetadataLogOptions {
   readonly platform: Platform;
-  /** The metadata log's folder. */
+  /** The metadata log's directory. */
   readonly folder: string;
   readonly logConfig: Partial<LogConfig> | undefined;
-  /** What a voter must never lose; undefined for a node that never votes. */
+  /** The committed mark, below which a voter must not lose records; undefined for a node that never votes. */
   readonly mark: CommittedMark | undefined;
-  /** Whether what cannot be read here may be fetched again from the quorum. */
+  /** Whether unreadable records can be fetched again from the quorum. */
   readonly mayFetchAgain: boolean;
-  /** See PartitionLogOptions. */
+  /** Called when the log fails; see `PartitionLogOptions.onFailed`. */
   readonly onFailed?: PartitionLogOptions['onFailed'];
 }
 
-/** The log with its snapshots, fit for the raft state machine. */
+/** The recovered metadata log and its snapshots, ready for the Raft state machine. */
 export interface OpenedMetadataLog {
   readonly log: PartitionLog;
   readonly snapshots: SnapshotStore;
   /**
-   * Set when committed records that were on this disk may be missing from the log, which can be read up to `logEnd`. All
-   * before `committed` is known to have been committed and stored here; what the log has beyond may never have been.
+   * Set if committed records that were on this disk may be missing. The log is readable up to `logEnd`. Records before
+   * `committed` are known to have been committed and stored here; later ones may never have been committed.
    */
   readonly lost: { readonly logEnd: Offset; readonly committed: Offset; readonly reason: string } | undefined;
 }
 
 /**
- * Opens log and snapshots by the rules of KIP-630 (kraft.md 3.10): unfinished files go; the log is emptied to a newest
- * snapshot that it does not continue; snapshots older than the log start go. Damage is never taken for absence: a log
- * without a readable snapshot before its start, or one that ends before what was committed here, throws UnusableSnapshot
- * or UnusableMetadataLog, unless it may be fetched again; then what is readable is kept and `lost` tells the rest.
+ * Opens and recovers the metadata log and its snapshots (KIP-630; kraft.md 3.10). Deletes unfinished files and
+ * snapshots before the log start offset, and empties a log that does not continue the latest snapshot.
+ *
+ * Corruption is never treated as missing data. If no readable snapshot covers the log start offset, or the log ends
+ * before the committed mark, this throws UnusableSnapshot or UnusableMetadataLog. With `mayFetchAgain` it keeps what is
+ * readable instead and describes the loss in `lost`.
  */
 export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<OpenedMetadataLog> {
   const { platform, folder, mark } = options;
@@ -77,12 +79,12 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   const cause = [...damaged.values()].at(-1) ?? noSnapshot(folder, log.logStartOffset);
   if (!options.mayFetchAgain) await refuseLoss(log, options, { usable, cause: isPrefixLost ? cause : undefined });
   if (isPrefixLost) {
-    logger.error('the metadata before the log start cannot be read', { error: cause });
-    // What was known to be committed must outlive the log that is emptied now.
+    logger.error('failed to read the metadata before the log start offset', { error: cause });
+    // Persist the known committed offset before the log is emptied.
     mark?.note(log.logStartOffset);
     await mark?.write();
   }
-  for (const error of damaged.values()) logger.error('a damaged snapshot is removed', { error });
+  for (const error of damaged.values()) logger.error('deleting corrupt metadata snapshot', { error });
   const beginsAnew = isPrefixLost || hidesLoss(log, mark, usable);
   snapshots.removeWhere((id) => damaged.has(id) || beginsAnew);
   const raftLog = createMetadataRaftLog(log, snapshots);
@@ -99,20 +101,20 @@ export async function openMetadataLog(options: OpenMetadataLogOptions): Promise<
   snapshots.removeBefore(log.logStartOffset);
   const { oldest } = snapshots;
   if (log.logStartOffset > 0 && oldest !== undefined) {
-    invariant(log.deleteRecordsBefore(oldest.offset).ok, 'a snapshot ends inside the log', { snapshot: oldest });
+    invariant(log.deleteRecordsBefore(oldest.offset).ok, "the snapshot's end offset must be within the log", { snapshot: oldest });
   }
   return { log, snapshots, lost: lostRecords(log, mark, isInRepair) };
 }
 
 /**
- * Whether a snapshot reaches up to the mark, which the log was cut before. With the damaged batch the cut took whatever stood
- * behind the mark, and that may have been acknowledged: the snapshot must not make the log look whole.
+ * Whether the log was truncated below the mark while a snapshot reaches the mark. The truncation also removed records
+ * after the mark, which may have been acknowledged, so the snapshot must not make the log look intact.
  */
 function hidesLoss(log: PartitionLog, mark: CommittedMark | undefined, usable: OffsetAndEpoch | undefined): boolean {
   return mark !== undefined && log.logEndOffset < mark.offset && usable !== undefined && usable.offset >= mark.offset;
 }
 
-/** The newest snapshots that are damaged, down to the first that is not. */
+/** Verifies snapshots from the newest to the first intact one, and returns the corrupt ones. */
 async function damagedSnapshots(snapshots: SnapshotStore): Promise<ReadonlyMap<object, UnusableSnapshot>> {
   const damaged = new Map<object, UnusableSnapshot>();
   for (const id of snapshots.ids.toReversed()) {
@@ -139,7 +141,7 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
     topicPartition: METADATA_PARTITION,
     topicId: METADATA_TOPIC_ID,
     config: { ...DEFAULT_LOG_CONFIG, ...logConfig, retentionMs: undefined, retentionBytes: undefined },
-    // Every batch is checked at every start; the mark tells a torn tail from damage.
+    // Verify every batch at every startup. The mark distinguishes a torn tail from corruption.
     recoveryPoint: ZERO_OFFSET,
     cleanShutdown: false,
     recoveryRules: metadataRecoveryRules({ snapshots, mustKeep }),
@@ -147,7 +149,7 @@ function openLog(options: OpenMetadataLogOptions, snapshots: readonly OffsetAndE
   });
 }
 
-/** Throws, everything left as it is, when what nobody can send again is missing. */
+/** Throws if committed data is missing, leaving all files unchanged. For nodes that cannot fetch the data again. */
 async function refuseLoss(
   log: PartitionLog,
   { mark, folder }: OpenMetadataLogOptions,
@@ -175,5 +177,5 @@ function lostRecords(
 }
 
 function noSnapshot(folder: string, logStart: Offset): UnusableMetadataLog {
-  return new UnusableMetadataLog(folder, `it starts at offset ${logStart}, and no snapshot holds what came before`);
+  return new UnusableMetadataLog(folder, `it starts at offset ${logStart}, but no snapshot covers the earlier records`);
 }

@@ -4,7 +4,7 @@ import { traceHeader, traceOf } from './trace-header';
 
 const CALL_ID = 'callId';
 
-/** Headers of the first record of a batch of the metadata log: the span and the call that the batch comes from. */
+/** Builds the headers of a metadata batch's first record: the trace context and call id of the originating request. */
 export function originHeaders({ trace, callId }: CallOrigin): readonly RecordHeader[] {
   return [
     ...(trace === undefined ? [] : [traceHeader(trace.traceparent)]),
@@ -12,7 +12,7 @@ export function originHeaders({ trace, callId }: CallOrigin): readonly RecordHea
   ];
 }
 
-/** What those headers say, spread into whatever tells of the batch; nothing where there are none. */
+/** Reads the trace context and call id from record headers. Absent ones are omitted, so the result can be spread. */
 export function originOf(headers: readonly LogRecordHeader[]): {
   readonly traceparent?: string;
   readonly callId?: string;

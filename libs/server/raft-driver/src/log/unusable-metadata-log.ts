@@ -1,4 +1,4 @@
-/** A metadata log that cannot be used: what was committed is missing from it. Says where and what. */
+/** Thrown when committed records are missing from the metadata log or corrupt. Has the path and the reason. */
 export class UnusableMetadataLog extends Error {
   override readonly name = 'UnusableMetadataLog';
 

@@ -3,13 +3,13 @@ import { demand } from '../safety-violation';
 import type { TestCluster } from '../test-cluster';
 import type { TestNode } from '../test-node';
 
-/** How long a leader is cut off, so that it leads on in its own eyes while others have elected another. */
+/** How long a leader is partitioned: long enough for the others to elect a new leader before it notices. */
 const CUT_OFF_MS = 800;
 const ASKED_EVERY_MS = 20;
 
 /**
- * Readers that ask at random, whoever leads in its own eyes first of all, now and then one that is cut off from all others. An
- * answer must cover all that any replica knew to be committed when it was asked for.
+ * Sends random ReadIndex requests, mostly to replicas that consider themselves leader and sometimes to a partitioned
+ * leader. Each response must cover everything that any replica knew to be committed when the request was sent.
  */
 export class RandomReads {
   private readonly random: SeededRandom;
@@ -25,7 +25,7 @@ export class RandomReads {
     this.eagerness = [0, 0.3, 0.8][this.random.below(3)] ?? 0;
   }
 
-  /** Questions that were answered with an offset. */
+  /** Number of ReadIndex requests that succeeded. */
   get answered(): number {
     return this.answers;
   }

@@ -6,28 +6,28 @@ import { RandomReads } from './random-reads';
 import { installsIn, RandomSnapshots } from './random-snapshots';
 import { TestCluster } from '../test-cluster';
 
-/** What happened in a run. */
+/** Statistics of one random run. */
 export interface RunSummary {
   readonly epochs: number;
   readonly committed: number;
-  /** Voter sets that were committed. */
+  /** Number of committed voter sets. */
   readonly voterSets: number;
   /** Whether static voters became dynamic ones. */
   readonly isUpgraded: boolean;
-  /** Snapshots that came from a leader. */
+  /** Number of snapshots installed from a leader. */
   readonly installs: number;
-  /** Readers that were told how far to read. */
+  /** Number of ReadIndex requests that succeeded. */
   readonly reads: number;
-  /** Virtual time from healing everything to all replicas agreeing. */
+  /** Virtual time from the end of all faults until all replicas had converged. */
   readonly healedAfterMs: number;
 }
 
 const STEPS = 60;
 
 /**
- * One run of a cluster under everything a seed comes up with: loss, delay, reordering, cuts, kills, lost power, snapshots,
- * voters that come, go and lose their disks, static voters that become dynamic ones. Safety is checked after every event; at the end all is healed and the replicas
- * must agree soon. Throws SafetyViolation.
+ * Runs a test cluster under random faults derived from a seed: message loss, delay and reordering, partitions, kills,
+ * power failures, snapshots, voter changes, disk replacements and the kraft.version upgrade. Safety is checked after
+ * every event. At the end all faults are healed and the replicas must converge soon. Throws SafetyViolation.
  */
 export function randomRun(seed: number): RunSummary {
   const random = createSeededRandom(seed).fork('run');

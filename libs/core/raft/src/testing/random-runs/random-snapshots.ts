@@ -1,11 +1,11 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
 import type { TestCluster } from '../test-cluster';
 
-/** Makes snapshots and cleans logs at random, on every replica for itself; how often is drawn once for a run. */
+/** Creates snapshots and deletes old records at random on each replica. The frequency is drawn once per run. */
 export class RandomSnapshots {
   private readonly random: SeededRandom;
   private readonly eagerness: number;
-  /** Bytes in a piece: from one piece a snapshot to dozens. */
+  /** Snapshot chunk size, chosen so that a snapshot takes from one to dozens of chunks. */
   readonly pieceBytes: number;
 
   constructor(seed: number) {
@@ -15,7 +15,7 @@ export class RandomSnapshots {
   }
 
   act(cluster: TestCluster): void {
-    // All that have replayed as many bytes make one at the same offset.
+    // Real replicas that have replayed the same number of bytes create a snapshot at the same offset.
     const isDue = this.random.chance(this.eagerness / 2);
     for (const node of cluster.nodes.values()) {
       if (!node.isUp()) continue;

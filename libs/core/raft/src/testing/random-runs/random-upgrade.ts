@@ -1,10 +1,10 @@
 import { createSeededRandom, type SeededRandom } from '@milena/platform/testing';
 import type { TestCluster } from '../test-cluster';
 
-/** A quorum of static voters that is asked at random moments to raise kraft.version, again and again until it has. */
+/** Requests the kraft.version upgrade of a static quorum at random times until it succeeds. */
 export class RandomUpgrade {
   private readonly random: SeededRandom;
-  /** Whether this seed has one. */
+  /** Whether the run of this seed includes an upgrade. */
   readonly isMeant: boolean;
 
   constructor(seed: number) {
@@ -12,7 +12,7 @@ export class RandomUpgrade {
     this.isMeant = this.random.chance(0.5);
   }
 
-  /** Asks, or not. Returns whether the leader has a voter set in its log. */
+  /** Requests the upgrade with some probability. Returns whether the leader has a voter set in its log. */
   act({ leader }: TestCluster): boolean {
     if (leader?.raft === undefined) return false;
     if (leader.raft.kraftVersion === 0 && this.random.chance(0.3)) {

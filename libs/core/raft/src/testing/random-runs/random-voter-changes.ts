@@ -7,25 +7,25 @@ import type { TestNode } from '../test-node';
 import { votersInLog } from '../voters-in-log';
 
 /**
- * Changes of the voter set at random, as a careful operator makes them: no voter is removed and no disk replaced when that
- * would leave a voter set whose majority is gone for ever. When to do it, and in what state of the cluster, is chance.
+ * Changes the voter set at random times and in any cluster state. Like a careful operator, it never removes a voter or
+ * replaces a disk if that would leave a voter set permanently without a majority.
  */
 export class RandomVoterChanges {
   private readonly random: SeededRandom;
-  /** Whether somebody looks after the cluster: in a storm without end there is seldom a leader to ask. */
+  /** Whether faults are repaired now and then. Under constant faults there is seldom a leader to handle a change. */
   private readonly isSupervised: boolean;
 
   constructor(
     private readonly cluster: TestCluster,
     seed: number,
-    /** False while somebody may take another disk of a static voter for that voter. */
+    /** `mayReplaceDisks` is false if a static voter's replacement disk could be mistaken for the original. */
     private readonly options: { readonly mayReplaceDisks: boolean },
   ) {
     this.random = createSeededRandom(seed).fork('voters');
     this.isSupervised = this.random.chance(0.6);
   }
 
-  /** One change, or none: by chance, or when the one drawn cannot be made. */
+  /** Attempts at most one randomly chosen change. */
   act(): void {
     if (this.isSupervised && this.random.chance(0.6)) this.repair();
     if (this.random.chance(0.2)) return;
@@ -62,7 +62,7 @@ export class RandomVoterChanges {
     ask(leader, { type: 'removeVoter', voter: key });
   }
 
-  /** The new disk knows nothing, so that the voter it was can never vote again. */
+  /** Replaces a random node's disk with an empty one, so that the old replica can never vote again. */
   private replaceDisk(): void {
     const node = this.any((other) => other.endpoint !== undefined);
     if (node === undefined) return;
@@ -73,7 +73,9 @@ export class RandomVoterChanges {
     node.replaceDisk();
   }
 
-  /** Whether the set still has a majority without the node; one that is being added to it this moment counts as lost, too. */
+  /**
+   * Whether the voter set still has a majority without the node. A node that may be joining the set counts as lost too.
+   */
   private survivesLossOf(node: TestNode, voters: VoterSet): boolean {
     const intact = this.intactVoters(voters);
     return voters.includes(node.self)
@@ -85,7 +87,7 @@ export class RandomVoterChanges {
     return this.intactVoters(voters) * 2 > voters.size;
   }
 
-  /** Voters whose disk was not replaced. */
+  /** Counts the voters whose disk was not replaced. */
   private intactVoters(voters: VoterSet): number {
     return voters.voters.filter(({ key }) => matchesReplica(this.cluster.node(key.id).self, key)).length;
   }

@@ -3,7 +3,7 @@ import type { RaftRequest, RaftResponse } from '../../messages';
 import { replicaKeyText } from '../../voters/replica-key';
 import { decodeTextBatches } from './text-batches';
 
-/** One message as a line of a transcript. */
+/** Formats a request or response as a transcript line. */
 export function describeMessage(message: RaftRequest | RaftResponse): string {
   return 'error' in message ? describeResponse(message) : describeRequest(message);
 }

@@ -1,13 +1,13 @@
 import type { TestNode } from '../test-node';
 
-/** What the commands work on. */
+/** The fixture that the `read` transcript command operates on. */
 export interface ReadCommandScene {
   node(id: string | undefined): TestNode;
-  /** Shows a line of its own in the transcript. */
+  /** Adds a line to the transcript output. */
   tell(line: string): void;
 }
 
-/** The command of transcripts about the read index: `read ID timeout=MS`. */
+/** Creates the transcript command `read ID timeout=MS`, which sends a ReadIndex request. */
 export function readCommands({
   node,
   tell,

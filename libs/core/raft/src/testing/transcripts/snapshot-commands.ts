@@ -22,14 +22,14 @@ export function snapshotCommands(
   };
 }
 
-/** Puts snapshots beside a log that is on disk: one for each end offset listed; the log then starts at `start`. */
+/** Sets up a node's disk with a snapshot at each offset in `snapshots`, and moves the log start offset to `start`. */
 export function putSnapshotsOnDisk(node: TestNode, given: Readonly<Record<string, string>>): void {
   const ends = (given['snapshots'] ?? '').split(',').filter((end) => end !== '');
   for (const end of ends) node.log.makeSnapshot(offset(Number(end)));
   if (given['start'] !== undefined) node.log.cleanTo({ offset: offset(Number(given['start'])), epoch: 0 });
 }
 
-/** What `show` says before the records of a log: the snapshots, and where the log starts when that is not 0. */
+/** Formats the snapshot ids and any non-zero log start offset for the `show` command. */
 export function showSnapshots({ log }: TestNode): string {
   const names = log.snapshotIds.map((id) => `${id.offset}-${id.epoch}`);
   const snapshots = names.length === 0 ? '' : `snapshots: ${names.join(' ')}; `;

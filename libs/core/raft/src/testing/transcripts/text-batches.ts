@@ -7,22 +7,22 @@ import { VoterSet, type Voter } from '../../voters/voter-set';
 export interface TextBatch {
   readonly baseOffset: number;
   readonly epoch: number;
-  /** One entry per record: a value of the controller, or a control record. */
+  /** One entry per record: a data value, or the type of a control record. */
   readonly values: readonly string[];
   readonly control?: readonly TextControlRecord[];
-  /** Set by tests that damage a batch. */
+  /** Set by tests to simulate a corrupt batch. */
   readonly isDamaged?: boolean;
 }
 
 type TextControlRecord =
   Exclude<ControlRecord, { type: 'voters' }> | { readonly type: 'voters'; readonly voters: readonly Voter[] };
 
-/** Bytes of one batch. */
+/** Encodes a batch as one line of JSON. */
 export function encodeTextBatch(batch: TextBatch): Buffer {
   return Buffer.from(`${JSON.stringify(batch)}\n`);
 }
 
-/** The batches in some bytes. */
+/** Decodes lines of JSON into batches. Throws MalformedInput if the last line is incomplete. */
 export function decodeTextBatches(bytes: Uint8Array): readonly TextBatch[] {
   const text = Buffer.from(bytes).toString();
   if (text !== '' && !text.endsWith('\n')) throw new MalformedInput('a torn batch');
@@ -32,12 +32,12 @@ export function decodeTextBatches(bytes: Uint8Array): readonly TextBatch[] {
     .map((line) => JSON.parse(line) as TextBatch);
 }
 
-/** Offset behind the batch. */
+/** Returns the offset after the batch's last record. */
 export function nextOffset(batch: TextBatch): Offset {
   return addOffset(offset(batch.baseOffset), batch.values.length);
 }
 
-/** The port over such lines. */
+/** The RaftBatches codec for JSON test batches. */
 export const textBatches: RaftBatches = {
   read: (records) => decodeTextBatches(records).map(view),
   encodeControl: ({ baseOffset, epoch, records }) =>

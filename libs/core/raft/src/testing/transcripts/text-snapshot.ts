@@ -4,20 +4,22 @@ import type { Voter } from '../../voters/voter-set';
 /** A snapshot as lines of text: a header, one line per record, a footer. */
 export interface TextSnapshot {
   readonly id: OffsetAndEpoch;
-  /** The replica that made it. It stands in every line, so that a file of two halves shows. */
+  /**
+   * Id of the replica that created the snapshot. Every line starts with it, to expose a file mixed from two sources.
+   */
   readonly maker: number;
   readonly voters: readonly Voter[] | undefined;
   /** `epoch:value` of every record before the end offset. */
   readonly records: readonly string[];
 }
 
-/** Bytes of the snapshot. */
+/** Encodes a test snapshot. */
 export function encodeTextSnapshot({ id, maker, voters, records }: TextSnapshot): Buffer {
   const lines = [JSON.stringify({ id, voters }), ...records, 'end'];
   return Buffer.from(lines.map((line) => `${maker} ${line}\n`).join(''));
 }
 
-/** The snapshot in some bytes; `isIntact` is false when it is cut, or of two makers. */
+/** Decodes a test snapshot. `isIntact` is false if it is truncated or mixes lines from two replicas. */
 export function decodeTextSnapshot(
   bytes: Buffer,
 ): Pick<TextSnapshot, 'records' | 'voters'> & { readonly isIntact: boolean } {

@@ -118,7 +118,7 @@ function clusterOptions(given: Readonly<Record<string, string>>, trace: ClusterT
   };
 }
 
-/** A network that loses nothing. */
+/** Returns network conditions with constant latency and no loss. */
 function steady(latencyMs: number): NonNullable<TestClusterOptions['weather']> {
   return { latencyMs: { min: latencyMs, max: latencyMs }, loss: 0 };
 }

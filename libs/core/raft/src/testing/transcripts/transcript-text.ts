@@ -5,8 +5,8 @@ export interface TranscriptStep {
 }
 
 /**
- * A transcript: prose, then steps. A step is a `> command` line and the output below it, up to an empty line. Lines that
- * begin with `#` belong to the story and stay where they are.
+ * A transcript: prose, then steps. A step is a `> command` line and the output below it, up to an empty line. Lines
+ * that begin with `#` are comments and are preserved.
  */
 export interface Transcript {
   readonly parts: readonly (string | TranscriptStep)[];
@@ -29,7 +29,7 @@ function parseTranscript(text: string): Transcript {
   return { parts };
 }
 
-/** Runs the commands and returns the transcript with the output they really gave. */
+/** Runs a transcript's commands and returns the transcript with their actual output. */
 export function replayTranscript(text: string, run: (command: string) => readonly string[]): string {
   return parseTranscript(text)
     .parts.map((part) => (typeof part === 'string' ? part : [`> ${part.command}`, ...run(part.command)].join('\n')))

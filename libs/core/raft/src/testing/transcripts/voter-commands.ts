@@ -4,11 +4,11 @@ import { replicaKeyText } from '../../voters/replica-key';
 import type { TestCluster } from '../test-cluster';
 import type { TestNode } from '../test-node';
 
-/** What the commands work on. */
+/** The fixture that the voter commands of transcripts operate on. */
 export interface VoterCommandScene {
   cluster(): TestCluster;
   node(id: string | undefined): TestNode;
-  /** Shows a line of its own in the transcript. */
+  /** Adds a line to the transcript output. */
   tell(line: string): void;
 }
 
