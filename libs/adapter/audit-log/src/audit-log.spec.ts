@@ -26,7 +26,7 @@ describe('AuditLog', () => {
     return log;
   }
 
-  it('is one chain over a crash in the middle of a line, whatever names hold', () => {
+  it('keeps the hash chain intact after a crash in mid-line, even if names contain newlines', () => {
     noted('a\n{"forged":1}', 'b');
     appendFileSync(file, '{"time":');
     noted('c');
@@ -36,7 +36,7 @@ describe('AuditLog', () => {
   it.each([
     ['changed', /bob/, 3],
     ['taken out', /.*bob.*\n/, 2],
-  ])('shows a line that was %s', (_, lost, line) => {
+  ])('detects a line that was %s', (_, lost, line) => {
     noted('ann', 'bob', 'cid');
     writeFileSync(file, text().replace(lost, ''));
     expect(verifyAuditLog([file])).toEqual({ brokenAt: `${file}:${line}` });
@@ -54,7 +54,7 @@ describe('AuditLog', () => {
     expect(text().length).toBeLessThan(300_000);
   });
 
-  it('gives unauthenticated clients a mebibyte an hour from all addresses, and still records denials', () => {
+  it('limits unauthenticated clients to 1 MiB per hour in total, and still records denials', () => {
     let nowMs = 0;
     const log = open(() => nowMs);
     for (; nowMs < 3_600_000; nowMs += 200)
@@ -77,7 +77,7 @@ describe('AuditLog', () => {
     expect(admittedMiB()).toBeCloseTo(1, 1);
   });
 
-  it('goes on when it can be written again, and says what is missing', () => {
+  it('resumes when the file is writable again, and records how many events were dropped', () => {
     const log = noted('ann');
     renameSync(file, `${file}.1`);
     mkdirSync(file);

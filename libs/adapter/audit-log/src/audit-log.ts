@@ -5,9 +5,9 @@ import { nodeDisk } from '@milena/platform-node';
 import type { AdmitChange, Audit, AuditEvent } from '@milena/security';
 import { ByteBudgets } from './byte-budgets';
 
-/** The file then takes the place of the one before it, `<file>.1`. */
+/** Size above which the audit log is rotated: it is renamed to `<file>.1`, replacing the previous one. */
 const FILE_BYTES_MAX = 64 * 2 ** 20;
-/** Most denials and failed authentications that go to the process log each second. */
+/** Maximum number of denials and failed authentications written to the process log per second. */
 const WARNINGS_PER_SECOND_MAX = 5;
 /** Budgets for denials and for failed authentications, as fractions of a principal's budget for changes. */
 const REJECTION_SHARE = { perSource: 1 / 16, total: 1 / 4 } as const;
@@ -15,9 +15,9 @@ const FACT_CHARACTERS_MAX = { change: 8_192, other: 512 } as const;
 const SOURCE_CHARACTERS_MAX = 256;
 /** A `suppressed` record follows this long after the first event that it counts, and names at most this many sources. */
 const SUMMARY = { delayMs: 60_000, sourcesMax: 16 } as const;
-/** About what a line has besides its event. */
+/** Approximate size of what a line contains besides its event: the timestamp and the hash. */
 const FRAME_BYTES = 140;
-/** More than two lines. */
+/** Bytes read from the end of the file to find the last complete line. More than two lines of maximum size. */
 const TAIL_BYTES = 256 * 1024;
 const NO_LINE = '0'.repeat(64);
 
@@ -32,7 +32,10 @@ function bounded(event: AuditEvent): AuditEvent {
   return Object.fromEntries(Object.entries(event).map(([name, value]) => [name, cut(value)])) as AuditEvent;
 }
 
-/** Whose budget an event uses: its principal's, or its host's if the client is not authenticated. Never a name that a client only claims. */
+/**
+ * The budget key of an event: its principal, or its host if the client is not authenticated. Never a user name that the
+ * client only claims.
+ */
 function sourceOf({ principal, remoteAddress }: AuditEvent): string {
   if (typeof principal === 'string') return principal.slice(0, SOURCE_CHARACTERS_MAX);
   return typeof remoteAddress === 'string' ? remoteAddress.replace(/:\d+$/, '') : 'unknown';
@@ -42,7 +45,7 @@ function sourceOf({ principal, remoteAddress }: AuditEvent): string {
 export interface AuditLogOptions {
   /** `audit.log.file`. Without a file there are no budgets, and denials and failed authentications go only to `logger`. */
   readonly file: string | undefined;
-  /** `audit.log.principal.bytes.per.hour` */
+  /** `audit.log.principal.bytes.per.hour`: how many bytes of change records each principal may cause per hour. */
   readonly principalBytesPerHour: number;
   readonly logger: Logger;
   /** A monotonic clock. */
@@ -50,8 +53,9 @@ export interface AuditLogOptions {
 }
 
 /**
- * A line of JSON for each event, with the SHA-256 of the line before it. It is written at once and not synced. Budgets limit how
- * fast a client can cause rotation: a change beyond its budget is rejected, and other events beyond theirs are only counted.
+ * The audit log file: one line of JSON per event, containing the SHA-256 of the previous line. Lines are written
+ * immediately, without fsync. Budgets limit how fast a client can cause rotation: a change over its budget is rejected,
+ * and other events over theirs are only counted.
  */
 export class AuditLog {
   readonly #logger: Logger;
@@ -79,12 +83,15 @@ export class AuditLog {
     this.#lock = file === undefined ? undefined : createAndLock(file);
   }
 
-  /** Events that were suppressed, and changes that were rejected, because a budget was used up. */
+  /** Number of events suppressed and changes rejected because a budget was exhausted. */
   get overBudgetCount(): number {
     return this.#overBudgetCount;
   }
 
-  /** Charges before the change is applied, so that concurrent requests cannot overdraw the budget together. */
+  /**
+   * Charges a change to its principal's budget; returns false if the budget is exhausted. Called before the change is
+   * applied, so that concurrent requests cannot overdraw the budget together.
+   */
   readonly admitChange: AdmitChange = (change) => {
     if (this.#file === undefined) return true;
     const source = sourceOf(change);
@@ -98,7 +105,7 @@ export class AuditLog {
     return false;
   };
 
-  /** Always records a change, which `admitChange` has charged. */
+  /** Records an event. A change is always written, because `admitChange` has already charged it. */
   readonly note: Audit = (event) => {
     if (event.event === 'change') this.#write(bounded(event));
     else this.#noteRejection(event);
@@ -111,9 +118,9 @@ export class AuditLog {
     this.#lock?.release();
   }
 
-  /** Returns whether the event was within its budgets. */
+  /** Records a denial or a failed authentication. Returns whether the event was within its budgets. */
   #noteRejection(event: AuditEvent): boolean {
-    if (this.#mayWarn()) this.#logger.warn('a caller was refused', bounded(event));
+    if (this.#mayWarn()) this.#logger.warn('request denied or authentication failed', bounded(event));
     if (this.#file === undefined) return true;
     const { rejectionsBySource, rejectionsByEvent } = this.#budgets;
     const source = sourceOf(event);
@@ -159,7 +166,7 @@ export class AuditLog {
     try {
       if (this.#file !== undefined) this.#append(this.#file, record);
     } catch (error) {
-      if (this.#dropped === 0) this.#logger.error('the audit log cannot be written', { file: this.#file, error });
+      if (this.#dropped === 0) this.#logger.error('failed to write the audit log', { file: this.#file, error });
       this.#isInDoubt = true;
       this.#dropped += 1;
     }
@@ -178,7 +185,7 @@ export class AuditLog {
     this.#dropped = 0;
   }
 
-  /** A line that a kill or a full disk has left unfinished goes. */
+  /** Restores the hash of the last line from the file, and truncates a partial line left by a crash or a full disk. */
   #findEnd(file: string): void {
     for (const path of [file, `${file}.1`].filter(existsSync)) {
       const tail = readTail(path);
@@ -193,7 +200,10 @@ export class AuditLog {
   }
 }
 
-/** Two writers would break each other's hash chain. The lock is on a separate file, because rotation renames the log. */
+/**
+ * Creates and locks the audit log, because two writers would break each other's hash chain. The lock is on a separate
+ * file, because rotation renames the log.
+ */
 function createAndLock(file: string): DiskLock | undefined {
   let path: string;
   try {
@@ -225,7 +235,7 @@ function readTail(path: string): Buffer {
 /** An intact hash chain. */
 export interface AuditChain {
   readonly lines: number;
-  /** Hash of the last line. */
+  /** SHA-256 of the last line of the chain. */
   readonly head: string;
   /** Hash of the line before the first one; undefined if the chain begins with the first record ever written. */
   readonly missingUpTo: string | undefined;

@@ -1,5 +1,5 @@
 const HOUR_MS = 3_600_000;
-/** Most keys with a budget of their own. Further keys share one budget. */
+/** Maximum number of keys with their own budget. Further keys share one budget. */
 const KEYS_MAX = 10_000;
 const SHARED_KEY = '';
 
@@ -8,7 +8,10 @@ const SHARED_KEY = '';
  * overdraw it once, so that small records cannot starve a large one.
  */
 export class ByteBudgets {
-  /** When each bucket is full again, in the order in which the buckets were last charged. A key without an entry is full. */
+  /**
+   * The time at which each bucket will be full again, least recently charged first. A key without an entry has a full
+   * bucket.
+   */
   readonly #fullAtMs = new Map<string, number>();
 
   constructor(
