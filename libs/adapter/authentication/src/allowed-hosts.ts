@@ -13,11 +13,12 @@ const normalized = (host: string): string => host.toLowerCase().replace(/\.$/, '
 const isAddress = (host: string): boolean => isIPv4(host) || host.startsWith('[');
 
 /**
- * Keeps web pages away from an HTTP or gRPC listener that does not authenticate its callers. A page reaches such a listener
- * through a browser on a trusted machine, by DNS rebinding (a foreign `Host`) or by a cross-site request (a foreign `Origin`).
+ * Checks the `Host` and `Origin` headers on an HTTP or gRPC listener without authentication. A web page could otherwise
+ * reach the listener through a browser on a trusted machine, by DNS rebinding (a foreign `Host`) or by a cross-site
+ * request (a foreign `Origin`).
  */
 export class AllowedHosts {
-  /** Undefined if every host is allowed. */
+  /** The allowed host names; undefined if every host is allowed. */
   readonly #names: ReadonlySet<string> | undefined;
 
   constructor({ security, server, listeners, endpoints }: NodeConfig, listener: string) {

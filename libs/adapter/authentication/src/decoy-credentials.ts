@@ -22,7 +22,10 @@ interface Format {
  * the user name, the cluster's SCRAM secret and the formats of the real credentials, so every node sends the same challenge.
  */
 export class DecoyCredentials {
-  /** Matches no password. It also replaces the cluster's secret until the active controller has written that. */
+  /**
+   * Random key of every decoy, which matches no password. Also used in place of the cluster's SCRAM secret until the
+   * active controller has written one.
+   */
   readonly #random = randomBytes(64);
   readonly #formats = new WeakMap<object, Readonly<Record<ScramMechanism, readonly Format[]>>>();
 

@@ -19,7 +19,7 @@ import {
 import type { Passwords } from './passwords';
 import { createTokenCheck, type CheckToken } from './tokens';
 
-/** Who is about to log in, and where the users are. */
+/** The client that is authenticating, and the metadata image that holds the SCRAM credentials. */
 export interface Applicant {
   readonly remoteAddress: string;
   readonly image: () => MetadataImage;
@@ -27,7 +27,10 @@ export interface Applicant {
 
 const newNonce = (): string => randomBytes(24).toString('hex');
 
-/** The logins of one listener with SASL. One that fails is audited, and answered late. */
+/**
+ * Authenticates the clients of one SASL listener. A failure is audited, and its response is delayed by
+ * `connection.failed.authentication.delay.ms`.
+ */
 export class Logins {
   readonly mechanisms: readonly string[];
   readonly #configured: ReadonlyMap<string, string>;
@@ -48,7 +51,7 @@ export class Logins {
     return this.listener.keys(mechanism).number('connections.max.reauth.ms');
   }
 
-  /** Begins the exchange of one of `mechanisms`; what it gives is called with each message of the client. */
+  /** Starts a SASL exchange with one of `mechanisms`. Call the returned function with each message from the client. */
   begin(mechanism: string, from: Applicant): (message: string) => Promise<SaslStep> {
     const step = mechanism.startsWith('SCRAM')
       ? this.#scram(mechanism as ScramMechanism, from)
@@ -56,7 +59,10 @@ export class Logins {
     return async (message) => this.#judged(await step(message), mechanism, from);
   }
 
-  /** The same for ZooKeeper's DIGEST-MD5, which needs passwords in clear and so knows only the users of `sasl.jaas.config`. */
+  /**
+   * Starts a DIGEST-MD5 exchange for a ZooKeeper client. The mechanism needs cleartext passwords, so only the users in
+   * `sasl.jaas.config` can authenticate.
+   */
   beginDigest(remoteAddress: string): (message: string) => Promise<SaslStep> {
     const step = digestServer({
       md5: (bytes) => hash('md5', bytes, 'buffer'),
@@ -67,14 +73,17 @@ export class Logins {
     return (message) => this.#judged(step(message), 'DIGEST-MD5', { remoteAddress });
   }
 
-  /** By the `authorization` of HTTP and gRPC: Bearer where there is OAUTHBEARER, Basic where there is any other mechanism. */
+  /**
+   * Authenticates an HTTP or gRPC call by its `authorization` header. Accepts Bearer if OAUTHBEARER is enabled, and
+   * Basic if any other mechanism is.
+   */
   async byHeader(header: string | undefined, from: Applicant): Promise<Proven | Unproven> {
     const [, scheme = 'none', secret = ''] = /^(Basic|Bearer) +(\S+)$/i.exec(header ?? '') ?? [];
     const offered = [...new Set(this.mechanisms.map((each) => (each === 'OAUTHBEARER' ? 'Bearer' : 'Basic')))];
     const chosen = offered.find((each) => each.toLowerCase() === scheme.toLowerCase());
     if (chosen === undefined)
       return this.#judged(
-        { refusal: `say who you are by the header authorization: ${offered.join(' or ')}` },
+        { refusal: `authentication required: send an authorization header with scheme ${offered.join(' or ')}` },
         scheme,
         from,
       );

@@ -24,7 +24,7 @@ describe('passwords', () => {
     passwords.check(image, { user: 'alice', password, remoteAddress: `${host}:1` }, configured);
   const flood = (host: string) => Array.from({ length: 32 }, () => check('wrong', host));
 
-  it('tell nothing to an address that has too many waiting, not even of one that is known', async () => {
+  it('are all rejected for a host whose queue is full, even a cached correct one', async () => {
     expect(await check('right', 'a')).toEqual({ user: 'alice' });
     const guesses = flood('a');
     for (const outcome of await Promise.all([check('right', 'a'), check('set', 'a', 'set'), check('wrong', 'a')]))
@@ -33,7 +33,7 @@ describe('passwords', () => {
     expect(await check('right', 'a')).toEqual({ user: 'alice' });
   });
 
-  it('are checked for a newcomer after one guess of each address that floods', async () => {
+  it('are checked for a new host after at most one guess from each flooding host', async () => {
     let answered = 0;
     const guesses = [...'abcdefghij'].flatMap(flood).map((guess) => guess.then(() => (answered += 1)));
     expect(await check('right', 'newcomer')).toEqual({ user: 'alice' });

@@ -6,30 +6,33 @@ import { WRONG_PASSWORD, type Proven, type Unproven } from '@milena/security';
 import { DecoyCredentials } from './decoy-credentials';
 import { Turns } from './turns';
 
-/** After a wrong password the thread rests so many times as long as it has worked: guessing gets a fraction of a processor. */
+/**
+ * After a wrong password, hashing pauses for this multiple of the time it took, so that guessing can use only a
+ * fraction of one CPU.
+ */
 const REST = 4;
 /** SCRAM-SHA-512 is first, so that a wrong password takes as long as an unknown user. */
 const MECHANISMS = ['SCRAM-SHA-512', 'SCRAM-SHA-256'] as const;
 
 const { hash, hmac, isSame } = scramHashes('SCRAM-SHA-256');
 
-/** A password as a client has sent it. */
+/** The credentials that a client sent with SASL PLAIN or HTTP Basic, and the client's address. */
 export interface SentPassword {
   readonly user: string;
   readonly password: string;
   readonly remoteAddress: string;
 }
 
-/** The users of the metadata log, for one process. */
+/** Looks up and verifies the SCRAM credentials stored in the metadata log. One instance per process. */
 export class Passwords {
   readonly #secret = randomBytes(32);
   readonly #decoys = new DecoyCredentials();
-  /** Keyed hashes of passwords that were right; they go with the credential. */
+  /** HMACs of verified passwords. An entry disappears when its credential is replaced or deleted. */
   readonly #proven = new WeakMap<ScramCredential, Buffer>();
-  /** One password is salted at a time: the other threads of the pool are for syncs. */
+  /** Hashes one password at a time, which leaves the other threads of the libuv pool free for fsync. */
   readonly #turns = new Turns();
 
-  /** That of the user, or one that nobody can prove and that looks the same each time. */
+  /** The user's SCRAM credential or, for an unknown user, a deterministic decoy that matches no password. */
   credential(image: MetadataImage, user: string, mechanism: ScramMechanism): ScramCredential {
     const decoy = this.#decoys.credential(image, user, mechanism);
     return image.scramCredential({ user, mechanism }) ?? decoy;
@@ -43,8 +46,10 @@ export class Passwords {
   async check(image: MetadataImage, sent: SentPassword, configured: string | undefined): Promise<Proven | Unproven> {
     const { user, password } = sent;
     const host = sent.remoteAddress.replace(/:\d+$/, '');
-    // First of all: were known passwords let by, whoever cannot get a turn could guess as fast as he can ask.
-    if (!this.#turns.hasRoom(host)) return { refusal: 'too many logins at once', claimed: user, isBusy: true };
+    // Must come first: if cached passwords bypassed the queue limit, a client with a full queue could test guesses at
+    // full speed.
+    if (!this.#turns.hasRoom(host))
+      return { refusal: 'too many concurrent authentication attempts', claimed: user, isBusy: true };
     if (configured && isSame(hash(configured), hash(password))) return { user };
     const stored = configured
       ? []

@@ -8,7 +8,7 @@ const keys = deriveScramKeys(mechanism, hashes.salted('pencil', salt, iterations
 const server = (nonce = 'server') =>
   scramServer(hashes, nonce, (user) => ({ user, mechanism, salt, iterations, ...keys }));
 
-/** Up to the client's last message. */
+/** Runs a SCRAM exchange up to the client's final message. */
 function begin(password: string, user = 'a,b=c') {
   const client = scramClient(hashes, { user, nonce: 'client' }, (...shape) => hashes.salted(password, ...shape));
   const [step, first] = [server(), client.next().value as string];
@@ -17,7 +17,7 @@ function begin(password: string, user = 'a,b=c') {
 }
 
 describe('SCRAM', () => {
-  it('proves each side to the other, once', () => {
+  it('authenticates client and server to each other, and only once per exchange', () => {
     const { client, step, final } = begin('pencil');
     const last = step(final) as { reply: string };
     expect(last).toMatchObject({ proven: { user: 'a,b=c' } });
@@ -25,19 +25,19 @@ describe('SCRAM', () => {
     expect(step(final)).toHaveProperty('refusal');
   });
 
-  it('believes neither a wrong password nor a server that does not know it', () => {
+  it('rejects a wrong password, and a server that does not know the password', () => {
     const { client, step, final } = begin('pen');
     expect(step(final)).toMatchObject({ refusal: WRONG_PASSWORD });
     expect(client.next('v=AAAA').value).toBe(false);
   });
 
-  it('takes no login that was overheard (CVE-2024-56128)', () => {
+  it('rejects a replayed exchange (CVE-2024-56128)', () => {
     const [{ first, final }, other] = [begin('pencil'), server('another')];
     other(first);
     expect(other(final)).toHaveProperty('refusal');
   });
 
-  it('lets nobody act as somebody else', () => {
+  it('rejects an authorization id that differs from the user name', () => {
     expect(server()('n,a=admin,n=alice,r=x')).toMatchObject({ refusal: NO_PROXY });
   });
 });

@@ -3,15 +3,15 @@ import type { ServerConfig } from '@milena/config-schema';
 import type { Logger } from '@milena/platform';
 import type { Proven, Unproven } from '@milena/security';
 
-/** Public keys only: with a shared one every broker could make tokens. */
+/** Accepted JWT signature algorithms. Asymmetric only: with a shared key, every broker could issue tokens. */
 const ALGORITHMS = [...['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`)), 'EdDSA'];
-/** Between two questions to the issuer, whichever keys tokens name. */
+/** Minimum time between two JWKS requests, even if tokens name unknown key ids. */
 const COOLDOWN_MS = 5_000;
 
-/** Whose token it is. Never rejects. */
+/** Validates a JWT and resolves to its user or to the reason it is invalid. Never rejects. */
 export type CheckToken = (token: string) => Promise<Proven | Unproven>;
 
-/** Gets a key set; while the issuer is away, the last that it gave. */
+/** Creates a function that fetches the JWKS. If a fetch fails, the function returns the last JWKS that it fetched. */
 function keySource(logger: Logger) {
   let last = '{"keys":[]}';
   return async (url: string, options: RequestInit): Promise<Response> => {
@@ -19,16 +19,17 @@ function keySource(logger: Logger) {
       const text = await (url.startsWith('file:')
         ? readFile(new URL(url), 'utf8')
         : (await fetch(url, options)).text());
-      if (!Array.isArray((JSON.parse(text) as { readonly keys?: unknown }).keys)) throw new Error('it is no key set');
+      if (!Array.isArray((JSON.parse(text) as { readonly keys?: unknown }).keys))
+        throw new Error('the document is not a JWKS: it has no "keys" array');
       last = text;
     } catch (error) {
-      logger.error('the keys of the issuer of tokens cannot be had', { reason: (error as Error).message });
+      logger.error('failed to fetch JWKS', { reason: (error as Error).message });
     }
     return new Response(last);
   };
 }
 
-/** Checks JSON Web Tokens by signature, issuer, audience and time, as the `sasl.oauthbearer.*` keys say. */
+/** Creates a JWT validator that checks signature, issuer, audience and expiry as configured by `sasl.oauthbearer.*`. */
 export async function createTokenCheck(keys: ServerConfig, logger: Logger): Promise<CheckToken> {
   const { createRemoteJWKSet, customFetch, errors, jwtVerify } = await import('jose');
   const keySet = createRemoteJWKSet(new URL(keys.string('sasl.oauthbearer.jwks.endpoint.url') ?? ''), {
@@ -47,7 +48,7 @@ export async function createTokenCheck(keys: ServerConfig, logger: Logger): Prom
   return async (token) => {
     try {
       const { [claim]: user, exp = 0 } = (await jwtVerify(token, keySet, demands)).payload;
-      if (typeof user !== 'string' || user === '') return { refusal: `the token names nobody in "${claim}"` };
+      if (typeof user !== 'string' || user === '') return { refusal: `the token has no user name in claim "${claim}"` };
       return { user, expiresAtMs: (exp + demands.clockTolerance) * 1_000 };
     } catch (error) {
       if (error instanceof errors.JWTExpired) return { refusal: 'the token has expired' };

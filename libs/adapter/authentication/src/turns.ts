@@ -1,23 +1,26 @@
 const WAITING_MAX = { hosts: 1_024, ofHost: 32 } as const;
 
-/** What waits for one host. */
+/** The queued tasks of one host. */
 interface Lane {
   count: number;
   last: Promise<unknown>;
 }
 
-/** Work that is done one piece at a time, for the hosts that wait in turn: none holds another up by more than a piece. */
+/**
+ * A fair queue: runs one task at a time, round-robin across hosts, so that no host delays another by more than one
+ * task.
+ */
 export class Turns {
   readonly #lanes = new Map<string, Lane>();
   #last: Promise<unknown> = Promise.resolve();
 
-  /** Whether `take` may be called for this host. */
+  /** Whether the queue can accept another task from this host. Check before calling `take`. */
   hasRoom(host: string): boolean {
     const lane = this.#lanes.get(host);
     return lane === undefined ? this.#lanes.size < WAITING_MAX.hosts : lane.count < WAITING_MAX.ofHost;
   }
 
-  /** What `work` gives, when its turn has come. It must not reject. */
+  /** Queues `work` and resolves to its result. `work` must not reject. */
   async take<Value>(host: string, work: () => Promise<Value>): Promise<Value> {
     const lane = this.#lanes.get(host) ?? { count: 0, last: Promise.resolve() };
     this.#lanes.set(host, lane);

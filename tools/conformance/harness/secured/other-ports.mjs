@@ -53,7 +53,7 @@ export async function gateway(scene) {
       /User:alice.*salaries/,
     );
   }
-  await expectRefusal(scene, () => call([], 'TopicService/ListTopics'), /Unauthenticated/, /say who you are/);
+  await expectRefusal(scene, () => call([], 'TopicService/ListTopics'), /Unauthenticated/, /authentication required/);
   await expectRefusal(
     scene,
     () => call(basic('alice', canary()), 'TopicService/ListTopics'),
