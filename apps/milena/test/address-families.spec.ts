@@ -54,7 +54,7 @@ describe('every listener of a node with all roles', () => {
     await run('milena', 'storage', 'format', '--config', file, '--cluster-id', CLUSTER_ID);
     const argv = [process.execPath, bundle('milena'), 'server', '--config', file];
     server = Running.start(argv, dualStackHosts(folder, ['localhost']));
-    await server.logged('"broker serves"');
+    await server.logged('"broker started"');
 
     const accepting = async (port: number): Promise<readonly string[]> => {
       const outcomes = await Promise.all(LOOPBACKS.map((address) => accepts(address, port)));

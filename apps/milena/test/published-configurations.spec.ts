@@ -109,7 +109,7 @@ describe('a configuration in the shape of a published Kafka example', () => {
 
   it.each(EXAMPLES)('serves clients at each advertised address: $files', async ({ files, clusterId, addresses }) => {
     for (const name of files) nodes.push(await start(name));
-    await Promise.race(nodes.map((node) => node.logged('"broker serves"')));
+    await Promise.race(nodes.map((node) => node.logged('"broker started"')));
 
     for (const [index, [host, published, security]] of addresses.entries()) {
       const port = ports.get(published) ?? 0;

@@ -99,7 +99,7 @@ describe('the bundled CLI and services', () => {
       `broker 2 (pid ${broker.pid}) exited (SIGKILL); start it again with: ${broker.argv[0]}`,
     );
     const restarted = Running.start(broker.argv);
-    await until(() => restarted.stderr.includes('"broker serves"'));
+    await until(() => restarted.stderr.includes('"broker started"'));
     expect(await restarted.stop()).toBe(0);
     expect(await dev.stop()).toBe(0);
   });

@@ -8,39 +8,50 @@ import { closeLogs, openLogs, type OpenedLogs } from './open-logs';
 import { createRequestGate, type RequestGate } from './request-gate';
 import { ZookeeperMetadata } from './zookeeper-metadata';
 
-/** Name under which the health service speaks for all services. */
+/** The service name under which the gRPC health service reports the overall status of the server. */
 const WHOLE_SERVER = '';
-/** And under which it says whether there is room for their records. */
+/**
+ * The gRPC health service name that reports whether the broker is ready and has free disk space for produce requests.
+ */
 const PRODUCERS = 'producers';
-/** How long requests under way may take to be answered when the listeners stop. */
+/** How long in-flight requests may take to complete when the listeners stop. */
 const DRAIN_MS = 500;
 
-/** What a broker process is made from. */
+/** Options of `createBrokerProcess`. */
 export interface BrokerProcessOptions {
   readonly config: NodeConfig;
-  /** That of the process; made from `config` when left out. */
+  /** The security components shared by all roles of the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must end at once, because its state can no longer be trusted. */
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** Set when this process has other roles too: the metadata log is then started and stopped by whoever made the node. */
+  /** Set if the process also has other roles. The creator of the node then starts and stops the metadata log. */
   readonly node?: ServiceNode;
 }
 
-/** A broker with its sockets and its disk. */
+/** A broker wired to real sockets and disks. */
 export interface BrokerProcess {
-  /** Locks and recovers the logs; `start` does it too. A controller that shares the folder starts after this. */
+  /**
+   * Locks and recovers the logs; `start` also does so. A controller that shares the log directory must start after
+   * this.
+   */
   open(): Promise<void>;
-  /** Resolves when clients are served, however long no controller answers. Rejects when this broker cannot run. */
+  /** Resolves when the broker serves clients; waits indefinitely for a controller. Rejects if the broker cannot run. */
   start(): Promise<void>;
-  /** Hands leaderships over within bounds, then closes listeners and logs; also while `start` is under way. */
+  /**
+   * Performs a time-limited controlled shutdown, then closes listeners and logs. May be called while `start` is in
+   * progress.
+   */
   stop(): Promise<void>;
-  /** Whether the cluster counts on it: registered, unfenced, caught up, in touch with the controller, and not stopping. */
+  /** Whether the broker is registered, unfenced, caught up, in contact with the active controller, and not stopping. */
   isReady(): boolean;
   whyNotReady(): string;
 }
 
-/** Makes a broker from its configuration; throws UnusableLogFolder when its folder is not formatted or another's. */
+/**
+ * Creates a broker from its configuration. Throws `UnusableLogFolder` if its log directory is not formatted or belongs
+ * to another node.
+ */
 export function createBrokerProcess(options: BrokerProcessOptions): BrokerProcess {
   const { config, outputs, security = new NodeSecurity(config, outputs.logger) } = options;
   return new RunningBroker({ ...options, security });
@@ -91,7 +102,7 @@ class RunningBroker implements BrokerProcess {
     this.#gate.open();
     servers.health.setServing(WHOLE_SERVER, () => this.isReady());
     servers.health.setServing(PRODUCERS, () => this.isReady() && servers.broker.takesRecords);
-    metadata.platform.logger.info('broker serves', { clusterId: storage.clusterId });
+    metadata.platform.logger.info('broker started', { clusterId: storage.clusterId });
   }
 
   isReady(): boolean {
@@ -100,14 +111,14 @@ class RunningBroker implements BrokerProcess {
 
   whyNotReady(): string {
     if (this.#isStopping) return 'the broker is stopping';
-    if (this.#opening === undefined) return 'the broker has not been told which cluster this is';
-    if (this.#servers === undefined) return 'the broker recovers its logs';
+    if (this.#opening === undefined) return 'the broker is waiting for the cluster id';
+    if (this.#servers === undefined) return 'the broker is recovering its logs';
     const { broker, metadataLog } = this.#servers;
     const { directoryFailure } = broker;
     if (directoryFailure !== undefined) return `the log directories are offline: ${directoryFailure.message}`;
     const { leaderId } = metadataLog.leader();
-    if (leaderId === undefined) return 'the broker knows no active controller';
-    return `the broker is not registered, unfenced, caught up and in touch with the active controller ${leaderId}`;
+    if (leaderId === undefined) return 'the broker has not found an active controller';
+    return `the broker is unregistered, fenced, behind on metadata or out of contact with the active controller ${leaderId}`;
   }
 
   async stop(): Promise<void> {

@@ -36,23 +36,23 @@ import type { MetadataSource } from './metadata-source';
 import type { OpenedLogs } from './open-logs';
 import type { RequestGate } from './request-gate';
 
-/** The largest message a peer may send: one batch may exceed every fetch limit. */
+/** Maximum size of an inter-broker gRPC message. A single record batch may exceed every fetch limit. */
 const PEER_MESSAGE_BYTES_MAX = 128 * 1024 * 1024;
 const LOGIN_WITHIN_MS = 10_000;
 
-/** What serves clients and peers, once the logs are open. */
+/** The servers of a broker, for clients and for other brokers. Created after the logs are open. */
 export interface BrokerServers {
   readonly broker: BrokerServer;
   readonly metadataLog: MetadataLog;
   readonly grpc: GrpcServer;
   readonly health: HealthService;
   readonly listeners: readonly KafkaListener[];
-  /** The member of `listeners` that gets its connections from the port of `grpc`. */
+  /** The entry of `listeners` that shares its port with the gRPC server. */
   readonly interBrokerListener: KafkaListener;
   readonly channels: readonly ActiveControllerChannel[];
 }
 
-/** What they are made from. */
+/** Options of `createBrokerServers`. */
 export interface BrokerServersOptions {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
@@ -63,12 +63,12 @@ export interface BrokerServersOptions {
   readonly onFatal: (error: unknown) => void;
 }
 
-/** Makes the servers of a broker; nothing listens yet. */
+/** Creates the servers of a broker without binding their ports. */
 export function createBrokerServers(options: BrokerServersOptions): BrokerServers {
   const { config, security, storage, metadata, logs, onFatal } = options;
   const { platform, connector } = metadata;
   const { peer } = config.listeners;
-  invariant(peer !== undefined, 'a broker has a peer listener', { nodeId: config.nodeId });
+  invariant(peer !== undefined, 'a broker must have an inter-broker listener', { nodeId: config.nodeId });
   const health = createHealthService();
   const grpc = createGrpcServer({
     ...peer.bind,
@@ -125,14 +125,19 @@ export function createBrokerServers(options: BrokerServersOptions): BrokerServer
     return clientListener(options, broker, { name, ...bind, admission });
   });
   const interBrokerListener = listeners[config.listeners.clients.indexOf(peer)];
-  invariant(interBrokerListener !== undefined, 'the inter-broker listener serves clients', { listener: peer.name });
+  invariant(interBrokerListener !== undefined, 'the inter-broker listener must be one of the client listeners', {
+    listener: peer.name,
+  });
   grpc.share(security.kafkaClients(peer.name, interBrokerListener.startShared()));
   registerIdleGauges(platform.meter);
   const channels = [controllerChannel, lifecycleChannel];
   return { broker, metadataLog, grpc, health, listeners, interBrokerListener, channels };
 }
 
-/** As in Kafka, the creation rate does not apply to an inter-broker listener next to other listeners. */
+/**
+ * The connection limits of a listener. As in Kafka, the creation rate limit does not apply to the inter-broker listener
+ * if there are other listeners.
+ */
 function listenerLimits(config: NodeConfig, server: NodeConfig['server'], name: string): AdmissionLimits {
   const { peer, clients } = config.listeners;
   const limits = admissionLimits(server, clientConnectionsMax(config));
@@ -165,7 +170,7 @@ function hasOtherRoles({ roles }: NodeConfig): boolean {
   return Object.entries(roles).some(([role, isSet]) => isSet && role !== 'broker');
 }
 
-/** Opens the peer listener, then those for clients; throws an error that names the port that is taken. */
+/** Binds the inter-broker listener, then the client listeners. Throws an error that names the port if one is in use. */
 export async function listen(servers: BrokerServers, { listeners: { peer } }: NodeConfig): Promise<void> {
   const { grpc, listeners, interBrokerListener } = servers;
   await grpc.start().catch((cause: unknown) => {

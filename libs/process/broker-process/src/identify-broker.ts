@@ -7,8 +7,9 @@ import { zookeeperAccess } from './zookeeper-access';
 import { ZookeeperIntroduction } from './zookeeper-introduction';
 
 /**
- * Completes the configuration of a broker that was given no id: it has the one its log folder belongs to, or else a new one
- * from ZooKeeper, which the folder keeps from its first start on. Throws UnusableLogFolder when the folder is damaged.
+ * Assigns an id to a broker in ZooKeeper mode that has none configured: the id in its meta.properties, or else a new
+ * one generated in ZooKeeper, which is persisted at the first start. Throws `UnusableLogFolder` if meta.properties is
+ * corrupt.
  */
 export async function identifyBroker(config: NodeConfig, logger: Logger): Promise<NodeConfig> {
   const { nodeId, zookeeper, metadataFolder, server } = config;
@@ -19,6 +20,6 @@ export async function identifyBroker(config: NodeConfig, logger: Logger): Promis
   const introduction = new ZookeeperIntroduction(zookeeperAccess(zookeeper), platform);
   await introduction.clusterId();
   const id = await introduction.newBrokerId(server.number('reserved.broker.max.id'));
-  logger.info('zookeeper gave this broker an id', { id });
+  logger.info('generated a broker id in ZooKeeper', { id });
   return id === undefined ? config : withNodeId(config, id);
 }

@@ -1,12 +1,12 @@
 import { performance } from 'node:perf_hooks';
 import type { Meter } from '@milena/platform';
 
-/** Between two scrapes at least this much time, so that two scrapers do not see the idleness of a moment. */
+/** Minimum measurement window, so that a scrape right after another one does not report a momentary value. */
 const MEASURED_MS_MIN = 1_000;
 
 /**
- * Registers Kafka's two idleness gauges, 0 to 1. A broker here has one event loop where Kafka has pools of request handlers
- * and network threads, so both show the same: the share of time since the last scrape in which the loop waited.
+ * Registers Kafka's two idle ratio gauges (0 to 1). Milena has one event loop where Kafka has request handler and
+ * network thread pools, so both gauges report the fraction of time the event loop was idle since the last scrape.
  */
 export function registerIdleGauges(meter: Meter): void {
   let before = performance.eventLoopUtilization();
@@ -19,7 +19,7 @@ export function registerIdleGauges(meter: Meter): void {
     idle = 1 - since.utilization;
     return idle;
   };
-  const help = 'Share of time in which the event loop was idle, 0 to 1.';
+  const help = 'Fraction of time the event loop was idle, 0 to 1.';
   meter.gauge('kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent', help, read);
   meter.gauge('kafka_network_socketserver_networkprocessoravgidle_percent', help, read);
 }

@@ -6,26 +6,32 @@ import { createNodePlatform } from '@milena/platform-node';
 import { ownMetaProperties, type MetadataLog, type MetaProperties } from '@milena/raft-driver';
 import { createObserverNode, type ServiceNode } from '@milena/service-process';
 
-/** What a broker server follows, and who registers it where that is not the active controller. */
+/**
+ * The metadata log that a broker follows. `registrar` is set if the broker does not register with the active controller
+ * (ZooKeeper mode).
+ */
 export interface FollowedMetadata {
   readonly metadataLog: MetadataLog;
   readonly registrar?: Registrar;
 }
 
-/** Where a broker's metadata come from: a quorum, or in ZooKeeper mode the controller among the brokers. */
+/** The source of a broker's metadata: the KRaft quorum or, in ZooKeeper mode, the broker that is the controller. */
 export interface MetadataSource {
   readonly platform: Platform;
   readonly connector: Connector;
-  /** Resolves when it is known which cluster this is, however long that takes; to undefined when it was stopped before. */
+  /**
+   * Resolves to the node's meta.properties once the cluster id is known, without a timeout. Resolves to undefined if
+   * the source is stopped first.
+   */
   storage(): Promise<MetaProperties | undefined>;
-  /** Called once, before the peer listener listens. */
+  /** Returns the metadata log to follow. Called once, before the inter-broker listener is bound. */
   follow(storage: MetaProperties, serviceHost: ServiceHost): FollowedMetadata;
-  /** Called when the peer listener listens. */
+  /** Starts following the metadata. Called after the inter-broker listener is bound. */
   start(): Promise<void>;
   stop(): Promise<void>;
 }
 
-/** What a source is made from; `node` when another role of this process has the metadata log. */
+/** Options of a `MetadataSource`. `node` is set if another role of this process owns the metadata log. */
 export interface MetadataSourceOptions {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
@@ -34,7 +40,10 @@ export interface MetadataSourceOptions {
   readonly node?: ServiceNode;
 }
 
-/** The metadata log of a quorum. Throws UnusableLogFolder when the broker's folder is not formatted or another's. */
+/**
+ * Creates the metadata source for KRaft mode. Throws `UnusableLogFolder` if the metadata log directory is not formatted
+ * or belongs to another node.
+ */
 export function quorumMetadata({
   config,
   security,

@@ -13,8 +13,9 @@ export interface OpenedLogs {
 }
 
 /**
- * Locks and recovers the logs of a broker. A folder that is new is prepared first; one whose disk fails stays offline, unless
- * it has the metadata log too. Throws when a folder is in use, naming who uses it, or is another node's.
+ * Locks and recovers the log directories of a broker, formatting new ones first. A directory with a disk error stays
+ * offline, unless it also holds the metadata log: then the error is thrown. Also throws if a directory is locked by
+ * another process, which the error names, or belongs to another node.
  */
 export async function openLogs(platform: Platform, config: NodeConfig): Promise<OpenedLogs> {
   const { nodeId, metadataFolder, dataFolders, file: configFile } = config;
@@ -27,12 +28,12 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
         logDirectories.push(await openFolder(platform, config, { folder, own }));
       } catch (error) {
         if (!(error instanceof DiskError) || folder === metadataFolder) throw error;
-        platform.logger.error('a log directory is offline until the next start', { path: folder, error });
+        platform.logger.error('failed to open log directory: it stays offline until restart', { path: folder, error });
         unopenedDirectories.push(folder);
       }
     }
     refuseCopies(logDirectories);
-    if (logDirectories.length === 0) throw new Error(`no log directory can be used: ${dataFolders.join()}`);
+    if (logDirectories.length === 0) throw new Error(`all log directories are offline: ${dataFolders.join()}`);
   } catch (error) {
     await closeLogs({ logDirectories });
     throw error;
@@ -40,7 +41,7 @@ export async function openLogs(platform: Platform, config: NodeConfig): Promise<
   return { logDirectories, unopenedDirectories };
 }
 
-/** Closes logs that no broker has worked with: the next start finds them as this one did. */
+/** Closes log directories that the broker never used, so that the next start finds them in the same state. */
 export async function closeLogs({ logDirectories }: Pick<OpenedLogs, 'logDirectories'>): Promise<void> {
   for (const { logs } of logDirectories) await logs.close(logs.formerLives.brokerEpoch);
 }
@@ -59,9 +60,9 @@ async function openFolder(
     voters: { kind: 'none' },
     ignoreFormatted: true,
   });
-  if (formatted === undefined) throw new UnusableLogFolder(`${folder} cannot be prepared`);
+  if (formatted === undefined) throw new UnusableLogFolder(`failed to format log directory ${folder}`);
   const logs = await openLocked(platform, folder, {
-    // Nothing is deleted before the topic's own configuration is known.
+    // Disable retention until the topic's configuration is known.
     config: { ...DEFAULT_LOG_CONFIG, retentionMs: undefined, retentionBytes: undefined },
     checkpointIntervalMs: server.number('log.flush.offset.checkpoint.interval.ms'),
     deleteDelayMs: server.number('log.segment.delete.delay.ms'),
@@ -77,10 +78,13 @@ async function openLocked(
   const opened = await openLogDirectory({ disk, clock, timers, random, logger, path, ...options });
   if (opened.ok) return opened.value;
   const holder = disk.lockHolder(`${path}/.lock`);
-  throw new Error(holder === undefined ? opened.error.message : `log folder ${path} is in use by ${holder}`);
+  throw new Error(holder === undefined ? opened.error.message : `log directory ${path} is in use by ${holder}`);
 }
 
-/** A folder that was copied has the id of the other: nobody could tell which has the records of a replica. */
+/**
+ * Throws if two log directories have the same directory id, as after a copy: replicas could not be assigned to one of
+ * them.
+ */
 function refuseCopies(directories: readonly OpenedDirectory[]): void {
   const paths = new Map<string, string>();
   for (const { id, logs } of directories) {

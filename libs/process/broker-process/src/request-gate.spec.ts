@@ -10,7 +10,7 @@ describe('the request gate of a broker', () => {
     await expect(gate.passed()).resolves.toBeUndefined();
   });
 
-  it('turns a request away that waited a second', async () => {
+  it('rejects a request that has waited one second', async () => {
     const time = createVirtualTime();
     const early = createRequestGate(time.timers).passed();
     await time.advance(1_000);

@@ -3,14 +3,14 @@ import type { Timers } from '@milena/platform';
 /** How long a request may wait for the broker to be ready. */
 const WAIT_MS = 1_000;
 
-/** Holds requests back until a broker serves. */
+/** Delays requests until the broker is ready to serve them. */
 export interface RequestGate {
-  /** Resolves when open; rejects after a second, so that the client turns to another broker. */
+  /** Resolves when the gate is open. Rejects after one second, so that the client tries another broker. */
   passed(): Promise<void>;
   open(): void;
 }
 
-/** A gate that is closed. */
+/** Creates a closed `RequestGate`. */
 export function createRequestGate(timers: Timers): RequestGate {
   let isOpen = false;
   const waiting = new Set<() => void>();

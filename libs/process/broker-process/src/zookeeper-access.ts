@@ -4,7 +4,10 @@ import { createPacketConnector } from '@milena/zookeeper-client';
 import { openZnodes, securedZnodes } from '@milena/zookeeper-controller';
 import type { ZookeeperAccess } from '@milena/zookeeper-controller-server';
 
-/** How a broker reaches its ZooKeeper, and as whom. Throws when zookeeper.connect names none. */
+/**
+ * Builds the address, TLS settings and credentials for connecting to ZooKeeper. Throws if `zookeeper.connect` is
+ * invalid.
+ */
 export function zookeeperAccess({ connect, tls, digest, setsAcl, ...times }: ZookeeperConfig): ZookeeperAccess {
   const address = parseConnectString(connect);
   if (!address.ok) throw new Error(`zookeeper.connect: ${address.error.message}`);

@@ -3,7 +3,7 @@ import type { Platform } from '@milena/platform';
 import { openZnodes } from '@milena/zookeeper-controller';
 import { NodeSession, newBrokerId, prepareCluster, type ZookeeperAccess } from '@milena/zookeeper-controller-server';
 
-/** What a process asks ZooKeeper before it is a broker of the cluster. */
+/** The ZooKeeper requests that a broker makes before it registers: for the cluster id and for a generated broker id. */
 export class ZookeeperIntroduction {
   #session: NodeSession | undefined;
   #isClosed = false;
@@ -13,14 +13,17 @@ export class ZookeeperIntroduction {
     private readonly platform: Platform,
   ) {}
 
-  /** Which cluster this is; a new one is prepared. Takes as long as it takes; undefined when it was closed before. */
+  /**
+   * Reads the cluster id, creating the znodes of a new cluster if necessary. Retries indefinitely; resolves to
+   * undefined if `close` is called first.
+   */
   clusterId(): Promise<Uuid | undefined> {
     const { address, acl = openZnodes } = this.zookeeper;
     const { random, logger } = this.platform;
     return this.#asked((session) => prepareCluster(session, address.chroot, random, { acl, logger }));
   }
 
-  /** An id that no other broker has, of a cluster that was prepared. */
+  /** Generates a unique broker id. Call `clusterId` first, which creates the znodes. */
   newBrokerId(reservedMax: number): Promise<number | undefined> {
     const { chroot } = this.zookeeper.address;
     return this.#asked((session) => newBrokerId(session, chroot, reservedMax));
@@ -31,7 +34,7 @@ export class ZookeeperIntroduction {
     await this.#session?.close();
   }
 
-  /** A session may end before it has answered; then another one is asked. */
+  /** Runs a request in its own ZooKeeper session, and retries in a new session if that one ends before the response. */
   async #asked<Answer>(ask: (session: NodeSession) => Promise<Answer | undefined>): Promise<Answer | undefined> {
     const { zookeeper, platform } = this;
     const address = { ...zookeeper.address, chroot: '' };

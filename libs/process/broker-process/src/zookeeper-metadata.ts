@@ -10,7 +10,10 @@ import type { FollowedMetadata, MetadataSource, MetadataSourceOptions } from './
 import { zookeeperAccess } from './zookeeper-access';
 import { ZookeeperIntroduction } from './zookeeper-introduction';
 
-/** What the controller among the brokers tells. A new log folder is prepared: ZooKeeper says which cluster it belongs to. */
+/**
+ * The metadata source for ZooKeeper mode: metadata comes from the broker that is the controller. A new log directory is
+ * formatted with the cluster id stored in ZooKeeper.
+ */
 export class ZookeeperMetadata implements MetadataSource {
   readonly platform: Platform;
   readonly connector: ReturnType<typeof createGrpcConnector>;
@@ -19,10 +22,12 @@ export class ZookeeperMetadata implements MetadataSource {
   readonly #introduction: ZookeeperIntroduction;
   #node: ZookeeperNode | undefined;
 
-  /** Throws when zookeeper.connect names no ZooKeeper. */
+  /** Throws if `zookeeper.connect` is invalid. */
   constructor(private readonly options: MetadataSourceOptions) {
     const { config, outputs } = options;
-    invariant(config.zookeeper !== undefined, 'a broker in ZooKeeper mode has a ZooKeeper', { nodeId: config.nodeId });
+    invariant(config.zookeeper !== undefined, 'a broker in ZooKeeper mode must have a ZooKeeper configuration', {
+      nodeId: config.nodeId,
+    });
     this.platform = createNodePlatform(outputs);
     this.connector = createGrpcConnector({ ...this.platform, ...options.security.calling() });
     this.#config = config;
@@ -64,7 +69,7 @@ export class ZookeeperMetadata implements MetadataSource {
     return this.#node;
   }
 
-  /** It begins when the broker registers. */
+  /** Does nothing: the ZooKeeper node starts when the broker registers. */
   start(): Promise<void> {
     return Promise.resolve();
   }

@@ -13,7 +13,7 @@ const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 const HOST = '127.0.0.1';
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
-describe('a broker process whose controllers are nowhere', () => {
+describe('a broker process that cannot reach any controller', () => {
   let folder: string;
   let ports: { client: number; peer: number };
   const running: BrokerProcess[] = [];
@@ -74,7 +74,7 @@ describe('a broker process whose controllers are nowhere', () => {
       if (performance.now() > deadline) throw new Error('it does not listen');
   }
 
-  it('stays up not serving, turns clients away, and closes its logs cleanly when stopped', async () => {
+  it('stays up without becoming ready, rejects clients, and closes its logs cleanly when stopped', async () => {
     const broker = create(await formatted());
     const started = broker.start();
     started.catch(() => undefined);
@@ -95,11 +95,11 @@ describe('a broker process whose controllers are nowhere', () => {
     expect(await askHealth(ports.peer)).toBe('refused');
   });
 
-  it('refuses a folder that is not formatted or in use', async () => {
+  it('rejects a log directory that is not formatted or is in use', async () => {
     expect(() => create(configOf())).toThrow(`log folder ${folder}/data is not formatted`);
     const config = await formatted();
     await create(config).open();
-    const expected = `log folder ${folder}/data is in use by process ${process.pid}`;
+    const expected = `log directory ${folder}/data is in use by process ${process.pid}`;
     await expect(create(config).start()).rejects.toThrow(expected);
   });
 });

@@ -12,7 +12,7 @@ describe('a broker in ZooKeeper mode without an id', () => {
   beforeEach(() => (folder = mkdtempSync(join(tmpdir(), 'milena-identity-'))));
   afterEach(() => rmSync(folder, { recursive: true }));
 
-  /** No ZooKeeper is there: whoever asked it would wait. */
+  /** A configuration whose ZooKeeper is unreachable, so that any request to it would hang. */
   function configOf(more: string): NodeConfig {
     const file = join(folder, 'server.properties');
     writeFileSync(file, `zookeeper.connect=127.0.0.1:1\nlog.dirs=${folder}\n${more}`);
@@ -21,7 +21,7 @@ describe('a broker in ZooKeeper mode without an id', () => {
     return loaded.config;
   }
 
-  it('has the one that its log folder belongs to', async () => {
+  it('uses the id in its meta.properties', async () => {
     await formatStorage({
       platform: createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter }),
       logFolders: [folder],
@@ -34,12 +34,12 @@ describe('a broker in ZooKeeper mode without an id', () => {
     expect([nodeId, server.number('node.id')]).toEqual([1001, 1001]);
   });
 
-  it('is told of a damaged folder, and gets no second id', async () => {
+  it('fails on a corrupt meta.properties instead of generating a second id', async () => {
     writeFileSync(join(folder, 'meta.properties'), 'version=1\n');
     await expect(identifyBroker(configOf(''), silentLogger)).rejects.toThrow(UnusableLogFolder);
   });
 
-  it('keeps one that was configured', async () => {
+  it('keeps a configured id', async () => {
     const config = configOf('broker.id=3\n');
     expect(await identifyBroker(config, silentLogger)).toBe(config);
   });

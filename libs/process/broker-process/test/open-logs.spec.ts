@@ -17,7 +17,7 @@ describe('the log directories of a broker', () => {
 
   const folder = (name: string): string => join(data, name);
 
-  /** A broker whose first log directory is formatted. */
+  /** The configuration of a broker whose first log directory is formatted. */
   async function configOf(...names: readonly string[]): Promise<NodeConfig> {
     const overrides = [
       ...['process.roles=broker', 'node.id=3', 'controller.listener.names=CONTROLLER'],
@@ -31,7 +31,7 @@ describe('the log directories of a broker', () => {
     return loaded.config;
   }
 
-  it('are prepared when they are new, and keep their ids', async () => {
+  it('are formatted when they are new, and keep their ids', async () => {
     const config = await configOf('a', 'b');
     const first = await openLogs(platform, config);
     expect(first.logDirectories.map(({ isNew }) => isNew)).toEqual([false, true]);
@@ -43,7 +43,7 @@ describe('the log directories of a broker', () => {
     await closeLogs(again);
   });
 
-  it('are offline when their disk fails, but for the one with the metadata log', async () => {
+  it('go offline on a disk error, except the one with the metadata log', async () => {
     const config = await configOf('a', 'b');
     writeFileSync(folder('b'), 'in place of a folder');
     const opened = await openLogs(platform, config);
@@ -52,15 +52,15 @@ describe('the log directories of a broker', () => {
     await closeLogs(opened);
   });
 
-  it('are refused when another broker uses one, and the others can be used again', async () => {
+  it('fail to open if another broker uses one, and the others are unlocked again', async () => {
     const config = await configOf('a', 'b');
     const other = await openLogs(platform, await configOf('b'));
-    await expect(openLogs(platform, config)).rejects.toThrow(`log folder ${folder('b')} is in use`);
+    await expect(openLogs(platform, config)).rejects.toThrow(`log directory ${folder('b')} is in use`);
     await closeLogs(other);
     await closeLogs(await openLogs(platform, config));
   });
 
-  it('are refused when one is a copy of another', async () => {
+  it('fail to open if one is a copy of another', async () => {
     const config = await configOf('a', 'b');
     cpSync(folder('a'), folder('b'), { recursive: true });
     await expect(openLogs(platform, config)).rejects.toThrow('have the same directory.id');

@@ -50,7 +50,7 @@ export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
   const admin = async (words, options) =>
     (await run(process.execPath, [milena, ...words.split(' '), ...asAdmin], options)).stdout.trim();
   const node = { at, log: '', admin, pid: cluster.restart('broker', 1).pid, stop: () => cluster.stop() };
-  await until('the node to serve', 30_000, () => node.log.includes('broker serves')).catch(async (error) => {
+  await until('the node to serve', 30_000, () => node.log.includes('broker started')).catch(async (error) => {
     await node.stop();
     throw new Error(`${error.message}\n${node.log.slice(-4_000)}`);
   });
