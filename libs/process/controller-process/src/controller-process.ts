@@ -16,37 +16,46 @@ import {
 import type { ServiceNode } from '@milena/service-process';
 import { serveAdminClients, type AdminClients } from './serve-admin-clients';
 
-/** Name under which the health service speaks for all services. */
+/** The service name under which the gRPC health service reports the overall status of the server. */
 const WHOLE_SERVER = '';
-/** How long calls under way may take to end when the server stops. */
+/** How long in-flight calls may take to complete when the server stops. */
 const DRAIN_MS = 200;
 
-/** What a controller process is made from. */
+/** Options of `createControllerProcess`. */
 export interface ControllerProcessOptions {
   readonly config: NodeConfig;
-  /** That of the process; made from `config` when left out. */
+  /** The security components shared by all roles of the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must end at once, because its state can no longer be trusted. */
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** Set when a broker in this process holds the lock on the same folder. */
+  /** Set if a broker in this process already holds the lock on the metadata log directory. */
   readonly isFolderLocked?: boolean;
 }
 
-/** A controller with its sockets and its disk. */
+/** A KRaft controller wired to real sockets and disks. */
 export interface ControllerProcess {
-  /** Resolves when it listens and takes part; the health service says when the quorum answers. */
+  /**
+   * Resolves when the controller listens and its Raft node has started. The health service reports when the quorum is
+   * available.
+   */
   start(): Promise<void>;
-  /** Hands leadership over, then closes log and sockets. */
+  /** Resigns leadership, then closes the metadata log and the sockets. */
   stop(): Promise<void>;
-  /** Whether it leads a live quorum or follows its leader. */
+  /** Whether the controller leads a live quorum or follows the quorum's leader. */
   isReady(): boolean;
   whyNotReady(): string;
-  /** What the other roles of this process share; `start` and `stop` start and stop its metadata log. */
+  /**
+   * The platform, connector and metadata log shared with the other roles of this process. `start` and `stop` also start
+   * and stop that metadata log.
+   */
   readonly node: ServiceNode;
 }
 
-/** Makes a controller from its configuration; throws UnusableLogFolder when its folder is not formatted or another's. */
+/**
+ * Creates a controller from its configuration. Throws `UnusableLogFolder` if its metadata log directory is not
+ * formatted or belongs to another node.
+ */
 export function createControllerProcess(options: ControllerProcessOptions): ControllerProcess {
   const {
     config,
@@ -56,7 +65,7 @@ export function createControllerProcess(options: ControllerProcessOptions): Cont
     security = new NodeSecurity(config, outputs.logger),
   } = options;
   const listener = config.listeners.controller;
-  invariant(listener !== undefined, 'a controller has a controller listener', { nodeId: config.nodeId });
+  invariant(listener !== undefined, 'a controller must have a controller listener', { nodeId: config.nodeId });
   const platform = createNodePlatform(outputs);
   const storage = ownMetaProperties(platform.disk, config.metadataFolder, {
     nodeId: config.nodeId,
@@ -143,7 +152,7 @@ class RunningController implements ControllerProcess {
     if (this.#isStopping) return 'the controller is stopping';
     const { leaderId, epoch } = this.node.metadataLog.leader();
     if (leaderId === undefined) return `the quorum has no leader in epoch ${epoch}`;
-    return `the controller does not hear from the leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
+    return `the controller is out of contact with leader ${leaderId} of epoch ${epoch}, or has not caught up with it`;
   }
 
   async stop(): Promise<void> {

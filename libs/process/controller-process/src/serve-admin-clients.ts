@@ -21,7 +21,7 @@ export interface AdminClientsOptions {
   readonly server: GrpcServer;
 }
 
-/** The Kafka side of the controller listener. */
+/** Serves the Kafka protocol on the controller listener. */
 export interface AdminClients {
   /** Lets requests in flight finish for at most `drainMs`, then closes the connections. */
   stop(drainMs: number): Promise<void>;
@@ -32,7 +32,7 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
   const { config, security, clusterId, node, controller, server } = options;
   const { platform, connector, metadataLog } = node;
   const { nodeId, listeners } = config;
-  invariant(listeners.controller !== undefined, 'a controller has a controller listener', { nodeId });
+  invariant(listeners.controller !== undefined, 'a controller must have a controller listener', { nodeId });
   const { name, bind } = listeners.controller;
   const quorumAccess = { platform, connector, metadataLog, bootstrap: config.quorum.bootstrap };
   const controllerChannel = createActiveControllerChannel(quorumAccess);
@@ -42,12 +42,12 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
       ...{ nodeId, clusterId, config, platform, controllerChannel, quorum },
       image: () => controller.committedImage(),
       leaderId: () => metadataLog.leader().leaderId,
-      // Admin clients send changes to the active controller, whose image has a change before it responds.
+      // Admin clients send changes to the active controller, whose image contains a change before it responds.
       waitForMetadata: (offset) => Promise.resolve(controller.committedImage().provenance.offset >= offset),
     },
     { deriveScramKeys, audit: security.audit, admitChange: security.auditLog.admitChange },
   );
-  // An election must not wait for the creation rate.
+  // The connection creation rate limit must not delay a Raft election.
   const limits = { ...admissionLimits(config.server, clientConnectionsMax(config)), creationRateMax: Infinity };
   const listener = createKafkaListener({
     ...{ name, ...bind, logger: platform.logger, meter: platform.meter },
@@ -55,7 +55,9 @@ export function serveAdminClients(options: AdminClientsOptions): AdminClients {
     handle: (frame, connection, turn) =>
       controller.isReady()
         ? handleRequest(frame, connection, turn)
-        : Promise.reject(new Error('the controller knows no leader, or has not caught up with the metadata log')),
+        : Promise.reject(
+            new Error('the controller has no known quorum leader, or has not caught up with the metadata log'),
+          ),
     limits: connectionLimits(config.server),
     admission: new ConnectionAdmission({ listener: name, limits, isShared: true, ...platform }),
   });

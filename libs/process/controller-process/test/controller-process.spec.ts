@@ -59,14 +59,14 @@ describe('a controller process', () => {
     }
   }
 
-  it('serves as soon as its quorum works', async () => {
+  it('becomes ready as soon as its quorum is available', async () => {
     const config = configOf(`101@${HOST}:${port}`);
     await format(config);
     await create(config).start();
     await until('SERVING');
   });
 
-  it('stays up not serving without a majority, and stops all the same', async () => {
+  it('stays up without becoming ready when there is no majority, and still stops', async () => {
     const config = configOf(`101@${HOST}:${port},102@${HOST}:1,103@${HOST}:2`);
     await format(config);
     const controller = create(config);
@@ -78,7 +78,7 @@ describe('a controller process', () => {
     expect(await askHealth(port)).toBe('refused');
   });
 
-  it('names the port that is taken', async () => {
+  it('names the port that is already in use', async () => {
     const config = configOf(`101@${HOST}:${port}`);
     await format(config);
     const squatter = createServer().listen(port, HOST);
@@ -86,7 +86,7 @@ describe('a controller process', () => {
     squatter.close();
   });
 
-  it("refuses a folder that is not formatted, in use, or another node's", async () => {
+  it('rejects a log directory that is not formatted, is in use, or belongs to another node', async () => {
     const config = configOf(`101@${HOST}:${port}`);
     const command = `run milena storage format --cluster-id <id> --config ${folder}/server.properties`;
     expect(() => create(config)).toThrow(`log folder ${folder}/data is not formatted; ${command}`);

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { loadConfig, type NodeConfig } from '@milena/config';
 
-/** Configuration of controller 101 on that port of 127.0.0.1, read from a file that is written into `folder`. */
+/** Writes a configuration file into `folder` for controller 101 on the given port of 127.0.0.1, and loads it. */
 export function writtenConfig(
   folder: string,
   port: number,
