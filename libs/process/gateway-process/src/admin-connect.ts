@@ -28,14 +28,17 @@ import { adminCaller } from './identify-callers';
 
 type Method = GatewayServer['methods'][number];
 
-/** Longest time a caller may ask for. */
+/** Maximum timeout that a caller may request. */
 const TIMEOUT_MS_MAX = 60_000;
-/** Calls that are read and answered at one time: together with the limit of a body this bounds what they may hold. */
+/** Maximum number of concurrent calls. Together with the body size limit, this bounds memory use. */
 const CALLS_MAX = 128;
 const MESSAGE_CHARACTERS_MAX = 1024;
 const CALLER = createContextKey<CallContext>({ peer: 'unknown' });
 
-/** Answers an HTTP request of the Connect protocol; others with a line that says what is wrong. `onAuthenticated` may close the socket. */
+/**
+ * Handles an HTTP request of the Connect protocol. Any other request gets a plain-text error. `onAuthenticated` may
+ * close the socket.
+ */
 export type ConnectHandler = (
   request: IncomingMessage,
   response: ServerResponse,
@@ -44,9 +47,9 @@ export type ConnectHandler = (
 ) => Promise<void>;
 
 /**
- * The admin API over the Connect protocol: a POST of JSON (or protobuf) to `/package.Service/Method`, a GET for methods
- * without side effects. gRPC has a port of its own. The routes are served by hand, because the library's own adapter throws
- * out of the server's event for a request without a usable Host.
+ * Serves the admin API over the Connect protocol: POST of JSON or protobuf to `/package.Service/Method`, or GET for
+ * methods without side effects. gRPC uses a separate port. Routing is done here because connect-node's adapter throws
+ * an uncaught exception on a request without a valid Host header.
  */
 export function createAdminConnect(
   methods: readonly Method[],
@@ -57,23 +60,24 @@ export function createAdminConnect(
   const router = createConnectRouter({
     grpc: false,
     grpcWeb: false,
-    // Nothing is decompressed: a short body could become a long one.
+    // Reject compressed bodies: they could be decompression bombs.
     acceptCompression: [],
     readMaxBytes: REQUEST_BYTES_MAX,
     maxTimeoutMs: TIMEOUT_MS_MAX,
-    // A misspelt field must not be a request for something else; answers have the same shape whatever their values are.
+    // A misspelled field must fail instead of changing the request's meaning. Responses include default values, so
+    // their shape is constant.
     jsonOptions: { ignoreUnknownFields: false, alwaysEmitImplicit: true },
   });
   for (const each of methods) {
     router.rpc(each.method, (request, context: HandlerContext) => answered(each, request, context, observe));
   }
   const routes = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
-  let underWay = 0;
+  let callsInFlight = 0;
   return async (request, response, caller, onAuthenticated) => {
     const [path = ''] = (request.url ?? '').split('?', 1);
     const route = routes.get(path);
     if (route === undefined) return explain(response, 404, pathsText(methods));
-    // Before anything is read: strangers take no place from those who may call.
+    // Authenticate before reading the body, so that unauthenticated clients do not count against `CALLS_MAX`.
     const principal = await identify(caller);
     if (!principal.ok) {
       observe({ method: path, parent: undefined, traced: true, attributes: {} }).end(statusOf(principal.error));
@@ -81,12 +85,12 @@ export function createAdminConnect(
     }
     onAuthenticated();
     if (request.socket.destroyed) return;
-    if (underWay === CALLS_MAX) {
+    if (callsInFlight === CALLS_MAX) {
       response.setHeader('retry-after', '1');
-      return explain(response, 503, 'too many calls at one time\n');
+      return explain(response, 503, 'too many concurrent calls\n');
     }
-    underWay += 1;
-    response.once('close', () => (underWay -= 1));
+    callsInFlight += 1;
+    response.once('close', () => (callsInFlight -= 1));
     await serve(route, request, response, { caller: { ...caller, principal: principal.value }, logger });
   };
 }
@@ -107,7 +111,7 @@ async function answered(
   });
   const outcome = await Promise.race([answering, endOf(context.signal)]);
   if (outcome === undefined) {
-    observed.end({ reason: 'timeout', message: 'the caller did not wait' });
+    observed.end({ reason: 'timeout', message: 'the call timed out or was cancelled' });
     throw ConnectError.from(context.signal.reason);
   }
   if (outcome.ok) {
@@ -124,7 +128,7 @@ function refuse(response: ServerResponse, failed: Failure): void {
   response.setHeader('content-type', 'application/json').end(errorToJsonBytes(error, undefined));
 }
 
-/** Resolves when the caller's time is over, or it went away: what it asked for goes on within bounds of its own. */
+/** Resolves when the call times out or the client disconnects. The operation itself continues until its own timeout. */
 function endOf(signal: AbortSignal): Promise<undefined> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve(undefined);
@@ -132,9 +136,9 @@ function endOf(signal: AbortSignal): Promise<undefined> {
   });
 }
 
-/** A Failure as Connect tells it: gRPC's codes by other names, and the same details. */
+/** Converts a `Failure` to a Connect error with the equivalent gRPC status code and the same details. */
 function connectError(failed: Failure): ConnectError {
-  // Connect numbers its codes as gRPC does.
+  // Connect uses the same numeric codes as gRPC.
   const code = grpcStatusCode(errorInfo(failed.code).grpcStatus) as number as Code;
   const message = failed.message.slice(0, MESSAGE_CHARACTERS_MAX);
   return new ConnectError(message, code, undefined, [...failureDetails(failed)]);
@@ -148,7 +152,7 @@ async function serve(
 ): Promise<void> {
   if (!route.allowedMethods.includes(request.method ?? '')) {
     response.setHeader('allow', route.allowedMethods.join(', '));
-    return explain(response, 405, `only ${route.allowedMethods.join(' and ')}\n`);
+    return explain(response, 405, `method not allowed: use ${route.allowedMethods.join(' or ')}\n`);
   }
   try {
     const outcome = await route(
@@ -157,9 +161,9 @@ async function serve(
     if (outcome.status === 415) return explain(response, 415, 'the content-type must be application/json\n');
     await universalResponseToNodeResponse(await withDetails(outcome), response);
   } catch (error) {
-    // The caller went away, or its Host header makes no URL: neither concerns anybody else.
-    logger.debug('an HTTP request failed', { error: error instanceof Error ? error.message : String(error) });
-    explain(response, 400, 'the request cannot be read\n');
+    // The client disconnected or sent an invalid Host header. Neither affects other clients.
+    logger.debug('failed to serve HTTP request', { error: error instanceof Error ? error.message : String(error) });
+    explain(response, 400, 'failed to read the request\n');
   }
 }
 
@@ -177,7 +181,7 @@ async function* only(chunk: Uint8Array): AsyncGenerator<Uint8Array> {
   yield await Promise.resolve(chunk);
 }
 
-/** Answers with a line for people. What is left of the request is not read: the connection ends with the answer. */
+/** Sends a plain-text error response and closes the connection without reading the rest of the request. */
 function explain(response: ServerResponse, status: number, text: string): void {
   if (response.headersSent || response.destroyed) return;
   const headers = {

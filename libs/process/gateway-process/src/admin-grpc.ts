@@ -5,7 +5,7 @@ import type { ServiceHost } from '@milena/platform';
 import { decodeMessage, methodPath } from '@milena/rpc';
 import { adminCaller } from './identify-callers';
 
-/** Offers the admin API over gRPC, at a host that identifies its callers. */
+/** Registers the admin API's methods on a gRPC server. The server must authenticate its callers. */
 export function serveAdminGrpc(host: ServiceHost, methods: GatewayServer['methods']): void {
   for (const { method, answer } of methods) {
     host.unary(methodPath(method), async (bytes, call) => {

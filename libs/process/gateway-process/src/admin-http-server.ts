@@ -6,7 +6,7 @@ import { limitPipelining } from '@milena/telemetry';
 import type { Handshake } from '@milena/tls';
 import type { ConnectHandler } from './admin-connect';
 
-/** Requests of one connection that wait for their answers; clients send one at a time. */
+/** Maximum number of pipelined requests per connection that await a response. Normal clients send one at a time. */
 const UNANSWERED_MAX = 16;
 const HEADER_BYTES_MAX = 16 * 1024;
 const HEADERS_MAX = 100;
@@ -15,15 +15,15 @@ const REQUEST_WITHIN_MS = 30_000;
 const IDLE_MS = 65_000;
 const CHECK_INTERVAL_MS = 1_000;
 
-/** What an HTTP server answers with. */
+/** Options of `createAdminHttpServer`. */
 export interface AdminHttpServerOptions extends Endpoint {
-  /** Sees every request first. Returns true if it has rejected the request and sent the response. */
+  /** Called first for every request. Returns true if it has rejected the request and sent the response. */
   readonly reject: (request: IncomingMessage, response: ServerResponse) => boolean;
-  /** The monitor's pages: says whether a request was for one of them. */
+  /** Serves the metrics, health and readiness paths. Returns whether the request was for one of those paths. */
   readonly monitor: (request: IncomingMessage, response: ServerResponse) => boolean;
-  /** Everything else. */
+  /** Handles every request that `reject` and `monitor` did not. */
   readonly handle: ConnectHandler;
-  /** Plain text when left out. */
+  /** The TLS handshake; undefined for plaintext. */
   readonly handshake: Handshake | undefined;
   readonly admission: ConnectionAdmission;
   readonly logger: Logger;
@@ -31,13 +31,13 @@ export interface AdminHttpServerOptions extends Endpoint {
 
 /** The HTTP listener of a gateway. */
 export interface AdminHttpServer {
-  /** Starts to listen; where. Rejects with the error of the socket. */
+  /** Binds the port and resolves to the bound endpoint. Rejects with the socket's error. */
   start(): Promise<Endpoint>;
-  /** Lets requests under way end for at most `graceMs`, then cuts the connections. */
+  /** Lets in-flight requests complete for at most `graceMs`, then closes all connections. */
   stop(graceMs: number): Promise<void>;
 }
 
-/** Makes an HTTP server whose connections, headers and times are bounded. */
+/** Creates the gateway's HTTP server, with limits on connections and headers and with request timeouts. */
 export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHttpServer {
   const server = createServer({
     maxHeaderSize: HEADER_BYTES_MAX,
@@ -77,6 +77,6 @@ export function createAdminHttpServer(options: AdminHttpServerOptions): AdminHtt
 
 async function listening(server: Server, { host, port, logger }: AdminHttpServerOptions): Promise<Endpoint> {
   const endpoint = await listenOn(server, { host, port });
-  server.on('error', (error) => logger.error('accepting connections failed', { error: error.message }));
+  server.on('error', (error) => logger.error('failed to accept an HTTP connection', { error: error.message }));
   return endpoint;
 }

@@ -2,14 +2,14 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import type { ErrorName, Failure } from '@milena/model';
 import { failureDetails } from '@milena/rpc';
 
-/** An error of the Connect protocol as JSON. */
+/** The JSON form of a Connect protocol error. */
 interface ConnectErrorJson {
   readonly code: string;
   readonly message?: string;
   readonly details?: readonly unknown[];
 }
 
-/** Kafka's names for errors that are found before a handler is asked; by Connect's codes. */
+/** Kafka error names by Connect code, for errors that the Connect library raises before a handler is called. */
 const REASONS: Readonly<Record<string, ErrorName>> = {
   invalid_argument: 'INVALID_REQUEST',
   resource_exhausted: 'MESSAGE_TOO_LARGE',
@@ -19,8 +19,8 @@ const REASONS: Readonly<Record<string, ErrorName>> = {
 };
 
 /**
- * The body of an error answer with ErrorInfo in it. What the library itself refuses, JSON that cannot be read above all,
- * comes without details; what handlers refuse has them already.
+ * Adds ErrorInfo to the body of an error response that has no details. Errors raised by the Connect library itself,
+ * mainly for malformed JSON, lack them; errors from handlers already have them.
  */
 export function withErrorDetails(body: Uint8Array): Uint8Array {
   const error = JSON.parse(Buffer.from(body).toString()) as ConnectErrorJson;

@@ -21,42 +21,48 @@ import { serveAdminGrpc } from './admin-grpc';
 import { createAdminHttpServer, type AdminHttpServer } from './admin-http-server';
 import { identifyCallers } from './identify-callers';
 
-/** Name under which the health service speaks for all services. */
+/** The service name under which the gRPC health service reports the overall status of the server. */
 const WHOLE_SERVER = '';
-/** How often the gateway looks whether it follows a live quorum. */
+/** How often the gateway checks whether it follows a live quorum. */
 const HEALTH_INTERVAL_MS = 50;
-/** How long calls under way may take to be answered at the end. */
+/** How long in-flight calls may take to complete when the gateway stops. */
 const DRAIN_MS = 300;
-/** The most connections of each listener, whatever `max.connections` is. */
+/** Upper limit on the connections of each listener, even if `max.connections` is higher. */
 const CONNECTIONS_MAX = { GRPC: 10_000, HTTP: 1_000 };
 
-/** What a gateway process is made from. */
+/** Options of `createGatewayProcess`. */
 export interface GatewayProcessOptions {
   readonly config: NodeConfig;
-  /** That of the process; made from `config` when left out. */
+  /** The security components shared by all roles of the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
   readonly outputs: Pick<Platform, 'logger' | 'tracer' | 'meter'>;
-  /** Called when the process must end at once, because its state can no longer be trusted. */
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** Set when another role in this process has the metadata log; it is started and stopped there. */
+  /** Set if another role of this process owns the metadata log, and starts and stops it. */
   readonly node?: ServiceNode;
-  /** The monitor's pages, shown on the HTTP listener. */
+  /** Serves the metrics, health and readiness paths on the HTTP listener. */
   readonly monitor?: (request: IncomingMessage, response: ServerResponse) => boolean;
 }
 
-/** An admin gateway with its sockets and its copy of the metadata log. */
+/** An admin gateway wired to real sockets and to its own replica of the metadata log. */
 export interface GatewayProcess {
-  /** Resolves when it listens, however long no controller answers; the health service says when it serves. */
+  /**
+   * Resolves when the ports are bound, without waiting for a controller. The health service reports when the gateway is
+   * ready.
+   */
   start(): Promise<void>;
-  /** Answers what is under way, within bounds, then closes sockets and log. */
+  /** Lets in-flight calls complete for a limited time, then closes the sockets and the metadata log. */
   stop(): Promise<void>;
-  /** Whether it follows a live quorum. */
+  /** Whether the gateway follows a live controller quorum. */
   isReady(): boolean;
-  /** What it waits for while it is not ready. */
+  /** Why the gateway is not ready; undefined if it is ready. */
   whyNotReady(): string | undefined;
 }
 
-/** Makes a gateway from its configuration; throws UnusableLogFolder when its folder is another node's. */
+/**
+ * Creates a gateway from its configuration. Throws `UnusableLogFolder` if its metadata log directory belongs to another
+ * node.
+ */
 export function createGatewayProcess(options: GatewayProcessOptions): GatewayProcess {
   return new RunningGateway(options);
 }
@@ -83,7 +89,7 @@ class RunningGateway implements GatewayProcess {
       security = new NodeSecurity(config, outputs.logger),
     } = options;
     const { admin } = config.endpoints;
-    invariant(admin !== undefined, 'a gateway has listeners', { nodeId: config.nodeId });
+    invariant(admin !== undefined, 'a gateway must have admin listeners', { nodeId: config.nodeId });
     this.#endpoints = admin;
     this.#node =
       options.node ?? createObserverNode({ config, security, platform: createNodePlatform(outputs), onFatal });
@@ -142,9 +148,9 @@ class RunningGateway implements GatewayProcess {
     };
     if (this.#isStopping) return;
     const { logger } = this.#node.platform;
-    logger.info('gateway listens', bound);
+    logger.info('gateway listening', bound);
     this.#gateway.start();
-    // A new folder waits for the quorum to say which cluster it is, which may take as long as it likes.
+    // Not awaited: with an unformatted directory, this waits indefinitely for the quorum to report the cluster id.
     if (this.options.node === undefined) void this.#node.metadataLog.start().catch(this.options.onFatal);
     this.#watchReadiness();
   }
@@ -156,7 +162,7 @@ class RunningGateway implements GatewayProcess {
   whyNotReady(): string | undefined {
     if (this.#isReady) return undefined;
     if (this.#isStopping) return 'stopping';
-    if (this.#wasReady) return 'no active controller answers';
+    if (this.#wasReady) return 'no active controller is responding';
     const { leaderId } = this.#node.metadataLog.leader();
     return leaderId === undefined ? 'no active controller is known' : 'catching up with the metadata log';
   }
@@ -179,7 +185,7 @@ class RunningGateway implements GatewayProcess {
       this.#isReady = isReady;
       this.#wasReady = true;
       this.#tellHealth(isReady);
-      this.#node.platform.logger.info(isReady ? 'gateway serves' : 'gateway has lost the quorum');
+      this.#node.platform.logger.info(isReady ? 'gateway ready' : 'gateway lost contact with the controller quorum');
     }
     this.#timer = this.#node.platform.timers.after(HEALTH_INTERVAL_MS, () => this.#watchReadiness());
   }

@@ -5,7 +5,10 @@ import type { CallContext } from '@milena/platform';
 import type { Identify } from '@milena/rpc';
 import { ANONYMOUS } from '@milena/security';
 
-/** Who calls at a listener: by header where it has SASL, else or without one by certificate. */
+/**
+ * Creates the function that authenticates callers on a gateway listener. With SASL it uses the `authorization` header,
+ * or the client certificate if the header is absent. Without SASL it uses the certificate, if any.
+ */
 export function identifyCallers(
   gateway: Pick<GatewayServer, 'image' | 'hasCaughtUp'>,
   security: NodeSecurity,
@@ -15,22 +18,22 @@ export function identifyCallers(
   const { clientAuth } = security.config.security(listener);
   return async ({ peer: remoteAddress, tls, authorization }) => {
     const certified = tls?.principal;
-    // With a connection goes what is known of it, and ACLs that name a host would pass the call by.
+    // A closed socket has lost its address and certificate, so the call would bypass ACLs that name a host.
     if (!/:\d+$/.test(remoteAddress) || (clientAuth === 'required' && certified === undefined))
-      return failure('SASL_AUTHENTICATION_FAILED', 'the connection is gone');
+      return failure('SASL_AUTHENTICATION_FAILED', 'the connection is closed');
     if (logins === undefined || (certified !== undefined && authorization === undefined))
       return success(certified ?? ANONYMOUS);
-    // While the gateway replays the metadata log, its image has passwords that were changed later.
+    // While the gateway replays the metadata log, its image may contain outdated passwords.
     if (authorization !== undefined && !gateway.hasCaughtUp())
-      return failure('BROKER_NOT_AVAILABLE', 'this gateway has not caught up with a quorum yet');
+      return failure('BROKER_NOT_AVAILABLE', 'this gateway has not caught up with the metadata log yet');
     const login = await logins.byHeader(authorization, { remoteAddress, image: () => gateway.image() });
     if (!('refusal' in login)) return success(`User:${login.user}`);
     return failure(login.isBusy ? 'BROKER_NOT_AVAILABLE' : 'SASL_AUTHENTICATION_FAILED', login.refusal);
   };
 }
 
-/** The caller of a call that was identified. */
+/** The principal, address and trace of an authenticated call. */
 export function adminCaller({ principal, peer: remoteAddress, trace }: CallContext): AdminCaller {
-  invariant(principal !== undefined, 'callers are identified first');
+  invariant(principal !== undefined, 'the caller must be authenticated before the call is handled');
   return { principal, remoteAddress, ...(trace && { trace }) };
 }

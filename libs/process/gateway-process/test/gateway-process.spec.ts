@@ -58,7 +58,7 @@ const JSON_HEADERS = 'host: localhost\r\ncontent-type: application/json\r\nconte
 const connector = createGrpcConnector();
 const outputs = { logger: silentLogger, tracer: noTracer, meter: noMeter };
 
-/** Waits, turn by turn of the event loop, until a condition holds. */
+/** Polls once per event loop iteration until a condition holds. */
 async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
   const deadline = performance.now() + 10_000;
   while (!(await condition())) {
@@ -82,7 +82,7 @@ function configOf(folder: string, ports: { grpc: number; http: number }, more: r
   return loaded.config;
 }
 
-/** A node whose metadata log holds the records of this spec and follows a live quorum while it is told to. */
+/** A node whose metadata log holds this spec's records and is healthy while `quorum.isLive` is true. */
 function scriptedNode(quorum: { isLive: boolean }, endpoint: Endpoint): ServiceNode {
   const end = offset(RECORDS.length);
   const metadataLog: Partial<RaftDriver> = {
@@ -106,7 +106,7 @@ function scriptedNode(quorum: { isLive: boolean }, endpoint: Endpoint): ServiceN
   };
 }
 
-/** A controller that tells readers how far the log of this spec is committed, and never answers to a change. */
+/** A controller that reports the committed offset of this spec's log to readers, and never responds to a change. */
 function leaderForReaders(): GrpcServer {
   const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
   const told = create(ReadIndexResponseSchema, { epoch: 1, leaderId: 101, readIndex: BigInt(RECORDS.length) });
@@ -141,7 +141,7 @@ function http(
   });
 }
 
-/** What a server answers to bytes that are sent as they are, until it closes the connection. */
+/** Sends raw bytes to a server and returns all that it responds until it closes the connection. */
 function rawHttp({ host, port }: Endpoint, bytes: string): Promise<string> {
   return new Promise((resolve) => {
     let text = '';
@@ -196,7 +196,7 @@ describe('a gateway process', () => {
     return answer.ok ? answer.value.status : answer.error.failure?.code;
   };
 
-  it('serves while it follows a live quorum, and says so by health and readiness', async () => {
+  it('reports healthy and ready while it follows a live quorum', async () => {
     await until(() => gateway.isReady());
     expect(await healthOf('')).toBe(ServingStatus.SERVING);
     expect(await healthOf('milena.admin.v1.GroupService')).toBe(ServingStatus.SERVING);
@@ -204,11 +204,11 @@ describe('a gateway process', () => {
     quorum.isLive = false;
     await until(() => !gateway.isReady());
     expect(await healthOf('')).toBe(ServingStatus.NOT_SERVING);
-    expect(gateway.whyNotReady()).toBe('no active controller answers');
+    expect(gateway.whyNotReady()).toBe('no active controller is responding');
     expect((await http(web, '/readyz')).status).toBe(503);
   });
 
-  it('answers the same over gRPC and as JSON over HTTP', async () => {
+  it('returns the same response over gRPC and as JSON over HTTP', async () => {
     await until(() => gateway.isReady());
     const client = createServiceClient(channel, TopicService);
     const overGrpc = await client.getTopic({ name: 'topics/orders' }, { timeoutMs: 5_000 });
@@ -233,7 +233,7 @@ describe('a gateway process', () => {
     expect(JSON.parse(got.text)).toMatchObject({ topics: [{ name: 'topics/orders' }], nextPageToken: '' });
   });
 
-  it('carries ErrorInfo and BadRequest in the bytes of a gRPC error and of an HTTP one', async () => {
+  it('includes ErrorInfo and BadRequest in both gRPC and HTTP errors', async () => {
     await until(() => gateway.isReady());
     const client = createServiceClient(channel, TopicService);
     const overGrpc = await client.getTopic({ name: 'topics/none' }, { timeoutMs: 5_000 });
@@ -270,14 +270,14 @@ describe('a gateway process', () => {
       429,
       'MESSAGE_TOO_LARGE',
     ],
-  ])('refuses %s with a reason', async (_what, body, contentType, status, reason) => {
+  ])('rejects %s with a reason', async (_what, body, contentType, status, reason) => {
     const answer = await http(web, '/milena.admin.v1.TopicService/GetTopic', body, { 'content-type': contentType });
     expect(answer.status).toBe(status);
     const { details } = JSON.parse(answer.text) as { details: { value: string }[] };
     expect(fromBinary(ErrorInfoSchema, Buffer.from(details[0]!.value, 'base64')).reason).toBe(reason);
   });
 
-  it('says in words what an HTTP request lacks', async () => {
+  it('explains in plain text what is wrong with an HTTP request', async () => {
     const form = await http(web, '/milena.admin.v1.TopicService/GetTopic', '{}', {});
     expect([form.status, form.text]).toEqual([415, 'the content-type must be application/json\n']);
     const wrong = await http(web, '/milena.admin.v1.TopicService/DeleteTopic');
@@ -314,7 +314,7 @@ describe('a gateway process', () => {
     }
   });
 
-  it('outlives requests that no browser would make', async () => {
+  it('survives malformed HTTP requests', async () => {
     await until(() => gateway.isReady());
     const path = '/milena.admin.v1.TopicService/ListTopics';
     const head = 'content-type: application/json\r\ncontent-length: 2\r\n';
@@ -332,11 +332,11 @@ describe('a gateway process', () => {
     expect((await http(web, path, '{}', { ...strange, 'connect-timeout-ms': 'soon' })).status).toBe(400);
   });
 
-  it('answers an HTTP caller within the time it has', async () => {
+  it("responds to an HTTP caller within the caller's timeout", async () => {
     await until(() => gateway.isReady());
     const path = '/milena.admin.v1.TopicService/CreateTopic';
     const headers = { 'content-type': 'application/json', 'connect-timeout-ms': '100' };
-    // The controller does not answer, which is waited for.
+    // The controller never responds, so the call times out.
     const late = await http(web, path, '{"topic":{"name":"topics/late"}}', headers);
     expect(late.status).toBe(504);
     const { code, details } = JSON.parse(late.text) as { code: string; details: { value: string }[] };
@@ -344,7 +344,7 @@ describe('a gateway process', () => {
     expect(fromBinary(ErrorInfoSchema, Buffer.from(details[0]!.value, 'base64')).reason).toBe('REQUEST_TIMED_OUT');
   });
 
-  it('ends a connection that pipelines more than it may, without reading the rest', async () => {
+  it('closes a connection that pipelines too many requests, without reading the rest', async () => {
     await until(() => gateway.isReady());
     const one = 'GET /readyz HTTP/1.1\r\nhost: localhost\r\n\r\n';
     pagesShown = 0;
@@ -354,7 +354,7 @@ describe('a gateway process', () => {
     expect(within.split('HTTP/1.1 200 ')).toHaveLength(12);
   });
 
-  it('describes its services by reflection, down to maps and timestamps', async () => {
+  it('describes its services by reflection, including maps and timestamps', async () => {
     const answers: ReturnType<typeof parse>[] = [];
     const parse = (bytes: Uint8Array) => fromBinary(ServerReflectionResponseSchema, bytes).messageResponse;
     const method = '/grpc.reflection.v1.ServerReflection/ServerReflectionInfo';
@@ -381,7 +381,7 @@ describe('a gateway process', () => {
 });
 
 describe('a gateway process without a quorum', () => {
-  it('listens, answers that it cannot serve, and stops', async () => {
+  it('listens, reports that it is not ready, and stops', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
     const ports = { grpc: await reservePort(), http: await reservePort() };
     const onFatal = (error: unknown) => {
@@ -437,7 +437,7 @@ describe('a gateway process without a quorum', () => {
     },
   );
 
-  it('names the port that is taken', async () => {
+  it('names the port that is already in use', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'milena-gateway-'));
     const ports = { grpc: await reservePort(), http: await reservePort() };
     const onFatal = (error: unknown) => {
@@ -454,7 +454,7 @@ describe('a gateway process without a quorum', () => {
 });
 
 describe('the callers of a gateway', () => {
-  it('are nobody once their address is gone, which an ACL may name', async () => {
+  it('are rejected once their address is unknown, because an ACL may name it', async () => {
     const security = new NodeSecurity(configOf('/none', { grpc: 1, http: 2 }), silentLogger);
     const identify = identifyCallers({ image: () => emptyImage, hasCaughtUp: () => true }, security, 'HTTP');
     expect(await identify({ peer: '[::1]:5' })).toEqual(success('User:ANONYMOUS'));
@@ -473,7 +473,7 @@ describe('the callers of a gateway', () => {
     expect(await identify(caller)).toMatchObject({ error: { code: 'BROKER_NOT_AVAILABLE' } });
   });
 
-  it('are refused over HTTP before their bodies are waited for', async () => {
+  it('are rejected over HTTP before the request body is read', async () => {
     const methods = [{ method: TopicService.method.listTopics, answer: () => Promise.resolve(success({})) }];
     const nobody = () => Promise.resolve(failure('SASL_AUTHENTICATION_FAILED', 'who?'));
     const handle = createAdminConnect(methods, nobody, outputs);
