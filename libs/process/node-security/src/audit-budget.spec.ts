@@ -20,7 +20,7 @@ describe('the audit log of a node', () => {
     return new NodeSecurity(loaded.config, silentLogger);
   }
 
-  it('is named by its key when it cannot be created', () => {
+  it('fails with an error that names the config key if the file cannot be created', () => {
     expect(() => start(join(file, 'missing', 'audit'))).toThrow(/^audit\.log\.file: .*ENOENT.*missing/);
   });
 

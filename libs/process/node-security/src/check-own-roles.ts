@@ -7,8 +7,9 @@ export function callingListener({ serviceListeners, security }: NodeConfig): str
 }
 
 /**
- * Throws if the certificate of a controller or inter-broker listener, given by its URIs, lacks a role. The certificate that the
- * node calls with needs every role in `process.roles`. Any other needs the role that callers expect on its listener.
+ * Throws if the certificate of a controller or inter-broker listener, given by its URIs, lacks a required role. The
+ * certificate that the node presents as a client needs every role in `process.roles`. Any other certificate needs the
+ * role that callers expect on its listener.
  */
 export function checkOwnRoles(config: NodeConfig, listener: string, uris: readonly string[]): void {
   const own = PROCESS_ROLES.filter((role) => config.roles[role]);

@@ -17,7 +17,7 @@ const scram = () => scramServer(hashes, 's', (user) => ({ user, ...credential })
 const digest = () =>
   digestServer({ ...hashes, md5: (bytes) => hash('md5', bytes, 'buffer'), nonce: 's', passwordOf: () => 'secret' });
 
-/** Of a login's second message, whose proof is wrong. */
+/** Tests whether the server parses the client's second SASL message far enough to check its proof, which is wrong. */
 const isProofLookedAt = (begin: () => (message: string) => SaslStep, first: string) => (message: string) => {
   const step = begin();
   step(first);
@@ -26,7 +26,7 @@ const isProofLookedAt = (begin: () => (message: string) => SaslStep, first: stri
   return outcome.refusal === WRONG_PASSWORD;
 };
 
-/** A sound message, and whether one is taken. */
+/** For each parser: a valid message, and a function that returns whether a message is accepted. */
 const PARSERS: Readonly<Record<string, readonly [string, (message: string) => boolean]>> = {
   PLAIN: ['u\0u\0password', (message) => 'user' in parsePlain(message)],
   OAUTHBEARER: ['n,a=u,\x01auth=Bearer a.b.c\x01k=v\x01\x01', (message) => 'token' in parseBearer(message)],
@@ -38,11 +38,12 @@ const PARSERS: Readonly<Record<string, readonly [string, (message: string) => bo
   ],
 };
 
-it.each(Object.entries(PARSERS))('%s is taken or refused, however it is damaged', (_, [sound, isTaken]) =>
-  fuzz(sound, (bytes) => isTaken(bytes.toString())),
+it.each(Object.entries(PARSERS))(
+  '%s is accepted or rejected without an exception, however it is corrupted',
+  (_, [sound, isTaken]) => fuzz(sound, (bytes) => isTaken(bytes.toString())),
 );
 
-describe('a header with a token', () => {
+describe('an authorization header with a token', () => {
   const folder = mkdtempSync(join(tmpdir(), 'milena-keys-'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -60,7 +61,7 @@ describe('a header with a token', () => {
     return new NodeSecurity(loaded.config, silentLogger).logins('HTTP')!;
   }
 
-  it('lets nobody in but whom the issuer has named, however it is damaged', () => {
+  it('authenticates only the user that the issuer named, however it is corrupted', () => {
     const { publicKey, privateKey } = generateKeyPairSync('ed25519');
     const logins = loginsFor({ keys: [publicKey.export({ format: 'jwk' })] });
     const parts = [{ alg: 'EdDSA' }, { sub: 'ann', iss: 'us', aud: 'us', exp: 2 ** 32 }];

@@ -12,7 +12,10 @@ import { callingListener, checkOwnRoles } from './check-own-roles';
 
 const SERVICE_TLS_VERSION = 'TLSv1.3';
 
-/** How a process secures what it listens on and what it calls. Methods throw, naming the listener, when its keys cannot be used. */
+/**
+ * Provides TLS, SASL and the audit log for the listeners and outgoing connections of one process. If a listener's
+ * security configuration is unusable, methods throw an error that names the listener.
+ */
 export class NodeSecurity {
   readonly auditLog: AuditLog;
   readonly audit: Audit;
@@ -30,7 +33,7 @@ export class NodeSecurity {
     this.audit = this.auditLog.note;
   }
 
-  /** Of a listener for clients; undefined without TLS. `protocols` are for ALPN. */
+  /** The TLS handshake of a client listener; undefined if the listener has no TLS. `protocols` are offered by ALPN. */
   handshake(listener: string, protocols?: readonly string[]): Handshake | undefined {
     const { hasTls, clientAuth, keys } = this.config.security(listener);
     if (!hasTls) return undefined;
@@ -47,7 +50,7 @@ export class NodeSecurity {
     });
   }
 
-  /** Undefined without SASL. */
+  /** The SASL authenticator of a listener; undefined if the listener has no SASL. */
   logins(listener: string): Logins | undefined {
     const security = this.config.security(listener);
     return security.hasSasl
@@ -55,7 +58,10 @@ export class NodeSecurity {
       : undefined;
   }
 
-  /** Of a listener for services: they show a certificate, and each call needs one of its roles. */
+  /**
+   * The gRPC server options of a controller or inter-broker listener. With TLS, callers must present a certificate, and
+   * each RPC requires a role in that certificate.
+   */
   serving(listener: string): Pick<GrpcServerOptions, 'handshake' | 'takesPlaintext' | 'admitsConnection' | 'admits'> {
     if (!servicesUseTls(this.config, listener)) {
       if (this.config.security(listener).hasSasl)
@@ -90,7 +96,10 @@ export class NodeSecurity {
     };
   }
 
-  /** Applies the rules for Kafka clients to the connections that pass the handshake of `serving` and speak Kafka's protocol. */
+  /**
+   * Applies the authentication rules for Kafka clients to connections on a shared port that have passed the handshake
+   * of `serving` and use the Kafka protocol.
+   */
   kafkaClients(listener: string, port: Omit<SharedPort, 'hasTls'>): SharedPort {
     const { hasTls, clientAuth } = this.config.security(listener);
     const principalOf = clientAuth === 'none' ? undefined : naming(listener, () => this.#principalMapper(listener));
@@ -116,7 +125,10 @@ export class NodeSecurity {
     };
   }
 
-  /** For calls to other services. Every process calls this when it starts; throws if its certificate lacks one of its roles. */
+  /**
+   * The TLS options for calls to other services. Every process calls this at start-up; throws if its certificate lacks
+   * one of its roles.
+   */
   calling(): Pick<GrpcConnectorOptions, 'tls'> {
     const listener = callingListener(this.config);
     if (listener === undefined) return {};

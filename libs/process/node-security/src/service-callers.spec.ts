@@ -15,7 +15,9 @@ const paths = fromBinary(FileDescriptorSetSchema, Buffer.from(DESCRIPTOR_SET, 'b
 /** An identity that requests claim, the only roles that may claim it, and the RPCs with that claim by service. */
 type Claim = readonly [identity: string, roles: readonly ServiceRole[], rpcs: Readonly<Record<string, string>>];
 
-/** Add a new RPC here after checking what its server believes about the sender. docs/security/tls.md has the same table. */
+/**
+ * Add a new RPC here after checking what its server trusts about the sender. docs/security/tls.md has the same table.
+ */
 const CLAIMS: readonly Claim[] = [
   [
     'a voter or controller',
@@ -78,7 +80,7 @@ const pathsOf = (rpcs: Claim[2]): string[] =>
   );
 
 describe('the RPCs between services', () => {
-  it('each say who may call them', () => {
+  it('each list the roles that may call them', () => {
     expect([...SERVICE_CALLERS.keys()].sort()).toEqual(paths);
   });
 
@@ -91,7 +93,7 @@ describe('the RPCs between services', () => {
     expect(pathsOf(rpcs).filter((path) => mayCall(others, path))).toEqual([]);
   });
 
-  it('each have a role that their server needs', () => {
+  it('each require a role of their server', () => {
     for (const path of paths) {
       expect(serverRole(path, 'kraft')).toBe(
         /\.(Raft|Controller|\w+Lifecycle)Service\//.test(path) ? 'controller' : 'broker',
@@ -101,7 +103,7 @@ describe('the RPCs between services', () => {
     expect(() => serverRole('/milena.new.v1.NewService/Call', 'kraft')).toThrow('server role');
   });
 
-  it('leave votes to controllers, records to brokers, and nothing to anybody else', () => {
+  it('allow only controllers to vote and only brokers to fetch records, and deny callers without a role', () => {
     expect(callersOf('raft.v1.RaftService/Vote')).toEqual(['controller']);
     expect(callersOf('replica.v1.ReplicaService/Fetch')).toEqual(['broker']);
     expect(callersOf('raft.v1.RaftService/Unheard')).toEqual([]);
