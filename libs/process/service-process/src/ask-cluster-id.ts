@@ -4,26 +4,29 @@ import { endpointText, isClusterId, type Endpoint } from '@milena/model';
 import type { Channel, Connector, Platform, Timer } from '@milena/platform';
 
 const ANSWER_WITHIN_MS = 2_000;
-/** Pause after every controller was asked in vain. */
+/** Backoff after every controller has been tried without success. */
 const PAUSE_MS = 250;
 
-/** A question to the quorum that is repeated until one of its nodes answers. */
+/** A request for the cluster id that is retried until a controller responds. */
 export interface ClusterIdQuestion {
-  /** The cluster id; undefined when the question was withdrawn. Never rejects. */
+  /** Resolves to the cluster id, or to undefined if the request was cancelled. Never rejects. */
   readonly answer: Promise<string | undefined>;
-  /** Stops asking. */
+  /** Cancels the request. */
   withdraw(): void;
 }
 
-/** Whom to ask, and what with. */
+/** Options of `askClusterId`. */
 export interface ClusterIdQuestionOptions {
   readonly platform: Pick<Platform, 'timers' | 'logger'>;
   readonly connector: Connector;
-  /** Controllers; any of them can answer, leader or not. */
+  /** The controllers to query. Any controller can respond, not only the leader. */
   readonly bootstrap: readonly Endpoint[];
 }
 
-/** Asks the controllers in turn which cluster they are, without end: a quorum may come up long after us. */
+/**
+ * Requests the cluster id from each controller in turn. Retries indefinitely, because the quorum may start long after
+ * this node.
+ */
 export function askClusterId(options: ClusterIdQuestionOptions): ClusterIdQuestion {
   const { platform, connector, bootstrap } = options;
   let isWithdrawn = false;
@@ -32,7 +35,7 @@ export function askClusterId(options: ClusterIdQuestionOptions): ClusterIdQuesti
 
   async function ask(endpoint: Endpoint): Promise<string | undefined> {
     channel = connector.connect(endpoint, 'cluster id');
-    // Controllers take an empty cluster id for theirs.
+    // Controllers accept a request that has no cluster id.
     const request = describeQuorumRpc.encodeRequest({ type: 'describeQuorum' });
     const outcome = await channel.unary(describeQuorumRpc.method, request, { timeoutMs: ANSWER_WITHIN_MS });
     channel.close();
@@ -45,7 +48,9 @@ export function askClusterId(options: ClusterIdQuestionOptions): ClusterIdQuesti
 
   async function untilAnswered(): Promise<string | undefined> {
     const controllers = bootstrap.map(endpointText);
-    platform.logger.info('this folder is new: asking the quorum which cluster it is', { controllers });
+    platform.logger.info('metadata log directory is not formatted: requesting the cluster id from the quorum', {
+      controllers,
+    });
     for (;;) {
       for (const endpoint of bootstrap) {
         const clusterId = isWithdrawn ? undefined : await ask(endpoint);

@@ -2,16 +2,22 @@ import { failure, invariant, ZERO_OFFSET, type Offset, type OffsetAndEpoch, type
 import type { CallOrigin } from '@milena/platform';
 import type { LeaderInfo, MetadataLogListener, QuorumDescription, RaftDriver } from '@milena/raft-driver';
 
-/** What a late metadata log is made from. */
+/** Options of `LateMetadataLog`. */
 export interface LateMetadataLogOptions {
   readonly nodeId: number;
-  /** Resolves to the log once its folder can be used; undefined when `cancel` came first. Called by `start`. */
+  /**
+   * Called by `start`. Resolves to the log once its directory is formatted, or to undefined if `cancel` is called
+   * first.
+   */
   readonly open: () => Promise<RaftDriver | undefined>;
-  /** Ends the wait of `open`. */
+  /** Aborts a pending `open`. */
   readonly cancel: () => void;
 }
 
-/** A metadata log whose folder is not usable yet: until it is, nothing is known, and who subscribes waits. */
+/**
+ * A metadata log whose directory is not formatted yet. Until the real log is open, it reports no leader and no offsets,
+ * and queues subscribers.
+ */
 export class LateMetadataLog implements RaftDriver {
   readonly nodeId: number;
   readonly #early: MetadataLogListener[] = [];
@@ -22,9 +28,9 @@ export class LateMetadataLog implements RaftDriver {
     this.nodeId = options.nodeId;
   }
 
-  /** Resolves when the folder is prepared and the log opened, however long that takes, or when it was stopped. */
+  /** Resolves when the directory is formatted and the log has started, or when `stop` is called. Has no timeout. */
   async start(): Promise<void> {
-    invariant(this.#opening === undefined, 'a metadata log starts once');
+    invariant(this.#opening === undefined, 'a metadata log must be started only once');
     this.#opening = this.options.open();
     const log = await this.#opening;
     if (log === undefined) return;

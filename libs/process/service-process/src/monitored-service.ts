@@ -11,18 +11,18 @@ import {
   type ServiceTelemetry,
 } from '@milena/telemetry';
 
-/** What a service is made from, whichever it is. */
+/** The components from which every service is created. */
 export interface ServiceParts {
   readonly config: NodeConfig;
   readonly security: NodeSecurity;
   readonly outputs: ServiceTelemetry['outputs'];
-  /** Called when the process must end at once, because its state can no longer be trusted. */
+  /** Called when the process must exit immediately, because its state can no longer be trusted. */
   readonly onFatal: (error: unknown) => void;
-  /** The monitor's pages, for a service with an HTTP listener of its own. */
+  /** Serves the metrics, health and readiness paths, for a service that has its own HTTP listener. */
   readonly monitor: MonitorHandler;
 }
 
-/** What a monitored service is made from. */
+/** Options of `createMonitoredService`. */
 export interface MonitoredServiceOptions {
   readonly config: NodeConfig;
   readonly telemetry: ServiceTelemetry;
@@ -31,8 +31,8 @@ export interface MonitoredServiceOptions {
 }
 
 /**
- * A service together with its monitor endpoint: that one opens first and closes last, so that a start or a stop that takes
- * its time can be watched. When `monitor.listeners` was not given, a port that is taken only warns.
+ * Creates a service and its monitoring endpoint. The endpoint opens first and closes last, so that a slow start or stop
+ * can be observed. If `monitor.listeners` is not set and the default port is in use, only a warning is logged.
  */
 export function createMonitoredService({ config, telemetry, create, onFatal }: MonitoredServiceOptions): Service {
   const { outputs } = telemetry;
@@ -81,12 +81,14 @@ async function open(server: MonitorServer, endpoint: Endpoint, isDefault: boolea
   try {
     const bound = await server.start();
     if (bound === undefined) return;
-    logger.info('metrics, health and readiness are served', { endpoint: endpointText(bound) });
+    logger.info('monitoring endpoint listening', { endpoint: endpointText(bound) });
   } catch (error) {
     const code = (error as NodeJS.ErrnoException).code;
-    const reason = code === 'EADDRINUSE' ? 'is taken by another process' : `cannot be listened on: ${code}`;
+    const reason = code === 'EADDRINUSE' ? 'is in use by another process' : `cannot be bound: ${code}`;
     const text = `monitor.listeners: ${endpointText(endpoint)} ${reason}`;
     if (!isDefault) throw new Error(text, { cause: error });
-    logger.warn('no monitor endpoint', { reason: `${text}; name another one with monitor.listeners=HTTP://host:port` });
+    logger.warn('failed to open the monitoring endpoint', {
+      reason: `${text}; choose another port with monitor.listeners=HTTP://host:port`,
+    });
   }
 }

@@ -16,19 +16,20 @@ import { askClusterId, type ClusterIdQuestion } from './ask-cluster-id';
 import { LateMetadataLog } from './late-metadata-log';
 import type { ServiceNode } from './service-node';
 
-/** What a node without a controller is made from. */
+/** Options of `createObserverNode`. */
 export interface ObserverNodeOptions {
   readonly config: NodeConfig;
-  /** That of the process; made from `config` when left out. */
+  /** The security components shared by all roles of the process. Default: created from `config`. */
   readonly security?: NodeSecurity;
   readonly platform: Platform;
   readonly onFatal: (error: unknown) => void;
 }
 
 /**
- * The parts of a node without a controller: it observes the metadata log. A broker's folder is formatted beforehand; that
- * of a gateway or shim holds nothing that cannot be read again, so it is prepared here, and until a quorum has told which
- * cluster that is, `metadataLog.start` stays pending. Throws UnusableLogFolder when the folder is another node's.
+ * Creates the shared parts of a node without the controller role, which follows the metadata log as a Raft observer. A
+ * broker's directory must already be formatted. The directory of a gateway or ZooKeeper shim holds only data that can
+ * be fetched again, so it is formatted here; `metadataLog.start` stays pending until the quorum has reported the
+ * cluster id. Throws `UnusableLogFolder` if the directory belongs to another node.
  */
 export function createObserverNode(options: ObserverNodeOptions): ServiceNode {
   const { config, platform, security = new NodeSecurity(config, platform.logger) } = options;
@@ -80,7 +81,7 @@ async function prepareFolder({ config, platform }: ObserverNodeOptions, clusterI
     voters: { kind: 'none' },
     ignoreFormatted: true,
   });
-  platform.logger.info('folder prepared', { folder: metadataFolder, clusterId });
+  platform.logger.info('formatted the metadata log directory', { folder: metadataFolder, clusterId });
   return ownMetaProperties(platform.disk, metadataFolder, { nodeId, configFile });
 }
 
@@ -94,7 +95,7 @@ function createObserver(
     platform,
     role: 'observer',
     logFolder: config.metadataFolder,
-    // The logs of a broker lock their own folder.
+    // A broker already locks each of its log directories.
     locksLogFolder: !config.roles.broker || !config.dataFolders.includes(config.metadataFolder),
     // A shim that restarts without a quorum serves read-only sessions from its disk.
     persistsCommittedOffset: config.endpoints.zookeeper !== undefined,

@@ -4,7 +4,10 @@ import { runInNewContext } from 'node:vm';
 import type { Logger } from '@milena/platform';
 import { ReleaseSchedule } from './release-schedule';
 
-/** V8's collector by its own name; `last-resort` gives back all it can, the young generation's reserve included. */
+/**
+ * V8's `gc` function. The `last-resort` flavor releases all the memory it can, including the young generation's
+ * reserve.
+ */
 type Collect = (options: {
   readonly type: 'major';
   readonly flavor: 'last-resort';
@@ -12,10 +15,10 @@ type Collect = (options: {
 }) => Promise<void>;
 
 /**
- * Gives memory back that a burst made the engine take. V8 collects nothing while nothing is allocated, so a process that
- * was flooded for a minute would hold on to it for good. Once the process is idle again and its heap much larger than it was
- * when last given back, it is collected in one pause: some tens of milliseconds, because heaps with more than a little alive
- * are left to the engine. What it returns is told now and then how busy the process has been, from 0 to 1.
+ * Returns heap memory to the operating system after a burst of load. V8 does not collect while nothing is allocated, so
+ * an idle process would hold its peak heap forever. When the process is idle and its heap is much larger than after the
+ * last release, this forces one full GC. The pause is tens of milliseconds, because heaps with much live data are
+ * skipped. Call the returned function periodically with the event loop utilization (0 to 1).
  */
 export function idleMemoryReleaser(logger: Logger): (utilization: number) => void {
   setFlagsFromString('--expose-gc');
@@ -30,7 +33,7 @@ export function idleMemoryReleaser(logger: Logger): (utilization: number) => voi
     const nowMs = performance.now();
     const restBytes = getHeapStatistics().total_heap_size;
     schedule.released({ nowMs, pauseMs: nowMs - startedMs, heapBytes: restBytes });
-    logger.debug('memory given back', { heapBytes, restBytes, pauseMs: Math.round(nowMs - startedMs) });
+    logger.debug('released idle heap memory', { heapBytes, restBytes, pauseMs: Math.round(nowMs - startedMs) });
     isCollecting = false;
   }
 
@@ -38,8 +41,8 @@ export function idleMemoryReleaser(logger: Logger): (utilization: number) => voi
     if (isCollecting) return;
     const heapBytes = getHeapStatistics().total_heap_size;
     if (schedule.isDue({ nowMs: performance.now(), utilization, heapBytes, oldBytes: oldBytes() })) {
-      // Memory that cannot be given back is kept; nothing else is lost, and nothing is tried again.
-      release(heapBytes).catch((error: unknown) => logger.warn('memory cannot be given back', { error }));
+      // A failure only leaves the memory allocated. No further release is attempted.
+      release(heapBytes).catch((error: unknown) => logger.warn('failed to release idle heap memory', { error }));
     }
   };
 }

@@ -7,7 +7,7 @@ const IDLE = 0.02;
 const BUSY = 0.5;
 const LOOK_MS = 5_000;
 
-/** Looks every five seconds at a heap that is large again at once; when memory was given back, in seconds. */
+/** Samples every five seconds a heap that grows back immediately. Returns the times of the releases, in seconds. */
 function releases(seconds: number, pauseMs: number, utilizationAt: (second: number) => number): readonly number[] {
   const schedule = new ReleaseSchedule(REST);
   const at: number[] = [];
@@ -19,22 +19,22 @@ function releases(seconds: number, pauseMs: number, utilizationAt: (second: numb
   return at;
 }
 
-describe('the schedule by which idle memory is released', () => {
-  it('comes at the first idle look after a burst, however often bursts come', () => {
+describe('the schedule for releasing idle memory', () => {
+  it('releases at the first idle sample after a burst, however frequent bursts are', () => {
     const isBurst = (second: number) => second % 60 < 40;
     expect(releases(180, 50, (second) => (isBurst(second) ? BUSY : IDLE))).toEqual([40, 100, 160]);
   });
 
-  it('leaves a steady light load alone more and more', () => {
+  it('backs off under a steady light load', () => {
     expect(releases(1_200, 50, () => IDLE)).toEqual([5, 35, 95, 215, 455, 935]);
   });
 
-  it('never takes more than a hundredth of the time', () => {
+  it('never spends more than 1% of the time in pauses', () => {
     const alternating = (second: number) => (second % 10 === 0 ? BUSY : IDLE);
     expect(releases(100, 400, alternating)).toEqual([5, 45, 85]);
   });
 
-  it('does not stop a busy process, nor for little, nor one whose pause would be long', () => {
+  it('skips a busy process, a small gain, and a heap whose pause would be long', () => {
     const schedule = new ReleaseSchedule(REST);
     expect(schedule.isDue({ nowMs: 0, utilization: BUSY, ...LARGE })).toBe(false);
     expect(schedule.isDue({ nowMs: 0, utilization: IDLE, heapBytes: REST + MIB, oldBytes: REST })).toBe(false);

@@ -1,39 +1,45 @@
-/** A process that spends less of its time working than this is idle. */
+/** A process is idle if its event loop utilization is below this value. */
 const IDLE_UTILIZATION = 0.1;
-/** What is worth a pause: less than this is left to the engine. */
+/** Minimum heap growth that is worth a GC pause. */
 const EXCESS_BYTES = 16 * 1024 * 1024;
-/** A pause grows with what is alive, to seconds at some hundred MiB: beyond this the engine collects in its own small steps. */
+/**
+ * Maximum old generation size for a forced GC. The pause grows with live data, to seconds at a few hundred MiB, so
+ * larger heaps are left to V8's incremental GC.
+ */
 const OLD_BYTES_MAX = 96 * 1024 * 1024;
-/** Pauses take a hundredth of the time at most. */
+/** Minimum time between two forced GCs, as a multiple of the last pause: pauses take at most 1% of the time. */
 const REST_PER_PAUSE = 100;
-/** Between two releases without a burst between them; doubled each time, because what grows back at once is in use. */
+/**
+ * Minimum time between two releases with no burst in between. Doubles each time, because memory that grows back
+ * immediately is in use.
+ */
 const QUIET_WAIT_MS = 30_000;
 const QUIET_WAIT_MS_MAX = 600_000;
 
-/** What a process looks like. */
+/** A sample of the load and heap size of the process. */
 export interface HeapLook {
-  /** Monotonic. */
+  /** Time of the sample, on a monotonic clock. */
   readonly nowMs: number;
-  /** Share of time since the last look in which the process worked, 0 to 1. */
+  /** Event loop utilization since the previous sample, 0 to 1. */
   readonly utilization: number;
-  /** Everything the heap took. */
+  /** Total heap size, used or not. */
   readonly heapBytes: number;
-  /** What is used of it outside of the young generation: an upper bound of what is alive. */
+  /** Bytes used outside the young generation: an upper bound on long-lived data. */
   readonly oldBytes: number;
 }
 
-/** Decides when a process that is idle after a burst stops for a moment to give memory back. */
+/** Decides when a process that is idle after a burst forces a GC to release memory. */
 export class ReleaseSchedule {
   #notBeforeMs = -Infinity;
   #quietWaitMs = QUIET_WAIT_MS;
   #quietUntilMs = -Infinity;
 
   constructor(
-    /** What the heap takes at rest. */
+    /** The heap size at start-up or after the last release. */
     private restBytes: number,
   ) {}
 
-  /** Whether now is the time. */
+  /** Whether to force a GC now. */
   isDue({ nowMs, utilization, heapBytes, oldBytes }: HeapLook): boolean {
     if (utilization >= IDLE_UTILIZATION) {
       this.#quietWaitMs = QUIET_WAIT_MS;
@@ -44,7 +50,7 @@ export class ReleaseSchedule {
     return heapBytes > this.restBytes + EXCESS_BYTES && oldBytes <= OLD_BYTES_MAX;
   }
 
-  /** Memory was given back, in a pause that has just ended. */
+  /** Records a forced GC that has just finished. */
   released({ nowMs, pauseMs, heapBytes }: { nowMs: number; pauseMs: number; heapBytes: number }): void {
     this.restBytes = heapBytes;
     this.#notBeforeMs = nowMs + REST_PER_PAUSE * pauseMs;

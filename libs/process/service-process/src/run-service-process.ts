@@ -6,36 +6,42 @@ import { createLogger, createServiceTelemetry, logLevel, runService, type Servic
 import { createMonitoredService, type ServiceParts } from './monitored-service';
 import { tendHeap } from './tend-heap';
 
-/** One second less than the ten that operators are promised. */
+/** Shutdown timeout: one second less than the documented ten seconds. */
 const STOP_WITHIN_MS = 9_000;
 
-/** Makes a service; throws when it cannot run here at all. */
+/** Creates a service. Throws if the service cannot run with this configuration on this machine. */
 export type CreateService = (parts: ServiceParts) => Service;
 
-/** Completes the configuration of a node that is to learn its id from others; gives any other back as it is. */
+/**
+ * Adds the node id to a configuration that has none, for example from ZooKeeper. Returns any other configuration
+ * unchanged.
+ */
 export type Identify = (config: NodeConfig, logger: Logger) => Promise<NodeConfig>;
 
-/** A configuration that was read and checked, and how to speak of it. */
+/** A service with its validated configuration and its logging options. */
 export interface ConfiguredService {
-  /** Name of the service in logs, traces and the line that says why the process ended. */
+  /** Name of the service in logs, traces and fatal error messages. */
   readonly service: string;
   readonly config: NodeConfig;
   readonly warnings: readonly string[];
-  /** Log lines for people. */
+  /** Whether to log human-readable lines instead of JSON. */
   readonly pretty: boolean;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly create: CreateService;
-  /** Given where a node may be configured without an id. */
+  /** Set if the service may be configured without a node id. */
   readonly identify?: Identify;
 }
 
-/** Runs a configured service for the life of the process: log, traces, metrics, monitor endpoint, signals, exit codes. */
+/**
+ * Runs a service until the process exits. Sets up logging, traces, metrics, the monitoring endpoint, signal handlers
+ * and exit codes.
+ */
 export function runConfiguredService(options: ConfiguredService): void {
   const { service, config, pretty, environment, identify } = options;
   if (config.nodeId !== NO_NODE || identify === undefined) return runIdentified(options);
-  // Logs and traces say from the beginning whose they are.
+  // Determine the node id first, so that all logs and traces of the service carry it.
   const logger = createLogger({ service, level: logLevel(environment['MILENA_LOG_LEVEL']), pretty });
-  // The first process of a container lives on after a signal that it does not handle.
+  // PID 1 in a container ignores signals for which it has no handler.
   const leave = (): never => process.exit(0);
   process.on('SIGTERM', leave);
   identify(config, logger)
@@ -59,7 +65,7 @@ function runIdentified(options: ConfiguredService): void {
   });
 }
 
-/** A service whose process runs one role and is told everything by its command line. */
+/** Options of `runServiceProcess`, for a process that runs one role and is configured by its command line. */
 export interface ServiceProcessOptions {
   readonly service: string;
   readonly role: keyof NodeRoles;
@@ -70,7 +76,9 @@ export interface ServiceProcessOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** The whole main program of a service. What is wrong with command line or configuration ends it with exit code 2. */
+/**
+ * The main function of a single-role service. Exits with code 2 if the command line or the configuration is invalid.
+ */
 export function runServiceProcess(options: ServiceProcessOptions): void {
   const { service, role, argv, environment } = options;
   // Every node's metadata log contains SCRAM credentials: other users of the machine get no access to any new file.
@@ -84,7 +92,7 @@ export function runServiceProcess(options: ServiceProcessOptions): void {
   const { config, warnings } = loaded;
   const others = Object.entries(config.roles).filter(([name, isSet]) => isSet !== (name === role));
   if (others.length > 0) {
-    const problem = `process.roles: this service runs the role ${role} alone; for others use milena server`;
+    const problem = `process.roles: this service runs only the ${role} role; for other roles use milena server`;
     return end(service, [problem], 2);
   }
   runConfiguredService({ ...options, config, warnings, pretty });

@@ -5,8 +5,10 @@ import type { RaftDriver } from '@milena/raft-driver';
 export interface ServiceNode {
   readonly platform: Platform;
   readonly connector: Connector;
-  /** Whoever made the node starts and stops it, unless he hands the node on with its services. */
+  /** The creator of the node starts and stops this log, unless it passes the node on together with its services. */
   readonly metadataLog: RaftDriver;
-  /** Resolves when the cluster id is known: at once where the folder says it, else when the quorum has told. */
+  /**
+   * Resolves to the cluster id: immediately if the directory is formatted, otherwise once the quorum has reported it.
+   */
   clusterId(): Promise<string>;
 }

@@ -5,7 +5,7 @@ import { widenYoungGenerationWhenBusy } from './widen-young-generation';
 
 const LOOK_EVERY_MS = 5_000;
 
-/** Fits the heap to how busy the process is (decision 52). Does not keep the process alive. */
+/** Periodically adapts the V8 heap to the load of the process (decision 52). Does not keep the process alive. */
 export function tendHeap(logger: Logger, lookEveryMs = LOOK_EVERY_MS): void {
   const releaseWhenIdle = idleMemoryReleaser(logger);
   let before = performance.eventLoopUtilization();

@@ -1,16 +1,16 @@
 import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
 
-/** A process that spends more of its time working than this is busy. */
+/** A process is busy if its event loop utilization is above this value. */
 const BUSY_UTILIZATION = 0.25;
-/** Both halves of the young generation as it starts, and as it is left by a rest. */
+/** Size of both semi-spaces of the young generation at start-up and after an idle period. */
 const NARROW_BYTES = 2 * 1024 * 1024;
 const GROWTH_FACTOR = 4;
-/** Arrays of 32 KiB that are kept alive to make V8 grow it: some thirty do. */
+/** Arrays of 32 KiB that are kept alive to make V8 grow the young generation. About thirty are enough. */
 const BALLAST = { count: 256, length: 4096 };
 
 /**
- * Gives a busy process a young generation of 2 x 4 MiB in place of 2 x 1, in which much of what belongs to requests under way
- * is copied and then promoted (decision 52). V8 takes it back after a rest.
+ * Grows the young generation of a busy process from 2 x 1 MiB to 2 x 4 MiB. At the smaller size, many objects of
+ * in-flight requests are copied and then promoted (decision 52). V8 shrinks it again when the process is idle.
  */
 export function widenYoungGenerationWhenBusy(utilization: number): void {
   if (utilization > BUSY_UTILIZATION && isNarrow()) widen();
@@ -20,7 +20,10 @@ function isNarrow(): boolean {
   return getHeapSpaceStatistics().some((each) => each.space_name === 'new_space' && each.space_size <= NARROW_BYTES);
 }
 
-/** A running V8 takes no size, only a factor by which it grows when much survives: that is allowed for exactly one step. */
+/**
+ * Grows the young generation by one step. A running V8 accepts no new size, only a growth factor, which it applies when
+ * many objects survive.
+ */
 function widen(): void {
   setFlagsFromString(`--semi-space-growth-factor=${GROWTH_FACTOR}`);
   const ballast: unknown[] = [];

@@ -3,7 +3,9 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 
-/** Makes garbage until its heap is large, says how large, then does nothing until the heap is small, and says so again. */
+/**
+ * A program that allocates garbage until its heap is large, then idles until the heap is small, and prints the sizes.
+ */
 const BURST = `
   import { silentLogger } from '@milena/platform';
   import { tendHeap } from './tend-heap';
@@ -21,7 +23,9 @@ const BURST = `
     process.stdout.write(JSON.stringify({ rest, large, small: heapMib() }));
   }, 20);`;
 
-/** Works without rest, making things that live for a while, and says which sizes its young generation had. */
+/**
+ * A program that continuously allocates objects that live for a while, and prints the sizes of its young generation.
+ */
 const BUSY = `
   import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8';
   import { silentLogger } from '@milena/platform';
@@ -57,13 +61,13 @@ async function saidBy(program: string): Promise<unknown> {
 }
 
 describe('the heap of a process', () => {
-  it('is given back after a burst, which does not keep the process alive', async () => {
+  it('is released after a burst, by a timer that does not keep the process alive', async () => {
     const { rest, large, small } = (await saidBy(BURST)) as { rest: number; large: number; small: number };
     expect(large).toBeGreaterThan(rest + 59);
     expect(small).toBeLessThan(rest + 20);
   });
 
-  it('gets a wider young generation while it is busy, by one step only', async () => {
+  it('gets a larger young generation while it is busy, by one step only', async () => {
     const sizes = (await saidBy(BUSY)) as number[];
     expect(sizes).toContain(8);
     expect(Math.max(...sizes)).toBeLessThan(32);

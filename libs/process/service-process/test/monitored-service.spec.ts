@@ -62,7 +62,7 @@ describe('createMonitoredService', () => {
     return service;
   }
 
-  it('shows readiness and metrics of the service it wraps', async () => {
+  it('reports the readiness and metrics of the service it wraps', async () => {
     const port = await reservePort();
     const seen: ServiceParts[] = [];
     await create(configOf(port, 'zookeeper'), [], seen).start();
@@ -88,14 +88,14 @@ describe('createMonitoredService', () => {
     expect(response.resume().statusCode).toBe(403);
   });
 
-  it('does not start on a monitor port that was asked for and is taken', async () => {
+  it('fails to start if the configured monitoring port is in use', async () => {
     const events: string[] = [];
-    const expected = `monitor.listeners: 127.0.0.1:${takenPort} is taken by another process`;
+    const expected = `monitor.listeners: 127.0.0.1:${takenPort} is in use by another process`;
     await expect(create(configOf(takenPort, 'zookeeper'), events).start()).rejects.toThrow(expected);
     expect(events).toEqual([]);
   });
 
-  it('neither starts nor listens any more when it is stopped while its monitor opens', async () => {
+  it('neither starts nor keeps listening if it is stopped while the monitoring endpoint opens', async () => {
     const port = await reservePort();
     const events: string[] = [];
     const service = create(configOf(port, 'zookeeper'), events);
@@ -106,7 +106,7 @@ describe('createMonitoredService', () => {
     await expect(fetch(`http://127.0.0.1:${port}/healthz`)).rejects.toThrow();
   });
 
-  it('starts without a monitor when only its default port is taken', async () => {
+  it('starts without a monitoring endpoint if the default port is in use', async () => {
     const config = configOf(takenPort, 'zookeeper');
     config.server.isGiven = () => false;
     const events: string[] = [];

@@ -61,7 +61,7 @@ describe('createObserverNode', () => {
     await quorum.start();
   }
 
-  it('prepares the folder of a gateway when a quorum tells which cluster it is, however late', async () => {
+  it('formats the directory of a gateway when the quorum reports the cluster id, however late', async () => {
     const config = configOf('gateway');
     const node = create(config);
     expect(node.metadataLog.leader()).toEqual({ leaderId: undefined, epoch: 0 });
@@ -79,7 +79,7 @@ describe('createObserverNode', () => {
     expect(await again.clusterId()).toBe(CLUSTER_ID);
   });
 
-  it('stops while it still asks', async () => {
+  it('stops while it is still requesting the cluster id', async () => {
     const config = configOf('zookeeper');
     const node = create(config);
     const started = node.metadataLog.start();
@@ -88,7 +88,7 @@ describe('createObserverNode', () => {
     expect(readMetaProperties(platform.disk, config.metadataFolder)).toBeUndefined();
   });
 
-  it("refuses another node's folder, and a broker's that is not formatted", async () => {
+  it('rejects the directory of another node, and an unformatted directory of a broker', async () => {
     expect(() => create(configOf('broker', 1))).toThrow('is not formatted');
     const config = configOf('broker', 1);
     await formatStorage({

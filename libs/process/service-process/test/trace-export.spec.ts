@@ -13,7 +13,7 @@ import { buildSync } from 'esbuild';
 const ROOT = join(__dirname, '..', '..', '..', '..');
 const EXPORT = '/opentelemetry.proto.collector.trace.v1.TraceService/Export';
 
-describe('spans on their way to a collector', () => {
+describe('spans exported to a collector', () => {
   // The exporters read the process's own environment.
   afterEach(() => {
     for (const name of Object.keys(process.env)) if (name.startsWith('OTEL_')) delete process.env[name];
@@ -26,7 +26,7 @@ describe('spans on their way to a collector', () => {
     return { lines, ...createTracing({ service: 'broker', nodeId: 3, environment: process.env, logger }) };
   }
 
-  /** Makes a span and its child in a process of its own: the exporters over HTTP load modules in a way that jest cannot. */
+  /** Creates a span and its child in a separate process, because jest cannot load the HTTP exporters' modules. */
   async function runTracingProgram(environment: Readonly<Record<string, string>>): Promise<void> {
     mkdirSync(join(ROOT, 'dist'), { recursive: true });
     const folder = mkdtempSync(join(ROOT, 'dist', 'trace-export-'));
@@ -48,7 +48,7 @@ describe('spans on their way to a collector', () => {
     rmSync(folder, { recursive: true });
   }
 
-  it('go out over gRPC when the process ends', async () => {
+  it('are sent over gRPC when the process exits', async () => {
     const server = createGrpcServer({ host: '127.0.0.1', port: 0 });
     const received: string[] = [];
     server.unary(EXPORT, (bytes) => {
@@ -69,7 +69,7 @@ describe('spans on their way to a collector', () => {
     expect(received[0]).toContain('deployment.environment');
   });
 
-  it('go out over HTTP with the headers that were asked for, under the name that was given', async () => {
+  it('are sent over HTTP with the configured headers and service name', async () => {
     const requests: { readonly request: IncomingMessage; readonly body: string }[] = [];
     const server = createServer((request, response) => {
       const chunks: Buffer[] = [];
@@ -95,7 +95,7 @@ describe('spans on their way to a collector', () => {
     expect(requests[0]?.body).toMatch(/mine[\s\S]*child/);
   });
 
-  it('are lost with one warning, and within bounds, when nobody takes them', async () => {
+  it('are dropped with one warning and within a time limit if the collector is unreachable', async () => {
     const { tracer, stop, lines } = tracing({ OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1' });
     for (let count = 0; count < 5_000; count++) tracer.startSpan('lost').end();
     const before = performance.now();
@@ -104,7 +104,7 @@ describe('spans on their way to a collector', () => {
     expect(lines.filter(({ message }) => message === 'failed to export traces').length).toBeLessThanOrEqual(1);
   });
 
-  it('are not made of traces that the sampler leaves out', async () => {
+  it('are not created for traces that the sampler drops', async () => {
     const { tracer, stop } = tracing({
       OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:1',
       OTEL_TRACES_SAMPLER: 'always_off',
