@@ -11,37 +11,43 @@ import type { FetchSessions } from './records/fetch-sessions';
 import type { SaslSession } from './security/sasl-session';
 import type { TopicAutoCreation } from './topics/topic-auto-creation';
 
-/** An API and the versions of it that are advertised. */
+/** An API key and the version range that ApiVersions advertises for it. */
 export interface AdvertisedApi {
   readonly apiKey: number;
   readonly minVersion: number;
   readonly maxVersion: number;
 }
 
-/** One request in flight at a broker or a controller: who sent it in which version, and what may be used to answer it. */
+/**
+ * The context of one in-flight request on a broker or controller: its sender, its version, and what the handler may
+ * use.
+ */
 export interface NodeRequestContext {
   /** The node that received the request. */
   readonly broker: NodeContext;
   /** The kind of listener that received the request (KIP-919). */
   readonly endpointType: 'broker' | 'controller';
   readonly ports: ApiPorts;
-  /** Carries the principal on whose behalf everything is done. */
+  /** The client's connection, which carries the principal of the request. */
   readonly connection: ClientConnection;
-  /** What that principal may do. `permissions/` has asked it before a handler is called, unless it says otherwise. */
+  /**
+   * Authorizes operations of the principal. The API's rule in `permissions/` is checked before the handler is called,
+   * unless that rule leaves it to the handler.
+   */
   readonly access: Access;
-  /** Set on a listener with SASL. */
+  /** The SASL session of the connection; undefined on a listener without SASL. */
   readonly sasl: SaslSession | undefined;
   readonly clientId: string | null;
   readonly apiVersion: number;
-  /** Its place among the requests of its connection. */
+  /** The position of the request among the in-flight requests of its connection. */
   readonly turn: Turn;
   readonly advertisedApis: readonly AdvertisedApi[];
   readonly throttle: ClientThrottle;
-  /** Parent for what the request causes elsewhere; undefined when tracing is off. */
+  /** The parent span for calls that the request causes; undefined if tracing is off. */
   readonly trace: TraceContext | undefined;
 }
 
-/** One request in flight at a broker. */
+/** The context of one in-flight request on a broker. */
 export interface RequestContext extends NodeRequestContext {
   readonly broker: BrokerContext;
   readonly topicAutoCreation: TopicAutoCreation;
@@ -51,18 +57,23 @@ export interface RequestContext extends NodeRequestContext {
 }
 
 /**
- * How one Kafka API is carried out. Expected failures are error codes in the response; throwing closes the connection.
- * Undefined means that no response is sent.
+ * The handler of one Kafka API. Expected failures are error codes in the response; an exception closes the connection.
+ * If `handle` returns undefined, no response is sent.
  */
 export interface ApiHandler<A extends Api = Api, Context extends NodeRequestContext = RequestContext> {
   readonly api: A;
-  /** Begins while requests before it wait for their answers; all others see what those have done. */
+  /**
+   * If set, the handler starts while earlier requests of the connection are still in flight. Other handlers wait for
+   * the earlier requests and see their effects.
+   */
   readonly overlaps?: true;
   handle(
     request: RequestOf<A>,
     context: Context,
   ): Promise<ResponseInputOf<A> | undefined> | ResponseInputOf<A> | undefined;
-  /** Answer to a version that is advertised but not served; only for an API that has such versions. */
+  /**
+   * The error response to a version that is advertised but not supported. Needed only by APIs that have such versions.
+   */
   refuseVersion?(request: RequestOf<A>): ResponseInputOf<A>;
 }
 

@@ -8,7 +8,7 @@ import type { LogDirectories, ReplicaLogs, ReplicaManager } from '@milena/replic
 import type { BrokerShares } from '@milena/share-coordinator';
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
 
-/** What a broker hands to its API handlers. */
+/** The components of a broker that its API handlers use. */
 export interface BrokerContext {
   readonly nodeId: number;
   readonly clusterId: Uuid;
@@ -16,25 +16,28 @@ export interface BrokerContext {
   readonly platform: Platform;
   readonly replicaManager: ReplicaManager;
   readonly producerIds: ProducerIds;
-  /** Brokers whose addresses clients are still told. */
+  /** Recently fenced brokers that Metadata responses still list. */
   readonly lostBrokers: Pick<LostBrokers, 'has'>;
-  /** The logs of the replicas here. */
+  /** The logs of the replicas on this broker. */
   readonly replicaLogs: ReplicaLogs;
   readonly logDirectories: LogDirectories;
   readonly groups: GroupCoordinators;
   readonly transactions: TransactionCoordinators;
   readonly shares: BrokerShares;
-  /** Calls to the active controller. */
+  /** Sends requests to the active controller. */
   readonly controllerChannel: ActiveControllerChannel;
-  /** Calls to the leader of the metadata log. */
+  /** Sends requests to the Raft leader of the metadata log. */
   readonly quorum: QuorumLeaderChannel;
-  /** Newest image this broker has applied; ask anew for every request. */
+  /** The latest metadata image that this broker has applied. Call it for each request; do not cache the result. */
   image(): MetadataImage;
-  /** Resolves once `image()` contains `offset` of the metadata log: true, or false when the time ran out first. */
+  /** Resolves to true once `image()` includes `offset` of the metadata log, or to false on timeout. */
   waitForMetadata(offset: number, timeoutMs: number): Promise<boolean>;
 }
 
-/** The part of BrokerContext that a controller has too. Handlers that need no more also serve the controller listener (KIP-919). */
+/**
+ * The part of `BrokerContext` that a controller also has. Handlers that need only this part can also serve the
+ * controller listener (KIP-919).
+ */
 export interface NodeContext extends Pick<
   BrokerContext,
   'nodeId' | 'clusterId' | 'platform' | 'controllerChannel' | 'quorum' | 'image' | 'waitForMetadata'

@@ -1,17 +1,17 @@
-/** What a handler knows of the connection a request came in on. */
+/** The connection on which a request arrived, as seen by an API handler. */
 export interface ClientConnection {
-  /** Unique per connection while the process lives. */
+  /** Connection id, unique for the lifetime of the process. */
   readonly id: number;
-  /** Name of the listener it came in on: decides which endpoints the client is told. */
+  /** Name of the listener that accepted the connection. Determines which broker endpoints the client receives. */
   readonly listenerName: string;
   /** `host:port` of the client. */
   readonly remoteAddress: string;
-  /** Who the client is, in Kafka's text form; `User:ANONYMOUS` without authentication. */
+  /** The client's principal, such as `User:alice`; `User:ANONYMOUS` without authentication. */
   readonly principal: string;
-  /** Aborted when it is closed: nobody will take an answer any more. */
+  /** Aborted when the connection closes, after which no response can be delivered. */
   readonly closed: AbortSignal;
-  /** Where a listener has limits for strangers: a login has succeeded. */
+  /** Marks the connection as authenticated, which lifts the listener's limits for unauthenticated clients. */
   admit?(): void;
-  /** Closes behind the answer to the request that is under way. */
+  /** Closes the connection after the response to the current request has been sent. */
   dismiss?(): void;
 }

@@ -1,4 +1,4 @@
-/** The address of a client in the form Kafka's tools show: after a slash, without the port. */
+/** Formats a client address as Kafka's tools show it: with a leading slash and without the port. */
 export function clientHost(remoteAddress: string): string {
   return `/${remoteAddress.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')}`;
 }

@@ -1,4 +1,4 @@
-/** Thrown by a handler when the only answer the protocol leaves is to close the connection. */
+/** Thrown by a handler to close the connection when the protocol has no suitable error response. */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection';
 }

@@ -18,7 +18,10 @@ import { requestSpan } from './request-span';
 import { createSaslSessions } from './security/sasl-session';
 import { mapInSlices } from './map-in-slices';
 
-/** After decoding a request that exceeds both, the dispatcher yields to the event loop before it calls the handler. */
+/**
+ * After decoding a request that exceeds both limits, the dispatcher yields to the event loop before it calls the
+ * handler.
+ */
 const LARGE_REQUEST = { bytes: 16 * 1024, decodeMs: 10 };
 
 type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
@@ -27,9 +30,9 @@ type OfConnection = 'connection' | 'turn' | 'access' | 'sasl';
 type Shared = Omit<NodeRequestContext, OfConnection | 'clientId' | 'apiVersion' | 'trace'>;
 
 /**
- * Dispatches Kafka requests to the API handlers. The promise rejects, and the connection is closed, when the bytes are
- * malformed, when the API or its version is not among those advertised (the form of an answer would be a guess), and
- * when a handler says so. An unknown version of ApiVersions is answered in the form of version 0 (KIP-511).
+ * Dispatches Kafka requests to the API handlers. The promise rejects, which closes the connection, if the request is
+ * malformed, if its API or version is not advertised (the response format would be unknown), or if the handler throws.
+ * An unsupported version of ApiVersions gets a version 0 response (KIP-511).
  */
 export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>>(
   apiHandlers: readonly ApiHandler<Api, NoInfer<Parts> & NodeRequestContext>[],
@@ -57,7 +60,7 @@ export function createApiDispatcher<Parts extends Omit<Shared, 'advertisedApis'>
     const handler = handlers.get(header.apiKey);
     if (handler === undefined || !includesVersion(handler.api.versions, header.apiVersion)) {
       if (header.apiKey === apiVersions.key) return unknownVersionResponse(header.correlationId);
-      throw new CloseConnection(`api ${header.apiKey} version ${header.apiVersion} is not served`);
+      throw new CloseConnection(`unsupported API key ${header.apiKey} or version ${header.apiVersion}`);
     }
     if (handler.overlaps !== true) await turn.comes();
     const connection = sasl?.connectionFor(header.apiKey) ?? accepted;
@@ -101,7 +104,7 @@ async function carryOut<Parts>(
     trace: span?.context,
   };
   // Unauthenticated clients share one principal and can send any client id, so they would use up the quotas of others.
-  const isCounted = sasl?.isStranger !== true;
+  const isCounted = sasl?.isUnauthenticated !== true;
   let problem: string | undefined;
   try {
     const isServed = apiVersion >= api.servedSince;

@@ -14,13 +14,13 @@ function header(apiKey: number, version: number): Buffer {
   return bytes;
 }
 
-describe('the dispatch', () => {
+describe('the dispatcher', () => {
   it.each([
     ['an unknown api', 32_000, 0],
     ['an api that only controllers serve', 52, 0],
     ['a version above those advertised', metadata.key, metadata.versions.max + 1],
     ['a version below those advertised', 1, 3],
-  ])('closes the connection for %s, because the form of an answer would be a guess', async (_name, key, version) => {
+  ])('closes the connection for %s, because the response format is unknown', async (_name, key, version) => {
     await expect(new FakeBroker().askBytes(header(key, version))).rejects.toThrow(CloseConnection);
   });
 
@@ -30,7 +30,7 @@ describe('the dispatch', () => {
   });
 });
 
-describe('a request behind others that have no answer yet', () => {
+describe('a request behind other in-flight requests', () => {
   const body = { acks: -1, timeoutMs: 1000, topicData: [], transactionalId: null };
   const frames = {
     Produce: () => produce.encodeRequest({ apiVersion: 9, correlationId: 1, clientId: null }, body),
@@ -53,7 +53,7 @@ describe('a request behind others that have no answer yet', () => {
 
 describe('ApiVersions', () => {
   it.each([6, 99, -1])(
-    'answers version %i in the form of version 0, with the versions it does speak',
+    'responds to version %i in the version 0 format, with the supported versions',
     async (version) => {
       const answer = await new FakeBroker().askBytes(Buffer.concat([header(18, version), Buffer.from('odd bytes')]));
       expect(apiVersions.decodeResponse(0, answer ?? Buffer.alloc(0))).toMatchObject({
@@ -71,26 +71,29 @@ describe('ApiVersions', () => {
     [testUuid(50), 2, 'REBOOTSTRAP_REQUIRED'],
     [testUuid(50), -1, 'INVALID_REQUEST'],
     [null, 1, 'INVALID_REQUEST'],
-  ] as const)('tells who looks for node %2$i of cluster %1$s: %3$s', async (clusterId, nodeId, error) => {
-    const request = { clientSoftwareName: 'java', clientSoftwareVersion: '4.4.0', clusterId, nodeId };
-    expect((await new FakeBroker().answer(apiVersions, 5, request)).errorCode).toBe(errorCode(error));
-  });
+  ] as const)(
+    'responds to a client that expects node %2$i of cluster %1$s with %3$s',
+    async (clusterId, nodeId, error) => {
+      const request = { clientSoftwareName: 'java', clientSoftwareVersion: '4.4.0', clusterId, nodeId };
+      expect((await new FakeBroker().answer(apiVersions, 5, request)).errorCode).toBe(errorCode(error));
+    },
+  );
 
-  it.each([0, 1, 2, 3, 4, 5])('lists every api that is served, version %i', async (version) => {
+  it.each([0, 1, 2, 3, 4, 5])('lists every supported API, version %i', async (version) => {
     const request = { clientSoftwareName: 'librdkafka', clientSoftwareVersion: '2.0.2' };
     const { errorCode: error, apiKeys } = await new FakeBroker().answer(apiVersions, version, request);
     expect(error).toBe(0);
     expect(apiKeys.map(({ apiKey }) => apiKey).sort()).toEqual(KAFKA_APIS.map(({ key }) => key).sort());
   });
 
-  it('advertises Produce from 0, or librdkafka sends nothing compressed', async () => {
+  it('advertises Produce from version 0, because librdkafka otherwise disables compression', async () => {
     const { apiKeys } = await new FakeBroker().answer(apiVersions, 0, {});
     expect(apiKeys.find(({ apiKey }) => apiKey === 0)).toEqual({ apiKey: 0, minVersion: 0, maxVersion: 13 });
   });
 
   const client = { clientSoftwareName: 'spec', clientSoftwareVersion: '1.0' };
 
-  it('tells the finalized features and their epoch', async () => {
+  it('returns the finalized features and their epoch', async () => {
     const broker = new FakeBroker();
     broker.commit([{ type: 'FeatureLevelRecord', name: 'metadata.version', featureLevel: 27 }]);
     const answer = await broker.answer(apiVersions, 3, client);
@@ -98,14 +101,14 @@ describe('ApiVersions', () => {
     expect(answer.finalizedFeaturesEpoch).toBe(broker.image.provenance.offset);
   });
 
-  it('shows a supported range from 0 to clients of version 4 only', async () => {
+  it('reports a supported range that starts at 0 only from version 4 on', async () => {
     const supported = async (version: number) =>
       (await new FakeBroker().answer(apiVersions, version, client)).supportedFeatures[0];
     expect(await supported(3)).toEqual({ name: 'kraft.version', minVersion: 1, maxVersion: 1 });
     expect(await supported(4)).toEqual({ name: 'kraft.version', minVersion: 0, maxVersion: 1 });
   });
 
-  it('refuses a software name that is no word', async () => {
+  it('rejects an invalid client software name', async () => {
     const request = { clientSoftwareName: 'no good\n', clientSoftwareVersion: '1' };
     expect(await new FakeBroker().answer(apiVersions, 3, request)).toMatchObject({
       errorCode: errorCode('INVALID_REQUEST'),

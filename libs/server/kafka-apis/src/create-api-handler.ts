@@ -9,7 +9,10 @@ import { createApiDispatcher } from './create-api-dispatcher';
 import { FetchSessions } from './records/fetch-sessions';
 import { createTopicAutoCreation } from './topics/topic-auto-creation';
 
-/** Serves the Kafka APIs of a broker; `createApiDispatcher` says when a request closes its connection. */
+/**
+ * Creates the handler for all Kafka APIs of a broker. See `createApiDispatcher` for when a request closes its
+ * connection.
+ */
 export function createApiHandler(broker: BrokerContext, ports: ApiPorts): RequestHandler {
   const throttle = new ClientThrottle(broker);
   return createApiDispatcher(API_HANDLERS, {

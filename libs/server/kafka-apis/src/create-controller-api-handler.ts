@@ -25,13 +25,13 @@ import { listPartitionReassignmentsApi } from './topics/list-partition-reassignm
 
 /** What a controller provides to the Kafka APIs on its listener. */
 export interface ControllerContext extends NodeContext {
-  /** Id of the leader of the metadata log; undefined while this controller knows none. */
+  /** Id of the Raft leader of the metadata log; undefined while the leader is unknown. */
   leaderId(): number | undefined;
 }
 
 /**
- * Serves the admin APIs that Kafka's tools send with `--bootstrap-controller` (KIP-919), with the handlers and permissions of a
- * broker. ApiVersions lists no other API, so a client fails at once with UNSUPPORTED_VERSION.
+ * Serves the admin APIs that Kafka's tools use with `--bootstrap-controller` (KIP-919), with the same handlers and ACL
+ * checks as a broker. ApiVersions lists no other API, so clients fail immediately with UNSUPPORTED_VERSION.
  */
 export function createControllerApiHandler(controller: ControllerContext, ports: ApiPorts): RequestHandler {
   const handlers: readonly NodeApiHandler[] = [

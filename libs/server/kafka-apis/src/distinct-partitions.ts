@@ -1,6 +1,6 @@
 /**
- * Topics with the partitions that a request names of them, each once however often it is named, so that an answer is never
- * longer than what there is to say.
+ * Groups the partitions of a request by topic and removes duplicates, so that repeating a partition cannot inflate the
+ * response.
  */
 export function distinctPartitions(
   named: readonly { readonly topic: string; readonly partitions: readonly number[] }[],

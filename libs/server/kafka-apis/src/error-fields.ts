@@ -1,6 +1,6 @@
 import { errorCode, type Result } from '@milena/model';
 
-/** Kafka's two fields for an error: its number and a sentence; 0 and null when there is none. */
+/** The `errorCode` and `errorMessage` response fields for a result; 0 and null on success. */
 export function errorFields(result: Result<unknown>): {
   readonly errorCode: number;
   readonly errorMessage: string | null;

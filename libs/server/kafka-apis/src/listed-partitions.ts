@@ -1,6 +1,6 @@
 import type { Partitions } from '@milena/group-metadata';
 
-/** Partitions as answers to members list them, in order. */
+/** Converts an assignment to the list used in responses, with the partitions of each topic sorted. */
 export function listedPartitions(partitions: Partitions) {
   return [...partitions].map(([topicId, ofTopic]) => ({
     topicId,

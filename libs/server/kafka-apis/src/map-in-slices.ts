@@ -2,9 +2,9 @@ import { TimeSlicer } from '@milena/platform';
 import type { NodeRequestContext } from './api-handler';
 
 /**
- * Maps the items of a request or response in order, and yields to the event loop every few milliseconds, so that a large
- * request delays other clients by little. Promises that `map` returns run concurrently within a slice. The caller is charged
- * for the later slices in its request quota. State that the caller read before may have changed afterwards.
+ * Maps the items of a request or response in order, and yields to the event loop every few milliseconds so that a large
+ * request does not stall other clients. Promises that `map` returns run concurrently within a slice. Later slices are
+ * charged to the client's request quota. State read before the call may have changed when it returns.
  */
 export async function mapInSlices<Item, Mapped>(
   context: Pick<NodeRequestContext, 'broker' | 'throttle' | 'connection' | 'clientId'>,

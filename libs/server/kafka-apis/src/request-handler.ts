@@ -4,11 +4,12 @@ import type { BrokerContext } from './broker-context';
 import type { ClientConnection } from './client-connection';
 
 /**
- * Answers one frame of the Kafka protocol (without its length). Resolves to the response frame in pieces, so that
- * fetched records are read as they are sent, or to undefined when the request wants none (produce with acks=0). Rejects only when the connection must be closed, e.g. on malformed bytes.
- * Requests of one connection may be handed in as soon as the one before has passed its turn on.
+ * Handles one Kafka request frame (without its length prefix). Resolves to the response frame in parts, so that fetched
+ * records are read while they are sent, or to undefined if there is no response (Produce with acks=0). Rejects only if
+ * the connection must be closed, e.g. on a malformed request. The next request of a connection may be submitted once
+ * the previous one has passed on its `Turn`.
  */
 export type RequestHandler = (frame: Buffer, connection: ClientConnection, turn: Turn) => Promise<Frame | undefined>;
 
-/** Makes the handler of a broker from what the broker hands to its APIs. */
+/** Creates a broker's request handler from its `BrokerContext`. */
 export type RequestHandlerFactory = (context: BrokerContext) => RequestHandler;

@@ -1,11 +1,11 @@
 import type { Counter, Distribution, Meter } from '@milena/platform';
 
-/** Takes note of one request that was answered. */
+/** Records the metrics of one completed request. */
 export type MeasureRequest = (api: { readonly name: string }, version: number, totalMs: number) => void;
 
 interface ApiMetrics {
   readonly totalTime: Distribution;
-  /** By version; only the versions that are used have a series. */
+  /** Request counters indexed by API version. Only versions that have been used have a series. */
   readonly requests: (Counter | undefined)[];
 }
 
@@ -18,7 +18,7 @@ export function createRequestMetrics(meter: Meter): MeasureRequest {
   function metricsOf(request: string): ApiMetrics {
     let metrics = apis.get(request);
     if (metrics === undefined) {
-      const help = 'Time from a request to its answer, milliseconds, by API.';
+      const help = 'Total time from request to response in milliseconds, by API.';
       metrics = { totalTime: meter.quantiles(`${PREFIX}_totaltimems`, help, { request }), requests: [] };
       apis.set(request, metrics);
     }

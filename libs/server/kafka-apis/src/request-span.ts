@@ -2,10 +2,10 @@ import type { RequestHeader } from '@milena/kafka-protocol';
 import type { Span, Tracer } from '@milena/platform';
 import type { ClientConnection } from './client-connection';
 
-/** What clients ask without end while nothing happens: spans of these would drown all others. */
+/** APIs that idle clients call continuously. Their spans would drown out all others. */
 const UNTRACED = new Set(['ApiVersions', 'Fetch', 'Heartbeat']);
 
-/** The server span `kafka <API>` of a request; undefined when nobody looks, or at this API. */
+/** Starts the server span `kafka <API>` of a request; undefined if tracing is off or the API is not traced. */
 export function requestSpan(
   tracer: Tracer,
   { name }: { readonly name: string },

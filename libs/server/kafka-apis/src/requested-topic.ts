@@ -1,12 +1,12 @@
 import type { MetadataImage, TopicImage } from '@milena/metadata';
 import { failure, success, type Result, type Uuid } from '@milena/model';
 
-/** A topic as a request names it: by id in versions that carry ids (KIP-516), else by name. */
+/** How a request refers to a topic: by id in versions that have topic ids (KIP-516), otherwise by name. */
 export type TopicNaming = { readonly name: string } | { readonly topicId: Uuid };
 
 /**
- * The topic a request means, checked to have the partition. UNKNOWN_TOPIC_ID or UNKNOWN_TOPIC_OR_PARTITION when this
- * broker's image has none; both are retriable, because the image may be behind.
+ * Looks up a requested topic and checks that it has the partition. Fails with UNKNOWN_TOPIC_ID or
+ * UNKNOWN_TOPIC_OR_PARTITION; both are retriable, because this broker's metadata image may be stale.
  */
 export function requestedPartition(image: MetadataImage, naming: TopicNaming, partition: number): Result<TopicImage> {
   const topic = 'name' in naming ? image.topicByName(naming.name) : image.topicById(naming.topicId);
@@ -17,6 +17,6 @@ export function requestedPartition(image: MetadataImage, naming: TopicNaming, pa
 
 function unknownTopic(naming: TopicNaming): Result<never> {
   return 'name' in naming
-    ? failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${naming.name}'`)
-    : failure('UNKNOWN_TOPIC_ID', `no topic has the id ${naming.topicId}`);
+    ? failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${naming.name}' does not exist`)
+    : failure('UNKNOWN_TOPIC_ID', `topic id ${naming.topicId} does not exist`);
 }

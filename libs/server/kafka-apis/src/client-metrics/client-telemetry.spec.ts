@@ -15,7 +15,7 @@ function subscribed(configs: Readonly<Record<string, Readonly<Record<string, str
 const subscribe = (broker: FakeBroker, clientInstanceId = ZERO_UUID) =>
   broker.answer(getTelemetrySubscriptions, 0, { clientInstanceId });
 
-/** Pushes nothing, which is a good MetricsData, unless told otherwise. */
+/** Sends PushTelemetry; by default with empty metrics, which are a valid MetricsData. */
 async function push(broker: FakeBroker, more: Partial<Parameters<typeof broker.answer<typeof pushTelemetry>>[2]>) {
   const request = { subscriptionId: 0, terminating: false, compressionType: 0, metrics: Buffer.alloc(0) };
   const answer = await broker.answer(pushTelemetry, 0, { clientInstanceId: ZERO_UUID, ...request, ...more });
@@ -23,13 +23,13 @@ async function push(broker: FakeBroker, more: Partial<Parameters<typeof broker.a
 }
 
 describe('GetTelemetrySubscriptions', () => {
-  it('wants nothing where no subscription is configured, and gives the client an id', async () => {
+  it('requests no metrics if no subscription is configured, and assigns a client instance id', async () => {
     const answer = await subscribe(new FakeBroker());
     expect(answer).toMatchObject({ errorCode: 0, requestedMetrics: [], pushIntervalMs: 300_000 });
     expect(answer.clientInstanceId).not.toBe(ZERO_UUID);
   });
 
-  it('joins the subscriptions that match the client, at their shortest interval', async () => {
+  it('combines the subscriptions that match the client, at their shortest interval', async () => {
     const broker = subscribed({
       all: { metrics: 'org.apache.kafka.producer.', 'interval.ms': '5000' },
       spec: { metrics: 'org.apache.kafka.consumer.', match: 'client_id=sp.*,client_software_name=java' },
@@ -42,7 +42,7 @@ describe('GetTelemetrySubscriptions', () => {
     });
   });
 
-  it('is answered once in an interval', async () => {
+  it('is served once per push interval', async () => {
     const broker = new FakeBroker();
     const { clientInstanceId } = await subscribe(broker);
     const again = await subscribe(broker, clientInstanceId);
@@ -51,7 +51,7 @@ describe('GetTelemetrySubscriptions', () => {
 });
 
 describe('PushTelemetry', () => {
-  it('is taken once in an interval, and then once more when the client ends', async () => {
+  it('is accepted once per interval, and once more as the terminating push', async () => {
     const broker = new FakeBroker();
     const { clientInstanceId, subscriptionId } = await subscribe(broker);
     const own = { clientInstanceId, subscriptionId };
@@ -61,7 +61,7 @@ describe('PushTelemetry', () => {
     expect(await push(broker, { ...own, terminating: true })).toBe('INVALID_REQUEST');
   });
 
-  it('for another subscription sends the client to ask again, at once', async () => {
+  it('with an outdated subscription id lets the client request the subscription again immediately', async () => {
     const broker = new FakeBroker();
     const { clientInstanceId, subscriptionId } = await subscribe(broker);
     expect(await push(broker, { clientInstanceId, subscriptionId: subscriptionId ^ 1 })).toBe(
@@ -76,7 +76,7 @@ describe('PushTelemetry', () => {
     ['damaged bytes', { compressionType: 4, metrics: Buffer.from('no zstd') }, 'INVALID_RECORD'],
     ['no metrics at all', { metrics: Buffer.from([0x0a, 0x7f]) }, 'INVALID_RECORD'],
     ['too much', { metrics: Buffer.alloc(1024 * 1024 + 1) }, 'TELEMETRY_TOO_LARGE'],
-  ])('is refused with %s', async (_what, more, error) => {
+  ])('is rejected with %s', async (_what, more, error) => {
     const broker = new FakeBroker();
     const { clientInstanceId, subscriptionId } = await subscribe(broker);
     expect(await push(broker, { clientInstanceId, subscriptionId, ...more })).toBe(error);

@@ -7,23 +7,23 @@ import { readMetricsData } from './metrics-data';
 import { MetricSubscriptions, type MetricSubscription, type TelemetryClient } from './metric-subscription';
 import { PushedMetrics } from './pushed-metrics';
 
-/** What a client sends to be pushed. */
+/** The contents of a PushTelemetry request. */
 export interface MetricsPush {
   readonly instanceId: Uuid;
   readonly subscriptionId: number;
   readonly isLast: boolean;
-  /** Kafka's number of a codec, 0 for none. */
+  /** Kafka's id of the compression codec; 0 for none. */
   readonly compressionType: number;
   readonly metrics: Buffer;
 }
 
-/** Who asks, besides the id that it was given. */
+/** The connection and client id of a telemetry request. */
 export interface TelemetryCaller {
   readonly connection: ClientConnection;
   readonly clientId: string | null;
 }
 
-/** A client's subscription, and the id by which it is known. */
+/** A client's subscription together with its client instance id. */
 export interface AssignedSubscription extends MetricSubscription {
   readonly instanceId: Uuid;
 }
@@ -32,34 +32,39 @@ interface ClientInstance {
   askedMs: number;
   pushedMs: number;
   intervalMs: number;
-  /** It was told to ask again, so that it need not wait for that. */
+  /**
+   * Set for a new client and after UNKNOWN_SUBSCRIPTION_ID: the client may request its subscription without waiting for
+   * the interval.
+   */
   mayAsk: boolean;
   hasEnded: boolean;
 }
 
-/** Codecs that clients may use, by Kafka's numbers, the best first. */
+/** Compression codecs that clients may use, by Kafka's id, in order of preference. */
 const CODECS: ReadonlyMap<number, CompressionCodec> = new Map([
   [4, 'zstd'],
   [3, 'lz4'],
   [1, 'gzip'],
   [2, 'snappy'],
 ]);
-/** What is accepted, as GetTelemetrySubscriptions tells it. */
+/** The compression types that GetTelemetrySubscriptions reports as accepted. */
 export const ACCEPTED_COMPRESSION_TYPES: readonly number[] = [...CODECS.keys()];
-/** Clients remembered; of more the one that came first is forgotten, and may then ask and push again at once. */
+/** Maximum number of tracked client instances. Beyond it the oldest is evicted, which resets its throttling. */
 const INSTANCES_MAX = 10_000;
-/** Metrics are texts that repeat, but a push opens to no more than this many times what may be sent. */
+/** Maximum decompressed size of a push, as a multiple of `telemetry.max.bytes`. */
 const OPENED_TIMES_MAX = 4;
-/** A client that misses this many pushes is not there any more. */
+/** A client's metrics expire after this many push intervals without a push. */
 const MISSED_PUSHES = 3;
 
-/** The clients that are asked for their metrics: who may ask and push when, and what they pushed (KIP-714). */
+/** Manages client telemetry (KIP-714): assigns subscriptions, enforces push intervals and stores pushed metrics. */
 export class ClientTelemetry {
   readonly #broker: BrokerContext;
   readonly #subscriptions: MetricSubscriptions;
   readonly #pushed: PushedMetrics;
   readonly #instances = new Map<Uuid, ClientInstance>();
-  /** By what stays of a connection when it logs in. */
+  /**
+   * Client software by connection. Keyed by the `closed` signal, because authentication replaces the connection object.
+   */
   readonly #software = new WeakMap<ClientConnection['closed'], { readonly name: string; readonly version: string }>();
 
   constructor(broker: BrokerContext) {
@@ -68,17 +73,20 @@ export class ClientTelemetry {
     this.#pushed = new PushedMetrics(broker.platform.meter, () => this.#nowMs());
   }
 
-  /** Largest push, bytes. */
+  /** Maximum size of a push in bytes (`telemetry.max.bytes`). */
   get pushBytesMax(): number {
     return this.#broker.config.server.number('telemetry.max.bytes');
   }
 
-  /** Remembers what a client said of itself when it connected. */
+  /** Records the software name and version that a client sent in ApiVersions. */
   noteSoftware(connection: ClientConnection, name: string, version: string): void {
     this.#software.set(connection.closed, { name, version });
   }
 
-  /** What is wanted of a client; one that has no id yet is given one. THROTTLING_QUOTA_EXCEEDED when it asks too often. */
+  /**
+   * Returns a client's subscription, and assigns a client instance id if it has none. Fails with
+   * THROTTLING_QUOTA_EXCEEDED if the client requests it too often.
+   */
   subscribe(instanceId: Uuid, caller: TelemetryCaller): Result<AssignedSubscription> {
     const { random } = this.#broker.platform;
     const id = instanceId === ZERO_UUID ? randomUuid((count) => random.bytes(count)) : instanceId;
@@ -91,20 +99,20 @@ export class ClientTelemetry {
     return success({ ...subscription, instanceId: id });
   }
 
-  /** Takes in what a client measured; its first push may come at any time, because clients spread theirs. */
+  /** Stores the metrics that a client pushes. The first push may come at any time, because clients add jitter to it. */
   async push(push: MetricsPush, caller: TelemetryCaller): Promise<Result<null>> {
     const { instanceId, subscriptionId, isLast, metrics } = push;
-    if (instanceId === ZERO_UUID) return failure('INVALID_REQUEST', 'a client has an id');
+    if (instanceId === ZERO_UUID) return failure('INVALID_REQUEST', 'the client instance id must not be zero');
     const nowMs = this.#nowMs();
     const instance = this.#instance(instanceId);
-    if (instance.hasEnded) return failure('INVALID_REQUEST', 'the client has pushed for the last time');
+    if (instance.hasEnded) return failure('INVALID_REQUEST', 'the client has already sent its terminating push');
     const isFirst = instance.askedMs > instance.pushedMs;
     if (!isLast && !isFirst && nowMs - instance.pushedMs < instance.intervalMs) return tooOften();
     Object.assign(instance, { pushedMs: nowMs, hasEnded: isLast });
     const subscription = this.#subscriptions.of(this.#identity(instanceId, caller), nowMs);
     if (subscription.id !== subscriptionId) {
       instance.mayAsk = true;
-      return failure('UNKNOWN_SUBSCRIPTION_ID', 'something else is wanted now');
+      return failure('UNKNOWN_SUBSCRIPTION_ID', 'the subscription has changed');
     }
     if (metrics.length > this.pushBytesMax) return failure('TELEMETRY_TOO_LARGE', `${metrics.length} bytes`);
     const data = await this.#opened(push);
@@ -115,10 +123,13 @@ export class ClientTelemetry {
   async #opened({ compressionType, metrics }: MetricsPush): Promise<Result<Buffer>> {
     if (compressionType === 0) return success(metrics);
     const codec = CODECS.get(compressionType);
-    if (codec === undefined) return failure('UNSUPPORTED_COMPRESSION_TYPE', `there is no codec ${compressionType}`);
+    if (codec === undefined)
+      return failure('UNSUPPORTED_COMPRESSION_TYPE', `unknown compression type ${compressionType}`);
     const bytesMax = this.pushBytesMax * OPENED_TIMES_MAX;
     const opened = await this.#broker.platform.compressor.decompress(codec, metrics, bytesMax);
-    return typeof opened === 'string' ? failure('INVALID_RECORD', `the metrics are ${opened}`) : success(opened);
+    return typeof opened === 'string'
+      ? failure('INVALID_RECORD', `failed to decompress the metrics: ${opened}`)
+      : success(opened);
   }
 
   #keep(data: Buffer, client: { instanceId: Uuid; clientId: string }, intervalMs: number): Result<null> {
@@ -161,5 +172,5 @@ export class ClientTelemetry {
 }
 
 function tooOften(): Result<never> {
-  return failure('THROTTLING_QUOTA_EXCEEDED', 'the client does not keep to its interval');
+  return failure('THROTTLING_QUOTA_EXCEEDED', 'the request arrived before the push interval elapsed');
 }

@@ -2,7 +2,7 @@ import { crc32c } from '@milena/bytes';
 import type { MetadataImage } from '@milena/metadata';
 import { compilePattern, type TextPattern } from '@milena/patterns';
 
-/** By what subscriptions tell clients apart, under the names that their patterns use (KIP-714). */
+/** The client attributes that a subscription can match, named as in its `match` config (KIP-714). */
 export interface TelemetryClient {
   readonly client_id: string;
   readonly client_instance_id: string;
@@ -12,37 +12,40 @@ export interface TelemetryClient {
   readonly client_source_port: string;
 }
 
-/** What an operator wants of some clients: a resource of type CLIENT_METRICS. */
+/** A configured client metrics subscription: a config resource of type CLIENT_METRICS. */
 interface WantedMetrics {
-  /** Every one must match as a whole. */
+  /** A client matches if every pattern matches the full value of its attribute. */
   readonly patterns: readonly { readonly name: keyof TelemetryClient; readonly pattern: TextPattern }[];
   readonly metrics: readonly string[];
   readonly intervalMs: number;
 }
 
-/** All that is wanted of one client. */
+/** The combination of all subscriptions that match one client. */
 export interface MetricSubscription {
-  /** The same for the same wishes, so that a client learns of others by its next push. */
+  /** A checksum of the metrics and the interval, so that a client detects a change at its next push. */
   readonly id: number;
   readonly intervalMs: number;
-  /** Prefixes of names; `*` alone stands for all. */
+  /** Prefixes of metric names; a single `*` means all metrics. */
   readonly metrics: readonly string[];
 }
 
-/** How often a client asks anew while nothing is wanted of it, and pushes where no interval is set: Kafka's five minutes. */
+/**
+ * Kafka's default push interval of five minutes. Also how often a client without a matching subscription requests one
+ * again.
+ */
 const DEFAULT_INTERVAL_MS = 300_000;
 const ALL_METRICS = '*';
-/** Subscriptions are looked for among all configuration, so not for every client anew. */
+/** How long subscriptions are cached, because finding them scans all config resources. */
 const LOOKED_UP_EVERY_MS = 1000;
 
-/** The subscriptions that are configured, as of at most a second ago. */
+/** The configured client metrics subscriptions, cached for at most one second. */
 export class MetricSubscriptions {
   #wanted: readonly WantedMetrics[] = [];
   #lookedUpMs = -Infinity;
 
   constructor(private readonly image: () => MetadataImage) {}
 
-  /** What is wanted of a client by all subscriptions that match it, at the shortest of their intervals. */
+  /** Combines all subscriptions that match a client: the union of their metrics, at the shortest of their intervals. */
   of(client: TelemetryClient, nowMs: number): MetricSubscription {
     if (nowMs - this.#lookedUpMs >= LOOKED_UP_EVERY_MS) {
       this.#wanted = wantedMetrics(this.image());

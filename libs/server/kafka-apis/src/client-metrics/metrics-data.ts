@@ -1,20 +1,20 @@
 import type { MetricLabels } from '@milena/platform';
 import { protobufFields } from './protobuf-fields';
 
-/** One number that a client measured. */
+/** One data point that a client pushed. */
 export interface PushedSample {
-  /** The client's own name, e.g. `org.apache.kafka.producer.connection.creation.rate`. */
+  /** The metric name that the client sent, e.g. `org.apache.kafka.producer.connection.creation.rate`. */
   readonly metric: string;
   readonly labels: MetricLabels;
   readonly value: number;
 }
 
-/** Longer texts are cut: they become labels. */
+/** Longer strings are truncated, because they become Prometheus labels. */
 const TEXT_CHARS_MAX = 200;
-/** More attributes of a number are left out. */
+/** Maximum number of attributes per data point; further ones are dropped. */
 const LABELS_MAX = 10;
 
-/** Numbers of the fields of OpenTelemetry's MetricsData that are read. */
+/** Protobuf field numbers of the parts of OpenTelemetry's MetricsData that are read. */
 const RESOURCE_METRICS = 1;
 const SCOPE_METRICS = 2;
 const METRICS = 2;
@@ -24,8 +24,8 @@ const POINT = { double: 4, integer: 6, attribute: 7 } as const;
 const ATTRIBUTE = { key: 1, value: 2, text: 1 } as const;
 
 /**
- * The gauges and sums in OpenTelemetry's MetricsData, which is all that Kafka's clients send; at most `samplesMax`.
- * MalformedInput when the bytes are no such message.
+ * Reads at most `samplesMax` data points from OpenTelemetry's MetricsData. Reads only gauges and sums, which are all
+ * that Kafka clients send. Throws `MalformedInput` if the bytes are not such a message.
  */
 export function readMetricsData(data: Buffer, samplesMax: number): readonly PushedSample[] {
   const samples: PushedSample[] = [];
@@ -67,7 +67,10 @@ function pointOf(message: Buffer): Omit<PushedSample, 'metric'> {
   return { labels, value };
 }
 
-/** An attribute as a label; none when it is no text, or its name cannot be made one of Prometheus'. */
+/**
+ * Converts an attribute to a label. Drops it if its value is not a string or its name cannot become a Prometheus label
+ * name.
+ */
 function labelOf(message: Buffer): MetricLabels {
   let name = '';
   let text: string | undefined;

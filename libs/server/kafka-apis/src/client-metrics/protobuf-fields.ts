@@ -1,19 +1,21 @@
 import { ByteReader, MalformedInput } from '@milena/bytes';
 
-/** A field as it stands in a message: its number, and its bytes without tag and length. */
+/** One field of a protobuf message: its field number, and its bytes without tag and length. */
 export interface ProtobufField {
   readonly number: number;
-  /** The content of a message or text, or the 8 or 4 bytes of a number, the lowest first; empty for a varint. */
+  /**
+   * The content of a length-delimited field, or the 8 or 4 little-endian bytes of a fixed-size one; empty for a varint.
+   */
   readonly bytes: Buffer;
 }
 
-/** Kinds of fields on the wire. */
+/** Protobuf wire types. */
 const [VARINT, FIXED_64, DELIMITED, FIXED_32] = [0, 1, 2, 5];
 const VARINT_BYTES_MAX = 10;
 
 /**
- * The fields of a protobuf message, in order, as views into it. Values of varints are skipped. MalformedInput when the bytes are
- * no message.
+ * Iterates over the fields of a protobuf message without copying. Varint values are skipped. Throws `MalformedInput` if
+ * the bytes are not a valid message.
  */
 export function* protobufFields(message: Buffer): Iterable<ProtobufField> {
   const reader = new ByteReader(message);
@@ -35,6 +37,6 @@ function contentOf(reader: ByteReader, kind: number): Buffer {
       for (let count = 0; count < VARINT_BYTES_MAX; count++) if (reader.uint8() < 0x80) return reader.bytes(0);
       throw new MalformedInput('a varint is too long');
     default:
-      throw new MalformedInput(`there is no kind of field ${kind}`);
+      throw new MalformedInput(`unknown protobuf wire type ${kind}`);
   }
 }

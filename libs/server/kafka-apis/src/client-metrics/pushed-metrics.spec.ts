@@ -41,12 +41,12 @@ const SAMPLES = [
 ];
 
 describe('readMetricsData', () => {
-  it('reads gauges and sums with their attributes, and no more than it is told', () => {
+  it('reads gauges and sums with their attributes, up to the sample limit', () => {
     expect(readMetricsData(data, 10)).toEqual(SAMPLES);
     expect(readMetricsData(data, 1)).toEqual(SAMPLES.slice(0, 1));
   });
 
-  it('throws nothing but MalformedInput on damaged bytes', () => {
+  it('throws only MalformedInput on corrupt bytes', () => {
     fc.assert(
       fc.property(fc.nat(data.length - 1), fc.integer({ min: 0, max: 255 }), (at, byte) => {
         const damaged = Buffer.from(data);
@@ -62,7 +62,7 @@ describe('readMetricsData', () => {
   });
 });
 
-it('shows what a client pushed last, until it is too old', () => {
+it('exposes the latest push of a client until it expires', () => {
   let nowMs = 0;
   let read: ReadMetric = () => [];
   const meter = { ...noMeter, gauge: (_name: string, _help: string, asked: ReadMetric) => void (read = asked) };

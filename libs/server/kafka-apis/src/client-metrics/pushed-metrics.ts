@@ -2,16 +2,16 @@ import type { Uuid } from '@milena/model';
 import type { Meter, MetricSample } from '@milena/platform';
 import type { PushedSample } from './metrics-data';
 
-/** Numbers kept of all clients together; what exceeds it is not shown. */
+/** Maximum number of data points retained across all clients; further ones are dropped. */
 const SAMPLES_MAX = 20_000;
 
 interface ClientSamples {
   readonly samples: readonly MetricSample[];
-  /** When they are too old to tell anything. */
+  /** When the samples expire, on the monotonic clock. */
   readonly untilMs: number;
 }
 
-/** What clients pushed last, as series of this broker. */
+/** Exposes the latest metrics pushed by each client as this broker's `milena_client_metric` gauge. */
 export class PushedMetrics {
   readonly #clients = new Map<Uuid, ClientSamples>();
   #count = 0;
@@ -20,20 +20,20 @@ export class PushedMetrics {
     meter: Meter,
     private readonly nowMs: () => number,
   ) {
-    const help = 'What clients measured, by their own names (KIP-714).';
+    const help = 'Metrics pushed by clients (KIP-714); the metric label is the name that the client sent.';
     meter.gauge('milena_client_metric', help, () => {
       this.#forgetOld();
       return [...this.#clients.values()].flatMap(({ samples }) => samples);
     });
   }
 
-  /** How many numbers there is room for, now that those of this client are replaced. */
+  /** How many data points this client may push, given that they replace its previous ones. */
   roomFor(client: Uuid): number {
     this.#forgetOld();
     return SAMPLES_MAX - this.#count + (this.#clients.get(client)?.samples.length ?? 0);
   }
 
-  /** Takes the place of what the client pushed before; shown for `forMs`. */
+  /** Replaces the client's previous samples. The new ones expire after `forMs`. */
   replace(
     client: { readonly instanceId: Uuid; readonly clientId: string },
     pushed: readonly PushedSample[],

@@ -21,7 +21,7 @@ const quota = (entity: QuotaEntity, value: number) =>
 const client = { user: 'alice', clientId: 'app' };
 
 describe('clientLimit', () => {
-  it('takes the most specific quota, whose names tell who shares it', () => {
+  it('applies the most specific quota, whose entity determines who shares it', () => {
     const broker = new FakeBroker();
     const limit = (user = 'alice', clientId = 'app') =>
       clientLimit(broker.image, { user, clientId }, 'producer_byte_rate');
@@ -44,14 +44,14 @@ describe('clientLimit', () => {
     expect(limit('bob', 'other')?.sharedBy).not.toBe(limit('carol', 'other')?.sharedBy);
   });
 
-  it('remembers little of a client id, however long', () => {
+  it('retains only a bounded part of a long client id', () => {
     const broker = new FakeBroker();
     broker.commit([quota({ 'client-id': null }, 5)]);
     const limit = clientLimit(broker.image, { ...client, clientId: 'x'.repeat(32_767) }, 'producer_byte_rate');
     expect(limit?.sharedBy.length).toBeLessThan(300);
   });
 
-  it('is shared by all clients of a user where only the user is named', () => {
+  it('is shared by all clients of a user if the entity has only a user', () => {
     const broker = new FakeBroker();
     broker.commit([quota({ user: 'alice' }, 5)]);
     const shared = (clientId: string) => clientLimit(broker.image, { ...client, clientId }, 'producer_byte_rate');
@@ -62,7 +62,7 @@ describe('clientLimit', () => {
 describe('a budget', () => {
   const limit = { perSecond: 1000, sharedBy: 'all' };
 
-  it('allows what the rate allows in a window at once, then the rate', () => {
+  it('allows a burst of one window, then the configured rate', () => {
     const budgets = new Budgets(10_000);
     expect(budgets.spend(limit, 10_000, 0)).toBe(0);
     expect(budgets.spend(limit, 500, 0)).toBe(500);
@@ -70,7 +70,7 @@ describe('a budget', () => {
     expect(budgets.spend(limit, 1000, 1000)).toBe(500);
   });
 
-  it('pauses nobody for longer than a window, and does not forget the rest', () => {
+  it('caps the throttle time at one window, and carries over the remaining debt', () => {
     const budgets = new Budgets(1000);
     expect(budgets.spend(limit, 5000, 0)).toBe(1000);
     expect(budgets.spend(limit, 0, 1000)).toBe(1000);
@@ -78,7 +78,7 @@ describe('a budget', () => {
   });
 });
 
-it('a client beyond its rate is told to pause, and what it asks meanwhile waits', async () => {
+it('a client that exceeds its rate gets a throttle time, and its next requests are delayed', async () => {
   const broker = new FakeBroker({ 'quota.window.num': '1' });
   const records = Buffer.alloc(1500);
   broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, records));
@@ -96,7 +96,7 @@ it('a client beyond its rate is told to pause, and what it asks meanwhile waits'
   await next;
 });
 
-describe('a quota of changes', () => {
+describe('the controller mutation quota', () => {
   const exceeded = errorCode('THROTTLING_QUOTA_EXCEEDED');
   const limited = (): FakeBroker => {
     const broker = new FakeBroker({ 'quota.window.num': '1' });
@@ -109,7 +109,7 @@ describe('a quota of changes', () => {
   const create = (broker: FakeBroker, version: number, ...topics: ReturnType<typeof topic>[]) =>
     broker.answer(createTopics, version, { topics, timeoutMs: 1000, validateOnly: false });
 
-  it('lets the first through that exceeds it, and refuses the next until it has filled up again', async () => {
+  it('allows the first request that exceeds it, and rejects later ones until it has refilled', async () => {
     const broker = limited();
     const answer = await create(broker, 7, topic('a', 5), topic('b', 1));
     expect(answer.throttleTimeMs).toBe(1000);
@@ -124,7 +124,7 @@ describe('a quota of changes', () => {
     expect((await create(broker, 7, topic('d', 1))).topics.map(({ errorCode: code }) => code)).not.toEqual([exceeded]);
   });
 
-  it('holds for deletions and new partitions too, and clients of old are served and pause', async () => {
+  it('also applies to deletions and new partitions, and only throttles older clients', async () => {
     const broker = limited();
     expect((await create(broker, 5, topic('a', 9), topic('b', 1))).throttleTimeMs).toBe(1000);
     await broker.passTime(1000);
@@ -139,7 +139,7 @@ describe('a quota of changes', () => {
   });
 });
 
-it('a client that takes more of the broker than its share pauses', () => {
+it('a client that exceeds request_percentage is throttled', () => {
   const broker = new FakeBroker({ 'quota.window.num': '1' });
   broker.commit([{ type: 'ClientQuotaRecord', entity: { 'client-id': null }, key: 'request_percentage', value: 10 }]);
   const throttle = new ClientThrottle(broker.context);
@@ -148,19 +148,19 @@ it('a client that takes more of the broker than its share pauses', () => {
   expect(throttle.after(listGroups, { ...exchange, workMs: 20 })).toBe(200);
 });
 
-it.each([fetch, shareFetch])('what was taken by $name is owed on a new connection too', (api) => {
+it.each([fetch, shareFetch])('the throttle time caused by $name also applies to a new connection', (api) => {
   const broker = new FakeBroker({ 'quota.window.num': '1' });
   broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'consumer_byte_rate', value: 1000 }]);
   const throttle = new ClientThrottle(broker.context);
-  const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+  const newClient = () => ({ connection: { ...CLIENT }, clientId: 'app' });
   const response = { responses: [{ partitions: [{ records: Buffer.alloc(1500) }] }] };
-  expect(throttle.before(api, anew())).toBeUndefined();
-  expect(throttle.after(api, { ...anew(), requestBytes: 10, workMs: 0, response })).toBe(500);
-  expect(throttle.before(api, anew())).toBeDefined();
-  expect(throttle.before(metadata, anew())).toBeUndefined();
+  expect(throttle.before(api, newClient())).toBeUndefined();
+  expect(throttle.after(api, { ...newClient(), requestBytes: 10, workMs: 0, response })).toBe(500);
+  expect(throttle.before(api, newClient())).toBeDefined();
+  expect(throttle.before(metadata, newClient())).toBeUndefined();
 });
 
-describe('the time that other threads spend on batches', () => {
+describe('worker thread time spent on batches', () => {
   const records = encodeBatch({
     ...{ baseOffset: ZERO_OFFSET, partitionLeaderEpoch: NO_EPOCH, timestamp: timestampMs(1) },
     records: [{ value: Buffer.from('v') }],
@@ -178,12 +178,12 @@ describe('the time that other threads spend on batches', () => {
   it.each([
     ['well spent', 0, false],
     ['wasted', 1000, true],
-  ])('%s, without a quota, makes a pause of %i ms the second time', async (_, pauseMs, isWasted) => {
+  ])('%s, without a quota, causes a throttle time of %i ms the second time', async (_, pauseMs, isWasted) => {
     const broker = new FakeBroker();
     expect([await pauseAfter(broker, 60, isWasted), await pauseAfter(broker, 60, isWasted)]).toEqual([0, pauseMs]);
   });
 
-  it('holds up the connection that wasted it, and no other', () => {
+  it('throttles only the connection that wasted it', () => {
     const throttle = new ClientThrottle(new FakeBroker().context);
     const bomber = { connection: CLIENT, clientId: 'app' };
     const other = { connection: { ...CLIENT, id: CLIENT.id + 1 }, clientId: 'app' };
@@ -192,18 +192,18 @@ describe('the time that other threads spend on batches', () => {
     expect([bomber, other].map((each) => throttle.before(produce, each) !== undefined)).toEqual([true, false]);
   });
 
-  it('counts against request_percentage, and is owed on a new connection too', async () => {
+  it('counts against request_percentage, and also throttles a new connection', async () => {
     const broker = new FakeBroker({ 'quota.window.num': '1' });
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 10 }]);
     expect(await pauseAfter(broker, 120, false)).toBe(200);
     const throttle = new ClientThrottle(broker.context);
-    const anew = () => ({ connection: { ...CLIENT }, clientId: 'app' });
-    throttle.workedElsewhere(anew(), 120, false);
-    expect([produce, metadata].map((api) => throttle.before(api, anew()) !== undefined)).toEqual([true, false]);
+    const newClient = () => ({ connection: { ...CLIENT }, clientId: 'app' });
+    throttle.workedElsewhere(newClient(), 120, false);
+    expect([produce, metadata].map((api) => throttle.before(api, newClient()) !== undefined)).toEqual([true, false]);
   });
 });
 
-it('an address that connects too often is kept waiting, whatever others do', async () => {
+it('an IP address that exceeds its connection rate is delayed, independently of other addresses', async () => {
   const broker = new FakeBroker({ 'quota.window.num': '1' });
   const waitMs = createConnectionQuota(broker.context);
   expect(waitMs('10.0.0.1')).toBe(0);

@@ -4,30 +4,33 @@ import { clientLimit, quotaBudgets, type Budgets, type ClientQuotaKey } from '@m
 import type { NodeContext } from '../broker-context';
 import type { ClientConnection } from '../client-connection';
 
-/** What a connection may waste of other threads' time without any quota being set, milliseconds a second. */
+/**
+ * Worker thread time that a connection may waste on invalid batches, in milliseconds per second. Applies even without
+ * quotas.
+ */
 const WASTED_MS_PER_SECOND = 10;
 
-/** Who is throttled: a connection, by who its client is and what it calls itself. */
+/** A client to throttle: its connection, which carries the principal, and its client id. */
 export interface ThrottledClient {
   readonly connection: ClientConnection;
   readonly clientId: string | null;
 }
 
-/** What passed between a client and this broker. */
+/** One request and its response, as measured for quotas. */
 export interface Exchange extends ThrottledClient {
   readonly requestBytes: number;
   readonly response: object | undefined;
-  /** How long nothing else could be done for it, milliseconds: without what it waited for. */
+  /** Time for which the request occupied the event loop, excluding waiting, in milliseconds. */
   readonly workMs: number;
 }
 
 /**
- * Keeps clients to their quotas (KIP-13, KIP-124, KIP-219, KIP-599): the answer that exceeds one tells how long to pause, and
- * whatever the connection asks meanwhile waits.
+ * Enforces client quotas (KIP-13, KIP-124, KIP-219, KIP-599). The response that exceeds a quota carries the throttle
+ * time, and further requests on the connection are delayed until that time has passed.
  */
 export class ClientThrottle {
   readonly #budgets: Budgets;
-  /** Apart, so that many connections do not make the budgets of quotas be forgotten. */
+  /** Separate from `#budgets`, so that many connections cannot evict the state of quotas. */
   readonly #wasted: Budgets;
   readonly #pausedUntilMs = new WeakMap<ClientConnection, number>();
 
@@ -36,10 +39,13 @@ export class ClientThrottle {
     this.#wasted = quotaBudgets(broker.config.server);
   }
 
-  /** Resolves when the connection may go on; undefined when it may at once. */
+  /**
+   * Call before handling a request. Resolves when the connection's throttle time has passed; undefined if it is not
+   * throttled.
+   */
   before(api: { readonly key: number }, client: ThrottledClient): Promise<void> | undefined {
     const { connection } = client;
-    // One request can cost much, and is paid for afterwards: so a new connection takes over what is owed.
+    // A request is charged afterwards and can be expensive, so a new connection inherits the outstanding throttle time.
     const owed = isFetch(api) ? 'consumer_byte_rate' : api.key === produce.key ? 'request_percentage' : undefined;
     if (owed !== undefined && this.broker.image().hasClientQuotas) this.#spend(owed, client, 0);
     if (!this.#pausedUntilMs.has(connection)) return undefined;
@@ -49,7 +55,7 @@ export class ClientThrottle {
     return undefined;
   }
 
-  /** How long a client is to pause after this, milliseconds. */
+  /** Charges a completed request to the client's quotas. Returns the throttle time in milliseconds. */
   after(api: { readonly key: number }, exchange: Exchange): number {
     if (!this.broker.image().hasClientQuotas) return this.#pauseMs(exchange.connection);
     this.#spend('request_percentage', exchange, exchange.workMs / 10);
@@ -59,8 +65,8 @@ export class ClientThrottle {
   }
 
   /**
-   * Counts milliseconds that other threads worked for a request as those of the event loop are counted. Where they were wasted on
-   * a batch that could not be read, as on a bomb, the connection pays for them even without a quota.
+   * Charges worker thread time spent on a request to `request_percentage`, like event loop time. Time wasted on an
+   * invalid batch, such as a decompression bomb, throttles the connection even without a quota.
    */
   workedElsewhere(client: ThrottledClient, workMs: number, isWasted: boolean): void {
     this.#spend('request_percentage', client, workMs / 10);
@@ -71,8 +77,9 @@ export class ClientThrottle {
   }
 
   /**
-   * Counts partitions that a client wants made or deleted. Where `isStrict`, THROTTLING_QUOTA_EXCEEDED for whoever had exceeded its
-   * quota before; others are served, and pause.
+   * Charges partitions to be created or deleted to `controller_mutation_rate`. If `isStrict`, fails with
+   * THROTTLING_QUOTA_EXCEEDED when the quota was already exceeded. Otherwise the request proceeds and the connection is
+   * throttled.
    */
   mutate(client: ThrottledClient, partitions: number, isStrict: boolean): Result<void> {
     if (isStrict && this.#spend('controller_mutation_rate', client, 0) > 0)
@@ -82,8 +89,8 @@ export class ClientThrottle {
   }
 
   /**
-   * Charges the partitions of an automatically created topic; false if the quota was exceeded before. As in Kafka, the connection is
-   * not paused, because it also carries the records of existing topics.
+   * Charges the partitions of an auto-created topic; returns false if the quota was already exceeded. As in Kafka, the
+   * connection is not throttled, because it also carries the records of existing topics.
    */
   admitAutoCreation(client: ThrottledClient, partitions: number): boolean {
     if (this.#spend('controller_mutation_rate', client, 0, false) > 0) return false;

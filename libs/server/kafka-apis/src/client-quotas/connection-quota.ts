@@ -3,10 +3,10 @@ import type { BrokerContext } from '../broker-context';
 
 const KEY = 'connection_creation_rate';
 
-/** How long a connection from an address is kept waiting before it is closed, milliseconds; 0 when it is served. */
+/** Returns how many milliseconds to hold a new connection from an IP address before closing it; 0 to accept it. */
 export type ConnectionQuota = (address: string) => number;
 
-/** Keeps addresses to `connection_creation_rate` (KIP-612), over all listeners together. */
+/** Enforces the per-IP `connection_creation_rate` quota (KIP-612) across all listeners. */
 export function createConnectionQuota({
   config,
   platform,
@@ -20,7 +20,7 @@ export function createConnectionQuota({
     const limit = { perSecond, sharedBy: ip };
     const nowMs = platform.clock.monotonicMs();
     const delayMs = budgets.spend(limit, 1, nowMs);
-    // It does not come to be: the next one finds the budget as it was.
+    // A rejected connection does not count against the quota.
     if (delayMs > 0) budgets.spend(limit, -1, nowMs);
     return delayMs;
   };

@@ -8,10 +8,10 @@ import { errorFields } from '../error-fields';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 
-/** The request has no timeout of its own; this is Kafka's default for requests. */
+/** The request has no timeout field, so use Kafka's default request timeout. */
 const TIMEOUT_MS = 30_000;
 
-/** AlterClientQuotas: decided by the active controller, entity by entity. */
+/** AlterClientQuotas: forwarded to the active controller, which returns a result per entity. */
 export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
   api: alterClientQuotas,
   async handle({ entries, validateOnly }, context) {
@@ -30,7 +30,7 @@ export const alterClientQuotasApi: NodeApiHandler<typeof alterClientQuotas> = {
     const change = { principal, entries: asked, validateOnly, timeoutMs: TIMEOUT_MS };
     const answer = asked.length === 0 ? undefined : await changeMetadata(context, alterClientQuotasRpc, change);
     const decided = answer?.ok === true ? answer.value.outcomes.values() : undefined;
-    // By entity: one that is named twice is refused once.
+    // Keyed by entity, so that a duplicate entity gets a single error.
     const results = new Map<string, ResponseInputOf<typeof alterClientQuotas>['entries'][number]>();
     for (const [index, { entity }] of entries.entries()) {
       const refused = named[index]?.ok === false ? named[index] : undefined;
@@ -45,7 +45,7 @@ function namedEntity(components: Entry['entity']): Result<QuotaEntity> {
   const entity: Partial<Record<QuotaEntityType, string | null>> = {};
   for (const { entityType, entityName } of components) {
     const type = QUOTA_ENTITY_TYPES.find((each) => each === entityType);
-    if (type === undefined) return failure('INVALID_REQUEST', `there are no quotas of '${entityType}'`);
+    if (type === undefined) return failure('INVALID_REQUEST', `unknown quota entity type '${entityType}'`);
     entity[type] = entityName;
   }
   return success(entity);

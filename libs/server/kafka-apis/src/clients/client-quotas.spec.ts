@@ -34,14 +34,14 @@ describe('DescribeClientQuotas', () => {
     expect(entries?.every(({ values }) => values[0]?.value === 1.5)).toBe(true);
   });
 
-  it('refuses a filter that cannot be meant, with null for the entries', async () => {
+  it('rejects an invalid filter, with null entries', async () => {
     const components = [component('user', 2), component('user', 1)];
     const answer = await broker.answer(describeClientQuotas, 0, { components, strict: false });
     expect(answer).toMatchObject({ errorCode: errorCode('INVALID_REQUEST'), entries: null });
   });
 });
 
-it('AlterClientQuotas answers by entity, in the order of the request', async () => {
+it('AlterClientQuotas returns a result per entity, in request order', async () => {
   const broker = new FakeBroker();
   broker.onController = (_method, bytes) => {
     const { entries } = alterClientQuotasRpc.decodeRequest(bytes);

@@ -5,7 +5,7 @@ import { errorFields } from '../error-fields';
 import { entityComponents } from './entity-components';
 import { quotaFilter } from './quota-filter';
 
-/** DescribeClientQuotas: from the asked broker's own image. */
+/** DescribeClientQuotas: served from this broker's metadata image. */
 export const describeClientQuotasApi: ApiHandler<typeof describeClientQuotas> = {
   api: describeClientQuotas,
   handle(request, { broker }) {

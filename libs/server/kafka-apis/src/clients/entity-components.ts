@@ -1,6 +1,6 @@
 import { QUOTA_ENTITY_TYPES, type QuotaEntity } from '@milena/metadata';
 
-/** Whom a quota is for, as Kafka's messages name it: a null name is the default. */
+/** Converts a quota entity to the component list of the Kafka protocol. A null name means the default entity. */
 export function entityComponents(entity: QuotaEntity) {
   return QUOTA_ENTITY_TYPES.flatMap((entityType) => {
     const entityName = entity[entityType];

@@ -3,7 +3,7 @@ import { errorCode, ZERO_UUID } from '@milena/model';
 import { ACCEPTED_COMPRESSION_TYPES } from '../client-metrics/client-telemetry';
 import type { ApiHandler } from '../api-handler';
 
-/** GetTelemetrySubscriptions: sums are wanted since their beginning, as Prometheus reads them. */
+/** GetTelemetrySubscriptions (KIP-714): requests cumulative rather than delta sums, as Prometheus expects. */
 export const getTelemetrySubscriptionsApi: ApiHandler<typeof getTelemetrySubscriptions> = {
   api: getTelemetrySubscriptions,
   handle({ clientInstanceId }, { clientTelemetry, connection, clientId }) {

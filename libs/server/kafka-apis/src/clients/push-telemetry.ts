@@ -2,7 +2,7 @@ import { pushTelemetry } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** PushTelemetry: what a client measured is shown among this broker's metrics. */
+/** PushTelemetry (KIP-714): exposes the client's metrics among this broker's metrics. */
 export const pushTelemetryApi: ApiHandler<typeof pushTelemetry> = {
   api: pushTelemetry,
   async handle(request, { clientTelemetry, connection, clientId }) {

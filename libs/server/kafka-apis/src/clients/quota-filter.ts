@@ -5,15 +5,15 @@ import { failure, success, type Failure, type Result } from '@milena/model';
 type Request = RequestOf<typeof describeClientQuotas>;
 type Component = Request['components'][number];
 
-/** Kafka's numbers of ways to match a name. */
+/** Kafka's ids of the match types in DescribeClientQuotas. */
 const [EXACT, DEFAULT, ANY] = [0, 1, 2];
 
-/** Says whether an entity is among those asked for. */
+/** Returns whether a quota entity matches a DescribeClientQuotas request. */
 export type QuotaFilter = (entity: QuotaEntity) => boolean;
 
 /**
- * What a DescribeClientQuotas request asks for. Entities must have every component that is named, and when it is strict no
- * other; a strict request without components matches nobody.
+ * Builds the filter of a DescribeClientQuotas request. An entity must have every requested component and, if the
+ * request is strict, no other. A strict request without components matches nothing.
  */
 export function quotaFilter({ components, strict }: Request): Result<QuotaFilter> {
   const wanted = new Map<QuotaEntityType, Component>();
@@ -24,7 +24,7 @@ export function quotaFilter({ components, strict }: Request): Result<QuotaFilter
     if (type !== undefined) wanted.set(type, component);
   }
   if (wanted.has('ip') && wanted.size > 1) {
-    return failure('INVALID_REQUEST', 'an address stands alone, without a user or a client id');
+    return failure('INVALID_REQUEST', 'an ip filter cannot be combined with a user or client-id filter');
   }
   return success((entity) => {
     if (strict && Object.keys(entity).length !== wanted.size) return false;
@@ -43,10 +43,10 @@ function refusalOf(
   wanted: ReadonlyMap<QuotaEntityType, Component>,
 ): Failure | undefined {
   const refuse = (why: string) => failure('INVALID_REQUEST', why).error;
-  if (entityType === '') return refuse('a component has a type');
-  if (type === undefined) return failure('UNSUPPORTED_VERSION', `there are no quotas of '${entityType}'`).error;
-  if (wanted.has(type)) return refuse(`${type} is named twice`);
-  if (matchType === EXACT) return match === null ? refuse('an exact match has a name') : undefined;
-  if (matchType !== DEFAULT && matchType !== ANY) return refuse(`there is no match type ${matchType}`);
-  return match === null ? undefined : refuse('only an exact match has a name');
+  if (entityType === '') return refuse('the entity type of a filter component must not be empty');
+  if (type === undefined) return failure('UNSUPPORTED_VERSION', `unknown quota entity type '${entityType}'`).error;
+  if (wanted.has(type)) return refuse(`duplicate entity type ${type} in the filter`);
+  if (matchType === EXACT) return match === null ? refuse('an exact match requires an entity name') : undefined;
+  if (matchType !== DEFAULT && matchType !== ANY) return refuse(`unknown match type ${matchType}`);
+  return match === null ? undefined : refuse('only an exact match may specify an entity name');
 }

@@ -5,14 +5,17 @@ import { controllerListenerName } from './controller-listener-name';
 import { changeVoters, voterChangeRefused } from './voter-change';
 
 /**
- * AddRaftVoter: carried out by the leader of the metadata log (KIP-853). A voter has one endpoint here, the one of the
- * controllers' listener.
+ * AddRaftVoter (KIP-853): forwarded to the Raft leader of the metadata log. Only the endpoint of the controller
+ * listener is stored for a voter.
  */
 export const addRaftVoterApi: NodeApiHandler<typeof addRaftVoter> = {
   api: addRaftVoter,
   handle({ clusterId, timeoutMs, voterId, voterDirectoryId, listeners, ackWhenCommitted }, context) {
     if (clusterId !== null && clusterId !== context.broker.clusterId)
-      return voterChangeRefused('INCONSISTENT_CLUSTER_ID', `this is not cluster ${clusterId}`);
+      return voterChangeRefused(
+        'INCONSISTENT_CLUSTER_ID',
+        `cluster id ${clusterId} does not match the id of this cluster`,
+      );
     const name = controllerListenerName(context.broker.config.server);
     const listener = listeners.find((each) => each.name.toUpperCase() === name);
     if (listener === undefined)

@@ -3,7 +3,7 @@ import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { distinctPartitions } from '../distinct-partitions';
 
-/** AlterReplicaLogDirs: says in which log directory of this broker replicas are to be. */
+/** AlterReplicaLogDirs: assigns replicas to log directories of this broker. */
 export const alterReplicaLogDirsApi: ApiHandler<typeof alterReplicaLogDirs> = {
   api: alterReplicaLogDirs,
   handle({ dirs }, { broker }) {

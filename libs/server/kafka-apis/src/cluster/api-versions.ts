@@ -6,12 +6,15 @@ import type { ApiHandler, NodeApiHandler, NodeRequestContext } from '../api-hand
 
 type Request = RequestOf<typeof apiVersions>;
 
-/** First version in which clients name their software (KIP-511). */
+/** First version in which clients send their software name and version (KIP-511). */
 const NAMED_SINCE = 3;
 /** What KIP-511 allows as a client's software name and version. */
 const SOFTWARE_WORD = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-/** ApiVersions: the APIs with a handler, and the features this broker supports and the cluster has finalized (KIP-584). */
+/**
+ * ApiVersions: lists the APIs that have a handler, the features that this broker supports, and the finalized features
+ * of the cluster (KIP-584).
+ */
 export const apiVersionsApi: ApiHandler<typeof apiVersions> = {
   api: apiVersions,
   handle(request, context) {
@@ -58,7 +61,10 @@ function isNamed({ clientSoftwareName, clientSoftwareVersion }: Request): boolea
   return SOFTWARE_WORD.test(clientSoftwareName) && SOFTWARE_WORD.test(clientSoftwareVersion);
 }
 
-/** A client that says whom it looks for, and finds somebody else at the address, must ask its bootstrap servers anew. */
+/**
+ * Checks the cluster id and node id that a client expects at this address. On a mismatch the client must bootstrap
+ * again.
+ */
 function misdirected({ clusterId, nodeId }: Request, broker: NodeContext): ErrorName | undefined {
   if (clusterId === null && nodeId === NO_NODE) return undefined;
   if (clusterId === null || nodeId === NO_NODE) return 'INVALID_REQUEST';
@@ -66,8 +72,8 @@ function misdirected({ clusterId, nodeId }: Request, broker: NodeContext): Error
 }
 
 /**
- * Answer to a version of ApiVersions we do not know, in the form of version 0, which every client can read: the error
- * and the versions of this one API, so that the client can ask again (KIP-511).
+ * The response to an unsupported version of ApiVersions. It is encoded as version 0, which every client can read, and
+ * lists the supported versions of ApiVersions so that the client can retry (KIP-511).
  */
 export function unknownVersionResponse(correlationId: number): Frame {
   const { min, max } = apiVersions.versions;

@@ -1,7 +1,7 @@
 import type { BrokerRegistration, MetadataImage } from '@milena/metadata';
 import type { BrokerContext } from '../broker-context';
 
-/** A broker as a client sees it: where it is reached by the listener name the client itself came in on. */
+/** A broker's advertised endpoint on the listener through which the client is connected. */
 export interface ClientEndpoint {
   readonly nodeId: number;
   readonly host: string;
@@ -11,14 +11,14 @@ export interface ClientEndpoint {
 
 type AddressedBroker = Pick<BrokerRegistration, 'id' | 'listeners' | 'rack'>;
 
-/** Endpoint of a broker under a listener name; undefined when it has no such listener. */
+/** A broker's endpoint on the given listener; undefined if the broker has no such listener. */
 export function clientEndpoint(broker: AddressedBroker, listenerName: string): ClientEndpoint | undefined {
   const listener = broker.listeners.find(({ name }) => name === listenerName);
   if (listener === undefined) return undefined;
   return { nodeId: broker.id, host: listener.host, port: listener.port, rack: broker.rack ?? null };
 }
 
-/** All brokers that are not fenced and can be reached under a listener name, in order of id. */
+/** The endpoints of all unfenced brokers that have the given listener, ordered by broker id. */
 export function liveEndpoints(image: MetadataImage, listenerName: string): readonly ClientEndpoint[] {
   return endpointsOf(
     image.brokers().filter(({ fenced }) => !fenced),
@@ -27,9 +27,9 @@ export function liveEndpoints(image: MetadataImage, listenerName: string): reado
 }
 
 /**
- * The brokers that Metadata names: the live ones and those that were lost a moment ago. When none is live, as when the last one
- * stops, all that are registered and this one: librdkafka forgets every address that is not named, and would have nobody left to
- * ask when the cluster is back.
+ * The brokers listed in a Metadata response: the unfenced ones and those fenced very recently. If none is unfenced, as
+ * when the last broker stops, lists all registered brokers and this one: librdkafka forgets every broker that is not
+ * listed, and could not reconnect when the cluster is back.
  */
 export function namedEndpoints(broker: BrokerContext, listenerName: string): readonly ClientEndpoint[] {
   const { nodeId, config, lostBrokers } = broker;
@@ -46,8 +46,8 @@ function endpointsOf(brokers: readonly AddressedBroker[], listenerName: string):
 }
 
 /**
- * The node clients are told is the controller: a broker, because controllers have no listener for clients and every
- * broker passes on what the controller decides. This broker when it is live, else the first one; -1 when there is none.
+ * The controller id reported to clients. It names a broker, because clients do not connect to controllers and every
+ * broker forwards admin requests: this broker if it is unfenced, otherwise the first one, or -1 if there is none.
  */
 export function controllerForClients(endpoints: readonly ClientEndpoint[], nodeId: number): number {
   if (endpoints.some((endpoint) => endpoint.nodeId === nodeId)) return nodeId;

@@ -22,7 +22,7 @@ const directory = (path: string, ...replicas: ReturnType<typeof replica>[]) => (
 });
 
 describe('UpdateFeatures', () => {
-  it('asks the controller; version 0 only knows whether a downgrade is allowed', async () => {
+  it('forwards to the controller; version 0 has only the allowDowngrade flag', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const metadataOffset = broker.commit([{ type: 'FeatureLevelRecord', name: 'kraft.version', featureLevel: 1 }]);
@@ -42,7 +42,7 @@ describe('UpdateFeatures', () => {
     ]);
   });
 
-  it('tells one error for all, and refuses what it does not know', async () => {
+  it('returns one error for all updates, and rejects an unknown upgrade type', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const result = failure('FEATURE_UPDATE_FAILED', 'no such level');
@@ -63,7 +63,7 @@ describe('UpdateFeatures', () => {
 });
 
 describe('UnregisterBroker', () => {
-  it('asks the controller', async () => {
+  it('forwards to the controller', async () => {
     const broker = new FakeBroker();
     broker.onController = (_method, request) => {
       const { brokerId } = unregisterBrokerRpc.decodeRequest(request);
@@ -79,7 +79,7 @@ describe('UnregisterBroker', () => {
 });
 
 describe('DescribeLogDirs', () => {
-  it('tells the directories with all their replicas, or with those asked for', async () => {
+  it('lists the log directories with all replicas or with the requested ones', async () => {
     const broker = new FakeBroker();
     broker.logDirectories = [directory('/a', replica(0, 70), replica(1, 80)), directory('/b')];
     const told = (partitionIndex: number, partitionSize: number) => {
@@ -100,7 +100,7 @@ describe('DescribeLogDirs', () => {
     expect(results[0]?.topics).toEqual([{ name: EVENTS.name, partitions: [told(1, 80)] }]);
   });
 
-  it('tells of a directory that failed, and of a disk that does not say its size', async () => {
+  it('reports an offline directory, and a disk of unknown size', async () => {
     const broker = new FakeBroker();
     const unknown = { ...directory('/a'), space: { totalBytes: Infinity, freeBytes: Infinity } };
     broker.logDirectories = [unknown, { path: '/b', space: undefined, replicas: [] }];
@@ -112,7 +112,7 @@ describe('DescribeLogDirs', () => {
   });
 });
 
-it('UnregisterController passes the outcome on', async () => {
+it("UnregisterController returns the controller's result", async () => {
   const broker = new FakeBroker();
   broker.onController = (_method, request) => {
     const { controllerId } = unregisterControllerRpc.decodeRequest(request);
@@ -123,7 +123,7 @@ it('UnregisterController passes the outcome on', async () => {
   expect(answer).toMatchObject({ errorCode: 136, errorMessage: 'no controller 7' });
 });
 
-it('AlterReplicaLogDirs answers for each partition once, and for the last directory that it is named with', async () => {
+it('AlterReplicaLogDirs returns one result per partition, for the last directory that lists it', async () => {
   const broker = new FakeBroker();
   broker.onPlaced = ({ partition }, path) => (path === '/a' && partition === 0 ? 'NONE' : 'LOG_DIR_NOT_FOUND');
   const dirs = [

@@ -3,7 +3,7 @@ import { errorCode } from '@milena/model';
 import { FakeBroker, testUuid } from '../testing/fake-broker';
 
 describe('DescribeCluster', () => {
-  it('shows live brokers, and the fenced ones when asked', async () => {
+  it('lists unfenced brokers, and fenced ones on request', async () => {
     const broker = new FakeBroker();
     const live = await broker.answer(describeCluster, 2, { includeClusterAuthorizedOperations: false });
     expect(live).toMatchObject({ errorCode: 0, clusterId: testUuid(50), controllerId: 1, endpointType: 1 });
@@ -19,7 +19,7 @@ describe('DescribeCluster', () => {
   it.each([
     [2, 'MISMATCHED_ENDPOINT_TYPE'],
     [3, 'UNSUPPORTED_ENDPOINT_TYPE'],
-  ] as const)('refuses endpoint type %i', async (endpointType, error) => {
+  ] as const)('rejects endpoint type %i', async (endpointType, error) => {
     const request = { includeClusterAuthorizedOperations: false, endpointType };
     expect(await new FakeBroker().answer(describeCluster, 1, request)).toMatchObject({
       errorCode: errorCode(error),

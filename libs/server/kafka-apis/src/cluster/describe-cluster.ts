@@ -6,7 +6,10 @@ import { clientEndpoint, controllerForClients, liveEndpoints } from './client-en
 const BROKERS = 1;
 const CONTROLLERS = 2;
 
-/** DescribeCluster: the brokers a client may connect to, the fenced ones too when it asks for them (KIP-700, KIP-1073). */
+/**
+ * DescribeCluster: lists the brokers that a client may connect to, including fenced ones on request (KIP-700,
+ * KIP-1073).
+ */
 export const describeClusterApi: ApiHandler<typeof describeCluster> = {
   api: describeCluster,
   handle({ endpointType, includeFencedBrokers, includeClusterAuthorizedOperations }, { broker, connection, access }) {
@@ -60,7 +63,7 @@ export function describeControllersApi(leaderId: () => number | undefined): Node
   };
 }
 
-/** The error response has the type of the endpoint that sends it, not the requested one. */
+/** Builds the error response for a wrong endpoint type. It carries this node's endpoint type, not the requested one. */
 function wrongEndpointType({
   requested,
   actual,
@@ -69,6 +72,6 @@ function wrongEndpointType({
   const error =
     requested === BROKERS || requested === CONTROLLERS
       ? { errorCode: errorCode('MISMATCHED_ENDPOINT_TYPE'), errorMessage: mismatch }
-      : { errorCode: errorCode('UNSUPPORTED_ENDPOINT_TYPE'), errorMessage: `endpoint type ${requested} is not known` };
+      : { errorCode: errorCode('UNSUPPORTED_ENDPOINT_TYPE'), errorMessage: `unknown endpoint type ${requested}` };
   return { throttleTimeMs: 0, ...error, endpointType: actual, clusterId: '', brokers: [] };
 }

@@ -9,8 +9,8 @@ type DirectoryResult = ResponseInputOf<typeof describeLogDirs>['results'][number
 type TopicLogs = DirectoryResult['topics'][number];
 
 /**
- * DescribeLogDirs: this broker's log directories with the replicas in them. Replicas that are not here are left out. A
- * directory that failed is an error.
+ * DescribeLogDirs: lists this broker's log directories and their replicas. Requested partitions without a replica here
+ * are omitted. An offline directory gets KAFKA_STORAGE_ERROR.
  */
 export const describeLogDirsApi: ApiHandler<typeof describeLogDirs> = {
   api: describeLogDirs,
@@ -42,7 +42,7 @@ function resultOf(
   };
 }
 
-/** -1 where the disk does not say. */
+/** Returns -1 if the file system does not report the size. */
 function knownBytes(bytes: number): number {
   return Number.isFinite(bytes) ? bytes : -1;
 }

@@ -4,7 +4,7 @@ import { errorCode, METADATA_PARTITION, ZERO_UUID } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { controllerListenerName } from './controller-listener-name';
 
-/** How long the quorum may take to answer. */
+/** Timeout of the request to the quorum leader. */
 const TIMEOUT_MS = 10_000;
 
 type Quorum = ReturnType<typeof describeQuorumRpc.decodeResponse>;
@@ -12,7 +12,10 @@ type Response = ResponseInputOf<typeof describeQuorum>;
 type TopicResponse = Response['topics'][number];
 type ReplicaResponse = TopicResponse['partitions'][number]['currentVoters'][number];
 
-/** DescribeQuorum: asked of the leader of the metadata log, for only it knows how far the others are. */
+/**
+ * DescribeQuorum: forwarded to the Raft leader of the metadata log, because only the leader knows the progress of the
+ * replicas.
+ */
 export const describeQuorumApi: NodeApiHandler<typeof describeQuorum> = {
   api: describeQuorum,
   async handle({ topics }, { broker, trace }) {

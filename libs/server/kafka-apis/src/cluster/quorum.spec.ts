@@ -22,7 +22,7 @@ describe('DescribeQuorum', () => {
     return broker;
   }
 
-  it('shows the quorum as its leader sees it, and where the voters listen', async () => {
+  it("returns the leader's view of the quorum and the endpoints of the voters", async () => {
     const answer = await withQuorum().answer(describeQuorum, 2, { topics: [LOG] });
     const times = { logEndOffset: 10, lastFetchTimestamp: 500, lastCaughtUpTimestamp: 400 };
     const partition = {
@@ -43,19 +43,19 @@ describe('DescribeQuorum', () => {
     });
   });
 
-  it('leaves out what older versions do not know', async () => {
+  it('omits fields that older versions lack', async () => {
     const answer = await withQuorum().answer(describeQuorum, 0, { topics: [LOG] });
     expect(answer.topics[0]?.partitions[0]?.currentVoters).toMatchObject([{ replicaId: 101, lastFetchTimestamp: -1 }]);
     expect(answer.nodes).toEqual([]);
   });
 
-  it('knows no other partition', async () => {
+  it('rejects any partition other than the metadata log', async () => {
     const other = { topicName: 'events', partitions: [{ partitionIndex: 0 }] };
     const answer = await withQuorum().answer(describeQuorum, 2, { topics: [other] });
     expect(answer.topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
   });
 
-  it('says so when nobody leads', async () => {
+  it('returns an error if the quorum has no leader', async () => {
     const answer = await new FakeBroker().answer(describeQuorum, 2, { topics: [LOG] });
     expect(answer).toMatchObject({ errorCode: errorCode('LEADER_NOT_AVAILABLE'), topics: [] });
   });
@@ -70,7 +70,7 @@ describe('AddRaftVoter', () => {
     listeners: [{ name: 'controller', host: 'new', port: 9093 }],
   };
 
-  it('has the leader add the voter at the endpoint of the controllers listener', async () => {
+  it('forwards the voter to the leader with the endpoint of its controller listener', async () => {
     const broker = new FakeBroker();
     let asked: unknown;
     broker.onQuorum = (_method, bytes) => {
@@ -88,7 +88,7 @@ describe('AddRaftVoter', () => {
     });
   });
 
-  it('refuses a voter without that listener', async () => {
+  it('rejects a voter without a controller listener', async () => {
     const listeners = [{ name: 'OTHER', host: 'new', port: 9093 }];
     const answer = await new FakeBroker().answer(addRaftVoter, 1, { ...request, listeners, ackWhenCommitted: false });
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
@@ -96,7 +96,7 @@ describe('AddRaftVoter', () => {
 });
 
 describe('RemoveRaftVoter', () => {
-  it("gives the leader's refusal with its reason", async () => {
+  it("returns the leader's error and its message", async () => {
     const broker = new FakeBroker();
     broker.onQuorum = () =>
       success(

@@ -3,10 +3,10 @@ import { removeRaftVoter } from '@milena/kafka-protocol';
 import type { NodeApiHandler } from '../api-handler';
 import { changeVoters } from './voter-change';
 
-/** The request names no time; clients by default wait for 30 s. */
+/** The request has no timeout field. Stay below the clients' default request timeout of 30 s. */
 const TIMEOUT_MS = 25_000;
 
-/** RemoveRaftVoter: carried out by the leader of the metadata log, be it itself that goes (KIP-853). */
+/** RemoveRaftVoter (KIP-853): forwarded to the Raft leader of the metadata log, which can also remove itself. */
 export const removeRaftVoterApi: NodeApiHandler<typeof removeRaftVoter> = {
   api: removeRaftVoter,
   handle({ clusterId, voterId, voterDirectoryId }, context) {

@@ -4,10 +4,13 @@ import { unregisterBroker } from '@milena/kafka-protocol';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
-/** The request has no timeout of its own; this is Kafka's default for requests. */
+/** The request has no timeout field, so use Kafka's default request timeout. */
 const TIMEOUT_MS = 30_000;
 
-/** UnregisterBroker: decided by the active controller; answered when the broker is gone from this broker's own image. */
+/**
+ * UnregisterBroker: forwarded to the active controller. Responds once this node's metadata image no longer contains the
+ * broker.
+ */
 export const unregisterBrokerApi: NodeApiHandler<typeof unregisterBroker> = {
   api: unregisterBroker,
   async handle({ brokerId }, context) {

@@ -4,10 +4,10 @@ import { unregisterController } from '@milena/kafka-protocol';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
-/** The request has no timeout of its own; this is Kafka's default for requests. */
+/** The request has no timeout field, so use Kafka's default request timeout. */
 const TIMEOUT_MS = 30_000;
 
-/** UnregisterController: decided by the active controller. */
+/** UnregisterController: forwarded to the active controller. */
 export const unregisterControllerApi: NodeApiHandler<typeof unregisterController> = {
   api: unregisterController,
   async handle({ controllerId }, context) {

@@ -6,10 +6,13 @@ import { failure, success, type Result } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
-/** By Kafka's numbers, which begin at 1. */
+/** Feature upgrade types, indexed by Kafka's id minus 1. */
 const UPGRADE_TYPES: readonly FeatureUpgradeType[] = ['UPGRADE', 'SAFE_DOWNGRADE', 'UNSAFE_DOWNGRADE'];
 
-/** UpdateFeatures: decided by the active controller, all updates or none; answered when this broker's own image has them. */
+/**
+ * UpdateFeatures: forwarded to the active controller, which applies all updates or none. Responds once this node's
+ * metadata image contains them.
+ */
 export const updateFeaturesApi: NodeApiHandler<typeof updateFeatures> = {
   api: updateFeatures,
   async handle(request, context) {
@@ -39,7 +42,7 @@ async function update(
     const kind = apiVersion === 0 ? (allowDowngrade ? 2 : 1) : number;
     const upgradeType = UPGRADE_TYPES[kind - 1];
     if (upgradeType === undefined)
-      return failure('INVALID_UPDATE_VERSION', `feature ${name}: upgrade type ${number} is not known`);
+      return failure('INVALID_UPDATE_VERSION', `feature ${name}: unknown upgrade type ${number}`);
     updates.push({ name, level, upgradeType });
   }
   if (updates.length === 0) return success(null);

@@ -4,10 +4,10 @@ import type { NodeRequestContext } from '../api-handler';
 
 type VoterChangeResponse = ReturnType<(typeof addVoterRpc | typeof removeVoterRpc)['decodeResponse']>;
 
-/** Longest time one request may keep its connection waiting for the quorum, milliseconds. */
+/** Maximum time that a voter change request may wait for the quorum, in milliseconds. */
 const QUORUM_WAIT_MAX_MS = 60_000;
 
-/** What AddRaftVoter and RemoveRaftVoter answer. */
+/** The response to AddRaftVoter and RemoveRaftVoter. */
 export interface VoterChangeAnswer {
   readonly throttleTimeMs: 0;
   readonly errorCode: number;
@@ -15,8 +15,9 @@ export interface VoterChangeAnswer {
 }
 
 /**
- * Has the leader of the metadata log change the voter set, and says what became of it in Kafka's terms. A leader that dies
- * over it is followed by another that is asked again: `alreadyMade` is what that one says if the change stands.
+ * Sends a voter change to the Raft leader of the metadata log and converts the result to a Kafka response. If the
+ * leader fails, the request is retried on the new leader; `alreadyMade` is the error that the new leader returns if the
+ * first attempt succeeded.
  */
 export async function changeVoters<Request, Response extends VoterChangeResponse>(
   { broker, trace }: Pick<NodeRequestContext, 'broker' | 'trace'>,
@@ -35,7 +36,7 @@ export async function changeVoters<Request, Response extends VoterChangeResponse
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage: error === 'NONE' ? null : (message ?? null) };
 }
 
-/** A refusal with its reason. */
+/** An error response to a voter change. */
 export function voterChangeRefused(error: ErrorName, errorMessage: string): VoterChangeAnswer {
   return { throttleTimeMs: 0, errorCode: errorCode(error), errorMessage };
 }

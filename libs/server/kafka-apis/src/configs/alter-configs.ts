@@ -5,7 +5,7 @@ import { success } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { alteredConfigs } from './altered-configs';
 
-/** AlterConfigs: replaces all that topics and brokers carry, decided by the active controller. */
+/** AlterConfigs: replaces all dynamic configs of each resource. Forwarded to the active controller. */
 export const alterConfigsApi: NodeApiHandler<typeof alterConfigs> = {
   api: alterConfigs,
   async handle({ resources, validateOnly }, context) {

@@ -6,7 +6,7 @@ import { AUDIT, EVENTS, FakeBroker } from '../testing/fake-broker';
 const topic = (name: string) => ({ type: 'TOPIC' as const, name });
 
 describe('IncrementalAlterConfigs', () => {
-  it('asks the controller for what can be changed, and refuses the rest itself', async () => {
+  it('forwards valid resources to the controller, and rejects the rest locally', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const metadataOffset = broker.commit([{ type: 'NoOpRecord' }]);
@@ -48,7 +48,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(broker.awaited).toEqual([broker.image.provenance.offset]);
   });
 
-  it('fails as a whole for an operation that does not exist', async () => {
+  it('fails the entire request on an unknown operation', async () => {
     const broker = new FakeBroker();
     const change = { name: 'retention.ms', value: '5' };
     const resources = [9, 0].map((configOperation, index) => ({
@@ -61,7 +61,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(broker.controllerCalls).toEqual([]);
   });
 
-  it('is retriable for what the controller decides while none can be reached', async () => {
+  it('returns a retriable error while no controller is reachable', async () => {
     const resources = [{ resourceType: 2, resourceName: AUDIT.name, configs: [] }];
     const { responses } = await new FakeBroker().answer(incrementalAlterConfigs, 0, { resources, validateOnly: false });
     expect(responses).toMatchObject([{ errorCode: errorCode('NOT_CONTROLLER') }]);
@@ -69,7 +69,7 @@ describe('IncrementalAlterConfigs', () => {
 });
 
 describe('AlterConfigs', () => {
-  it('hands on everything the resource is to carry', async () => {
+  it('forwards the complete config of the resource', async () => {
     const broker = new FakeBroker();
     broker.onController = (_method, bytes) => {
       const { resources } = alterConfigsRpc.decodeRequest(bytes);

@@ -6,16 +6,16 @@ import { errorCode, failure, type Result } from '@milena/model';
 import type { NodeRequestContext } from '../api-handler';
 import { configurableType } from './config-resource-number';
 
-/** How long the controller may take: these requests carry no timeout of their own. */
+/** Timeout of the controller request; AlterConfigs and IncrementalAlterConfigs have no timeout field. */
 const TIMEOUT_MS = 30_000;
-/** Most resources of one request. */
+/** Maximum number of resources in one request. */
 const RESOURCES_MAX = 10_000;
 
-/** What a request for other configuration says of one resource, and what is to be asked of the controller. */
+/** One resource of an AlterConfigs or IncrementalAlterConfigs request. */
 export interface RequestedResource<Change> {
   readonly resourceType: number;
   readonly resourceName: string;
-  /** The request for the controller, or why it is never asked. */
+  /** Builds the change to send to the controller, or returns the error that prevents sending it. */
   change(resource: ConfigResource): Result<Change>;
 }
 
@@ -33,7 +33,7 @@ interface ResourceResponse {
   readonly errorMessage: string | null;
 }
 
-/** Has the controller change the configuration of resources; an outcome for each, in the order of the request. */
+/** Forwards config changes to the active controller. Returns one result per resource, in request order. */
 export async function alteredConfigs<Change>(
   context: NodeRequestContext,
   rpc: Rpc<ChangeRequest<Change>, AlterConfigsResponse>,
@@ -54,13 +54,16 @@ export async function alteredConfigs<Change>(
   const outcomes = resources.length === 0 ? undefined : await decided(context, rpc, resources, validateOnly);
   return asked.map(({ resource, key = '', change }) => {
     if (!change.ok) return resourceResponse(resource, change);
-    const missing = failure('UNKNOWN_SERVER_ERROR', 'the controller said nothing of this resource');
+    const missing = failure('UNKNOWN_SERVER_ERROR', 'the controller returned no result for this resource');
     const outcome = outcomes?.ok === false ? outcomes : (outcomes?.value.get(key) ?? missing);
     return resourceResponse(resource, outcome);
   });
 }
 
-/** A broker is asked for its own configuration and that of all; its tools go to the broker they mean. A controller changes any. */
+/**
+ * Validates the type and name of a resource. A broker accepts only its own BROKER resource and the cluster-wide
+ * default, because Kafka's tools contact the target broker. A controller accepts any.
+ */
 function addressedResource(
   { resourceType, resourceName: name }: Pick<ResourceResponse, 'resourceType' | 'resourceName'>,
   { broker: { nodeId }, endpointType }: NodeRequestContext,
@@ -68,7 +71,10 @@ function addressedResource(
   const type = configurableType(resourceType);
   if (!type.ok) return type;
   if (endpointType === 'broker' && type.value === 'BROKER' && name !== '' && name !== String(nodeId)) {
-    return failure('INVALID_REQUEST', `this is broker ${nodeId}, which cannot change broker '${name}'`);
+    return failure(
+      'INVALID_REQUEST',
+      `broker ${nodeId} cannot alter the configs of broker '${name}'; send the request to that broker`,
+    );
   }
   return { ok: true, value: { type: type.value, name } };
 }

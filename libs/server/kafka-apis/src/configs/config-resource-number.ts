@@ -1,7 +1,7 @@
 import type { ConfigResourceType } from '@milena/metadata';
 import { failure, success, type Result } from '@milena/model';
 
-/** Kafka's numbers of what carries configuration here (ConfigResource.Type). */
+/** Kafka's ids of the supported config resource types (ConfigResource.Type). */
 export const CONFIG_RESOURCE_NUMBERS: Readonly<Record<ConfigResourceType, number>> = {
   TOPIC: 2,
   BROKER: 4,
@@ -13,9 +13,9 @@ const TYPES = new Map(
   Object.entries(CONFIG_RESOURCE_NUMBERS).map(([type, number]) => [number, type as ConfigResourceType]),
 );
 
-/** The kind of a resource by Kafka's number; INVALID_REQUEST for kinds that carry no configuration here. */
+/** The config resource type with the given Kafka id; INVALID_REQUEST if the type is not supported. */
 export function configurableType(resourceType: number): Result<ConfigResourceType> {
   const type = TYPES.get(resourceType);
   if (type !== undefined) return success(type);
-  return failure('INVALID_REQUEST', `resources of type ${resourceType} carry no configuration here`);
+  return failure('INVALID_REQUEST', `unsupported config resource type ${resourceType}`);
 }

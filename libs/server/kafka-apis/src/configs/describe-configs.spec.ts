@@ -20,7 +20,7 @@ function broker(config: Readonly<Record<string, string>> = {}) {
 }
 
 describe('DescribeConfigs of a topic', () => {
-  it('tells the value in force, where it comes from, and what else was considered', async () => {
+  it('returns the effective value, its source and its synonyms', async () => {
     const { set, describeOne } = broker({ 'log.segment.bytes': '2000000' });
     set({ type: 'BROKER', name: '' }, 'log.segment.bytes', '3000000');
     set({ type: 'TOPIC', name: AUDIT.name }, 'segment.bytes', '4000000');
@@ -44,7 +44,7 @@ describe('DescribeConfigs of a topic', () => {
     ]);
   });
 
-  it('lists all keys when none are named', async () => {
+  it('lists all keys if none are requested', async () => {
     const { describeOne } = broker();
     const { configs } = await describeOne(TOPIC, AUDIT.name);
     expect(configs).toHaveLength(37);
@@ -52,7 +52,7 @@ describe('DescribeConfigs of a topic', () => {
     expect((await describeOne(TOPIC, AUDIT.name, [])).configs).toHaveLength(configs.length);
   });
 
-  it('leaves out synonyms and documentation that nobody asked for', async () => {
+  it('omits synonyms and documentation unless they are requested', async () => {
     const { fake } = broker();
     const resources = [{ resourceType: TOPIC, resourceName: AUDIT.name, configurationKeys: ['retention.ms'] }];
     const { results } = await fake.answer(describeConfigs, 4, { resources });
@@ -67,7 +67,7 @@ describe('DescribeConfigs of a topic', () => {
 });
 
 describe('DescribeConfigs of a broker', () => {
-  it('tells what can change while it runs, and what was set for it', async () => {
+  it('reports which keys are dynamic, and the values set for the broker', async () => {
     const { set, describeOne } = broker({ 'num.partitions': '3' });
     set({ type: 'BROKER', name: '' }, 'message.max.bytes', '100');
     set({ type: 'BROKER', name: '1' }, 'message.max.bytes', '200');
@@ -80,14 +80,14 @@ describe('DescribeConfigs of a broker', () => {
     ]);
   });
 
-  it('by the empty name lists what was set for all', async () => {
+  it('with the empty name lists the cluster-wide defaults', async () => {
     const { set, describeOne } = broker();
     set({ type: 'BROKER', name: '' }, 'message.max.bytes', '100');
     const { configs } = await describeOne(BROKER, '');
     expect(configs).toMatchObject([{ name: 'message.max.bytes', value: '100', configSource: 3 }]);
   });
 
-  it('is refused for another broker, and so are kinds of resources that carry nothing', async () => {
+  it('is rejected for another broker, as are unsupported resource types', async () => {
     const { describeOne } = broker();
     const code = errorCode('INVALID_REQUEST');
     expect(await describeOne(BROKER, '2')).toMatchObject({ errorCode: code, configs: [] });
@@ -96,12 +96,12 @@ describe('DescribeConfigs of a broker', () => {
   });
 });
 
-describe('DescribeConfigs of groups and subscriptions to client metrics', () => {
+describe('DescribeConfigs of groups and client metrics subscriptions', () => {
   it.each([
     [32, 'GROUP', 'consumer.session.timeout.ms', '50000', 8, 21],
     [16, 'CLIENT_METRICS', 'interval.ms', '1000', 7, 3],
   ] as const)(
-    'of type %i tells what was set, whether or not it exists',
+    'of type %i returns the configured values, whether or not the resource exists',
     async (type, name, key, value, source, count) => {
       const { set, describeOne } = broker();
       set({ type: name, name: 'mine' }, key, value);

@@ -22,7 +22,7 @@ type RequestedResource = Request['resources'][number];
 type ResourceResponse = ResponseInputOf<typeof describeConfigs>['results'][number];
 type LineResponse = ResourceResponse['configs'][number];
 
-/** Kafka's numbers of value types (ConfigType). */
+/** Kafka's ids of config value types (ConfigType). */
 const TYPE_NUMBERS: Readonly<Record<ValueType, number>> = {
   boolean: 1,
   string: 2,
@@ -38,9 +38,9 @@ const TYPE_NUMBERS: Readonly<Record<ValueType, number>> = {
 const UNKNOWN_TYPE = 0;
 
 /**
- * DescribeConfigs: the keys of topics, brokers, groups and subscriptions to client metrics with the values in force and where
- * they come from. A broker describes itself only; the empty name is what was set for all brokers. A resource is described
- * once, however often named.
+ * DescribeConfigs: the effective values and sources of the configs of topics, brokers, groups and client metrics
+ * subscriptions. A broker describes only itself; the empty broker name means the cluster-wide defaults. Duplicate
+ * resources are described once.
  */
 export const describeConfigsApi: NodeApiHandler<typeof describeConfigs> = {
   api: describeConfigs,
@@ -81,10 +81,10 @@ function linesOf(
     case 'BROKER':
       return brokerLines(name, broker);
     case 'GROUP':
-      if (name === '') return failure('INVALID_REQUEST', 'the name of a group is not empty');
+      if (name === '') return failure('INVALID_REQUEST', 'the group name must not be empty');
       return success(groupConfigLines(image.config({ type: 'GROUP', name }), serverConfigLayers(image, broker.config)));
     case 'CLIENT_METRICS':
-      if (name === '') return failure('INVALID_REQUEST', 'the name of a subscription is not empty');
+      if (name === '') return failure('INVALID_REQUEST', 'the client metrics subscription name must not be empty');
       return success(clientMetricsConfigLines(image.config({ type: 'CLIENT_METRICS', name })));
     default:
       return unreachable(type.value);
@@ -96,7 +96,7 @@ function topicLines(name: string, broker: NodeContext): Result<readonly ConfigLi
   if (image.topicByName(name) === undefined) {
     const refusal = topicNameRefusal(name);
     if (refusal !== undefined) return { ok: false, error: refusal };
-    return failure('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic '${name}'`);
+    return failure('UNKNOWN_TOPIC_OR_PARTITION', `topic '${name}' does not exist`);
   }
   return success(topicConfigLines(image.config({ type: 'TOPIC', name }), serverConfigLayers(image, broker.config)));
 }
@@ -105,7 +105,10 @@ function brokerLines(name: string, broker: NodeContext): Result<readonly ConfigL
   const layers = serverConfigLayers(broker.image(), broker.config);
   if (name === '') return success(clusterConfigLines(layers.cluster));
   if (name === String(broker.nodeId)) return success(brokerConfigLines(layers));
-  return failure('INVALID_REQUEST', `this is broker ${broker.nodeId}, which cannot describe broker '${name}'`);
+  return failure(
+    'INVALID_REQUEST',
+    `broker ${broker.nodeId} cannot describe the configs of broker '${name}'; send the request to that broker`,
+  );
 }
 
 function lineResponse(line: ConfigLine, { includeSynonyms, includeDocumentation }: Request): LineResponse {

@@ -7,12 +7,12 @@ import { alteredConfigs } from './altered-configs';
 
 type RequestedChange = RequestOf<typeof incrementalAlterConfigs>['resources'][number]['configs'][number];
 
-/** By Kafka's numbers (AlterConfigOp). */
+/** Config operations, indexed by Kafka's id (AlterConfigOp). */
 const OPERATIONS: readonly ConfigOperation[] = ['SET', 'DELETE', 'APPEND', 'SUBTRACT'];
 
 /**
- * IncrementalAlterConfigs: changes single keys, decided by the active controller. An operation that does not exist fails the
- * whole request, as Kafka has it: nobody can tell what its sender meant by the rest.
+ * IncrementalAlterConfigs: changes individual keys. Forwarded to the active controller. As in Kafka, an unknown
+ * operation fails the entire request, because the intent of the remaining changes is then unclear.
  */
 export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterConfigs> = {
   api: incrementalAlterConfigs,
@@ -30,7 +30,7 @@ export const incrementalAlterConfigsApi: NodeApiHandler<typeof incrementalAlterC
             resourceType,
             resourceName,
             errorCode: errorCode('UNKNOWN_SERVER_ERROR'),
-            errorMessage: `${unknown.configOperation} is no operation on ${unknown.name}`,
+            errorMessage: `unknown config operation ${unknown.configOperation} for ${unknown.name}`,
           }));
     return { throttleTimeMs: 0, responses };
   },

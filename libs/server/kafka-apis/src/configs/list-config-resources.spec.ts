@@ -13,16 +13,16 @@ async function listed(version: number, resourceTypes: readonly number[] = []) {
 }
 
 describe('ListConfigResources', () => {
-  it('lists what carries configuration, or the kinds asked for', async () => {
+  it('lists all config resources, or those of the requested types', async () => {
     expect((await listed(1)).sort()).toEqual(['16 slow', '2 audit', '2 events', '32 readers', '4 1', '4 2', '4 3']);
     expect(await listed(1, [4, 32, 4])).toEqual(['4 1', '4 2', '4 3', '32 readers']);
   });
 
-  it('knows client metrics only in version 0', async () => {
+  it('lists only client metrics subscriptions in version 0', async () => {
     expect(await listed(0)).toEqual(['16 slow']);
   });
 
-  it('refuses kinds it does not know', async () => {
+  it('rejects unknown resource types', async () => {
     const answer = await new FakeBroker().answer(listConfigResources, 1, { resourceTypes: [7] });
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
   });

@@ -4,11 +4,13 @@ import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { CONFIG_RESOURCE_NUMBERS, configurableType } from './config-resource-number';
 
-/** First version that can list more than subscriptions to client metrics. */
+/** First version that can list resource types other than client metrics subscriptions. */
 const ALL_TYPES_SINCE = 1;
 const ALL_TYPES = Object.values(CONFIG_RESOURCE_NUMBERS);
 
-/** ListConfigResources: every topic and broker, and the groups and subscriptions to client metrics that carry keys. */
+/**
+ * ListConfigResources: lists every topic and broker, and the groups and client metrics subscriptions that have configs.
+ */
 export const listConfigResourcesApi: ApiHandler<typeof listConfigResources> = {
   api: listConfigResources,
   handle({ resourceTypes }, { broker, apiVersion }) {

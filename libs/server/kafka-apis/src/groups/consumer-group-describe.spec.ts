@@ -16,7 +16,7 @@ const GROUP: ConsumerGroupDescription = {
 };
 
 describe('ConsumerGroupDescribe', () => {
-  it('shows members with what they have; topics that are gone are left out', async () => {
+  it('lists members with their assignments, and omits deleted topics', async () => {
     const fake = new FakeBroker();
     const asked: string[] = [];
     fake.groups = {

@@ -8,11 +8,13 @@ import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof consumerGroupDescribe>['groups'][number];
 
-/** Kafka's numbers of the protocols that members speak (KIP-1099). */
+/** Kafka's ids of the member types (KIP-1099). */
 const CLASSIC_MEMBER = 0;
 const CONSUMER_MEMBER = 1;
 
-/** ConsumerGroupDescribe: state and members of groups of the KIP-848 protocol. A group is described once, however often named. */
+/**
+ * ConsumerGroupDescribe: the state and members of consumer groups (KIP-848). Duplicate group ids are described once.
+ */
 export const consumerGroupDescribeApi: ApiHandler<typeof consumerGroupDescribe> = {
   api: consumerGroupDescribe,
   async handle({ groupIds, includeAuthorizedOperations }, context) {
@@ -64,7 +66,7 @@ function memberResponse(member: DescribedConsumer, image: MetadataImage): GroupR
   };
 }
 
-/** Partitions of topics that still exist. */
+/** Adds topic names to an assignment, and drops topics that no longer exist. */
 function named(partitions: Partitions, image: MetadataImage) {
   return [...partitions].flatMap(([topicId, ofTopic]) => {
     const topicName = image.topicById(topicId)?.name;

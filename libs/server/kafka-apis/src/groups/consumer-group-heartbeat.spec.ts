@@ -26,7 +26,7 @@ function broker(response: ConsumerHeartbeatResponse, groupVersion = 1, config = 
 }
 
 describe('ConsumerGroupHeartbeat', () => {
-  it('hands on what the member says anew, and tells it what it may read', async () => {
+  it("passes on the changed fields, and returns the member's assignment", async () => {
     const { fake, asked } = broker(JOINED);
     const topicPartitions = [{ topicId: EVENTS.id, partitions: [3] }];
     expect(await fake.answer(consumerGroupHeartbeat, 1, { ...JOIN, topicPartitions })).toMatchObject({
@@ -59,14 +59,14 @@ describe('ConsumerGroupHeartbeat', () => {
     expect(['t', 'salaries'].map((name) => asked[0]?.mayDescribe?.(name))).toEqual([true, false]);
   });
 
-  it('says why somebody is no member', async () => {
+  it("returns the coordinator's error and message", async () => {
     const refused = { error: 'FENCED_MEMBER_EPOCH', message: 'why', memberId: '', memberEpoch: 0 } as const;
     const { fake } = broker({ ...refused, heartbeatIntervalMs: 0 });
     const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
     expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: null });
   });
 
-  it('has members choose their ids from version 1 on (KIP-1082)', async () => {
+  it('requires a client-generated member id from version 1 on (KIP-1082)', async () => {
     const { fake } = broker(JOINED);
     const nameless = { ...JOIN, memberId: '' };
     expect(await fake.answer(consumerGroupHeartbeat, 1, nameless)).toMatchObject({
@@ -75,7 +75,7 @@ describe('ConsumerGroupHeartbeat', () => {
     expect(await fake.answer(consumerGroupHeartbeat, 0, nameless)).toMatchObject({ errorCode: 0 });
   });
 
-  it('is refused where the cluster has not agreed on the protocol', async () => {
+  it('is rejected if group.version is not finalized', async () => {
     const { fake, asked } = broker(JOINED, 0);
     const answer = await fake.answer(consumerGroupHeartbeat, 1, JOIN);
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));

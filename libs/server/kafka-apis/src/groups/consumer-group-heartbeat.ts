@@ -8,18 +8,18 @@ import { isProtocolOn } from './group-protocol';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 
-/** First version whose members choose their own ids (KIP-1082). */
+/** First version in which members generate their own member ids (KIP-1082). */
 const OWN_IDS_SINCE = 1;
 const JOINS = 0;
 const LEAVES = -1;
 
-/** ConsumerGroupHeartbeat: a member of the KIP-848 protocol joins, is alive or leaves, and learns what it may read. */
+/** ConsumerGroupHeartbeat (KIP-848): a member joins, heartbeats or leaves, and receives its assignment. */
 export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat> = {
   api: consumerGroupHeartbeat,
   async handle(request, { broker, access, apiVersion, clientId, connection, disconnectedMembers }) {
     if (!isProtocolOn('consumer', broker)) return { errorCode: errorCode('UNSUPPORTED_VERSION') };
     if (request.memberId === '' && request.memberEpoch === JOINS && apiVersion >= OWN_IDS_SINCE) {
-      return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id is empty' };
+      return { errorCode: errorCode('INVALID_REQUEST'), errorMessage: 'the member id must not be empty' };
     }
     const member = {
       groupId: request.groupId,
@@ -50,7 +50,7 @@ export const consumerGroupHeartbeatApi: ApiHandler<typeof consumerGroupHeartbeat
   },
 };
 
-/** What the member says anew; null and -1 stand for what is as before. */
+/** The fields that the heartbeat sets. Null and -1 mean unchanged since the last heartbeat. */
 function given(request: Request) {
   const { instanceId, rackId, rebalanceTimeoutMs, serverAssignor, topicPartitions } = request;
   const { subscribedTopicNames: topicNames, subscribedTopicRegex: topicPattern } = request;

@@ -2,7 +2,7 @@ import { deleteGroups } from '@milena/kafka-protocol';
 import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** DeleteGroups: forgets groups that have no members, with all they have committed. */
+/** DeleteGroups: deletes empty groups and their committed offsets. */
 export const deleteGroupsApi: ApiHandler<typeof deleteGroups> = {
   api: deleteGroups,
   async handle({ groupsNames }, { broker }) {

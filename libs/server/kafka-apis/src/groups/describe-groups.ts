@@ -6,10 +6,12 @@ import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof describeGroups>['groups'][number];
 
-/** First version that says of a group that it does not exist (KIP-1043). */
+/** First version that returns GROUP_ID_NOT_FOUND for an unknown group (KIP-1043). */
 const MISSING_GROUPS_SINCE = 6;
 
-/** DescribeGroups: state and members of the groups this broker coordinates. A group is described once, however often named. */
+/**
+ * DescribeGroups: the state and members of groups that this broker coordinates. Duplicate group ids are described once.
+ */
 export const describeGroupsApi: ApiHandler<typeof describeGroups> = {
   api: describeGroups,
   async handle({ groups, includeAuthorizedOperations }, context) {

@@ -23,20 +23,23 @@ describe('members whose connection has closed', () => {
   it.each([
     [500, ['a']],
     [-1, []],
-  ])('with a timeout of %i: %j are let go, not those heard of again, nor static ones', async (timeoutMs, gone) => {
-    const { time, left, first, second } = scene(timeoutMs);
-    first.join('a');
-    first.join('b');
-    first.beat('static');
-    first.close();
-    await time.advance(499);
-    second.beat('b');
-    expect(left).toEqual([]);
-    await time.advance(60_000);
-    expect(left).toEqual(gone);
-  });
+  ])(
+    'with a timeout of %i: %j are removed, but not static members or those that reconnected',
+    async (timeoutMs, gone) => {
+      const { time, left, first, second } = scene(timeoutMs);
+      first.join('a');
+      first.join('b');
+      first.beat('static');
+      first.close();
+      await time.advance(499);
+      second.beat('b');
+      expect(left).toEqual([]);
+      await time.advance(60_000);
+      expect(left).toEqual(gone);
+    },
+  );
 
-  it('are let go too when it closed while they waited to join, and are a bounded number', async () => {
+  it('are also removed if it closed during the join, and only a bounded number is tracked', async () => {
     const { time, left, first } = scene();
     first.close();
     for (let count = 0; count < 10_000; count += 1) first.join(`${count}`);

@@ -1,7 +1,10 @@
 import type { Timers } from '@milena/platform';
 import type { ClientConnection } from '../client-connection';
 
-/** More than any client has on one connection; beyond them the oldest, which have long left, are forgotten. */
+/**
+ * Maximum number of tracked members per connection, more than any client uses. Beyond it the oldest, which have long
+ * since left, are dropped.
+ */
 const MEMBERS_MAX = 100;
 
 interface Member {
@@ -11,15 +14,15 @@ interface Member {
 
 interface Watched {
   readonly leave: () => Promise<unknown>;
-  /** The members of the connection it was last heard on. */
+  /** The tracked members of the connection on which this member last sent a request. */
   among: Set<string>;
 }
 
 const keyOf = ({ groupId, memberId }: Member): string => JSON.stringify([groupId, memberId]);
 
 /**
- * Says goodbye for members whose connection has closed (`group.disconnected.member.timeout.ms`): a program that was ended with
- * Ctrl-C and started again would otherwise wait a session for its own partitions.
+ * Removes members from their groups when their connection has been closed for `group.disconnected.member.timeout.ms`.
+ * Otherwise a consumer that is killed and restarted would wait a session timeout for its own partitions.
  */
 export class DisconnectedMembers {
   readonly #watched = new Map<string, Watched>();
@@ -27,11 +30,14 @@ export class DisconnectedMembers {
 
   constructor(
     private readonly timers: Timers,
-    /** Negative for never. */
+    /** Time from the close of a connection to the removal of its members; negative to disable the removal. */
     private readonly timeoutMs: number,
   ) {}
 
-  /** A member that is not static has joined; `leave` takes it out, and does no harm when it is gone. */
+  /**
+   * Starts tracking a dynamic member that has joined. `leave` removes it from its group, and must be harmless if it has
+   * already left.
+   */
   joined(member: Member, connection: ClientConnection, leave: Watched['leave']): void {
     if (this.timeoutMs < 0) return;
     if (!this.#watched.has(keyOf(member))) this.#watched.set(keyOf(member), { leave, among: new Set() });

@@ -15,7 +15,7 @@ function broker(nodeId = 2) {
 }
 
 describe('FindCoordinator', () => {
-  it('tells where the broker of one group is, as the client of this listener reaches it', async () => {
+  it("returns the endpoint of a group's coordinator on the client's listener", async () => {
     const { fake } = broker();
     const expected = { errorCode: 0, nodeId: 2, host: 'host2', port: 9092 };
     for (const version of [0, 1, 3]) {
@@ -23,7 +23,7 @@ describe('FindCoordinator', () => {
     }
   });
 
-  it('answers several groups each on its own from version 4 on, and each once', async () => {
+  it('returns one result per distinct group from version 4 on', async () => {
     const { fake, asked } = broker();
     const { coordinators } = await fake.answer(findCoordinator, 4, { coordinatorKeys: ['g', '', 'g'] });
     expect(asked).toEqual(['g', '']);
@@ -33,7 +33,7 @@ describe('FindCoordinator', () => {
     ]);
   });
 
-  it('tells who coordinates a transactional id', async () => {
+  it('finds the coordinator of a transactional id', async () => {
     const { fake, asked } = broker();
     fake.transactions = { locate: () => Promise.resolve(success({ nodeId: 1 })) };
     const expected = { errorCode: 0, nodeId: 1 };
@@ -43,13 +43,13 @@ describe('FindCoordinator', () => {
     expect(asked).toEqual([]);
   });
 
-  it('says for good, not for now, that there are no share groups', async () => {
+  it('returns a non-retriable error for an invalid share partition key', async () => {
     const { fake } = broker();
     const { coordinators } = await fake.answer(findCoordinator, 6, { keyType: 2, coordinatorKeys: ['s'] });
     expect(coordinators).toMatchObject([{ key: 's', errorCode: errorCode('INVALID_REQUEST'), nodeId: -1 }]);
   });
 
-  it('is retriable while the broker is not known yet', async () => {
+  it("returns a retriable error while the coordinator's broker is not in the image", async () => {
     const { fake } = broker(9);
     const answer = await fake.answer(findCoordinator, 0, { key: 'g' });
     expect(answer.errorCode).toBe(errorCode('COORDINATOR_NOT_AVAILABLE'));

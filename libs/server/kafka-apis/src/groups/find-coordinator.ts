@@ -5,18 +5,18 @@ import type { ApiHandler, RequestContext } from '../api-handler';
 import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
 import { mapInSlices } from '../map-in-slices';
 
-/** Kafka's numbers of what is coordinated. */
+/** Kafka's ids of the coordinator key types. */
 const GROUP = 0;
 const TRANSACTION = 1;
 const SHARED_PARTITION = 2;
-/** First version that asks for coordinators of shared partitions (KIP-932). */
+/** First version that can look up share coordinators (KIP-932). */
 const SHARES_SINCE = 6;
-/** First version with several keys. */
+/** First version that can look up several keys in one request. */
 const BATCHES_SINCE = 4;
 
 type Coordinator = Omit<ResponseInputOf<typeof findCoordinator>, 'coordinators' | 'throttleTimeMs'>;
 
-/** FindCoordinator: which broker keeps a group, a transactional id, or the state of a partition that a group shares. */
+/** FindCoordinator: finds the broker that coordinates a group, a transactional id or a share partition. */
 export const findCoordinatorApi: ApiHandler<typeof findCoordinator> = {
   api: findCoordinator,
   async handle(request, context) {
@@ -42,7 +42,7 @@ async function locate(
 ): Promise<Result<ClientEndpoint>> {
   const coordinators = coordinatorsOf(keyType, key, broker);
   if (coordinators === undefined || (keyType === SHARED_PARTITION && apiVersion < SHARES_SINCE)) {
-    return failure('INVALID_REQUEST', `coordinators of type ${keyType} are not looked for by '${key}'`);
+    return failure('INVALID_REQUEST', `invalid coordinator key type ${keyType} or key '${key}'`);
   }
   const located = await coordinators.locate(key);
   if (!located.ok) return located;
@@ -60,7 +60,7 @@ function coordinatorsOf(keyType: number, key: string, { groups, transactions, sh
   return keyType === SHARED_PARTITION && isSharedPartition(key) ? shares.states : undefined;
 }
 
-/** `GROUP:TOPIC-ID:PARTITION`; the group may have colons in its name. */
+/** Whether a key has the share partition format `GROUP:TOPIC-ID:PARTITION`. The group id may contain colons. */
 function isSharedPartition(key: string): boolean {
   const [, topicId = ''] = /:([^:]+):\d{1,10}$/.exec(key) ?? [];
   return isUuid(topicId);

@@ -34,7 +34,7 @@ describe('DescribeGroups', () => {
     return fake;
   }
 
-  it('shows state and members, and a group named twice once', async () => {
+  it('returns state and members, and describes a duplicate group once', async () => {
     const { groups } = await broker().answer(describeGroups, 5, {
       groups: ['g', 'gone', 'g'],
       includeAuthorizedOperations: true,
@@ -62,7 +62,7 @@ describe('DescribeGroups', () => {
     ]);
   });
 
-  it('says from version 6 on that a group does not exist', async () => {
+  it('returns GROUP_ID_NOT_FOUND for an unknown group from version 6 on', async () => {
     const { groups } = await broker().answer(describeGroups, 6, { groups: ['gone'] });
     const code = errorCode('GROUP_ID_NOT_FOUND');
     expect(groups).toMatchObject([{ errorCode: code, errorMessage: 'group gone not found', groupState: 'Dead' }]);
@@ -70,7 +70,7 @@ describe('DescribeGroups', () => {
 });
 
 describe('ListGroups', () => {
-  it('hands on the filters its version has', async () => {
+  it('passes on the filters that the version supports', async () => {
     const broker = new FakeBroker();
     const asked: unknown[] = [];
     broker.groups = {
@@ -94,7 +94,7 @@ describe('ListGroups', () => {
 });
 
 describe('DeleteGroups', () => {
-  it('tells of each group, and why in version 3', async () => {
+  it('returns a result per group, with an error message in version 3', async () => {
     const broker = new FakeBroker();
     broker.shares = {
       groups: {
@@ -121,7 +121,7 @@ describe('OffsetDelete', () => {
     { name: 'nosuch', partitions: [{ partitionIndex: 0 }] },
   ];
 
-  it('asks for partitions that exist, and refuses the others', async () => {
+  it('passes on existing partitions, and rejects the others', async () => {
     const broker = new FakeBroker();
     const asked: unknown[] = [];
     broker.groups = {
@@ -142,7 +142,7 @@ describe('OffsetDelete', () => {
     expect(asked).toEqual([{ groupId: 'g', topics: [{ topic: AUDIT.name, partitions: [0] }] }]);
   });
 
-  it('fails as a whole for a group that is not here', async () => {
+  it('returns a top-level error for an unknown group', async () => {
     const broker = new FakeBroker();
     broker.groups = { deleteOffsets: () => Promise.resolve({ error: 'GROUP_ID_NOT_FOUND', topics: [] }) };
     const code = errorCode('GROUP_ID_NOT_FOUND');

@@ -5,7 +5,7 @@ import { FakeBroker } from '../testing/fake-broker';
 const MEMBER = { groupId: 'g', generationId: 3, memberId: 'm1' };
 
 describe('SyncGroup', () => {
-  it('brings the assignments, and the protocol where the version has it', async () => {
+  it('passes on the assignments, and the protocol if the version has it', async () => {
     const broker = new FakeBroker();
     const asked: unknown[] = [];
     const assignment = Buffer.from('a');
@@ -22,7 +22,7 @@ describe('SyncGroup', () => {
     expect(asked).toEqual([{ ...request, ...protocol }, request]);
   });
 
-  it('is refused from version 5 on to who does not say what the group agreed on (KIP-559)', async () => {
+  it('is rejected from version 5 on without the protocol type and name (KIP-559)', async () => {
     const request = { ...MEMBER, assignments: [], protocolType: 'consumer' };
     const { errorCode: error } = await new FakeBroker().answer(syncGroup, 5, request);
     expect(error).toBe(errorCode('INCONSISTENT_GROUP_PROTOCOL'));
@@ -30,7 +30,7 @@ describe('SyncGroup', () => {
 });
 
 describe('Heartbeat', () => {
-  it('says when to join again', async () => {
+  it('notifies the member when it must rejoin', async () => {
     const broker = new FakeBroker();
     const asked: unknown[] = [];
     broker.groups = {
@@ -64,14 +64,14 @@ describe('LeaveGroup', () => {
     return { fake, asked };
   }
 
-  it('of one member tells its outcome before version 3', async () => {
+  it('of one member returns its error at the top level before version 3', async () => {
     const { fake } = broker();
     expect((await fake.answer(leaveGroup, 2, { groupId: 'g', memberId: 'm1' })).errorCode).toBe(0);
     const gone = await fake.answer(leaveGroup, 0, { groupId: 'g', memberId: 'gone' });
     expect(gone.errorCode).toBe(errorCode('UNKNOWN_MEMBER_ID'));
   });
 
-  it('of several members tells the outcome of each', async () => {
+  it('of several members returns a result for each', async () => {
     const { fake, asked } = broker();
     const members = [
       { memberId: 'm1', reason: 'bye' },
@@ -87,7 +87,7 @@ describe('LeaveGroup', () => {
     expect(asked).toEqual([{ groupId: 'g', members }]);
   });
 
-  it('of a group kept elsewhere is refused as a whole', async () => {
+  it('returns a top-level error if another broker coordinates the group', async () => {
     const fake = new FakeBroker();
     fake.groups = { leaveGroup: () => Promise.resolve({ error: 'NOT_COORDINATOR', members: [] }) };
     const code = errorCode('NOT_COORDINATOR');

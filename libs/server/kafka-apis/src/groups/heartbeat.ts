@@ -2,7 +2,7 @@ import { heartbeat } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** Heartbeat: keeps a member in its group, and tells it when to join again. */
+/** Heartbeat: keeps a classic group member's session alive, and notifies it when it must rejoin. */
 export const heartbeatApi: ApiHandler<typeof heartbeat> = {
   api: heartbeat,
   async handle({ groupInstanceId, ...request }, { broker, connection, disconnectedMembers }) {

@@ -35,7 +35,7 @@ function broker(response: JoinGroupResponse = REFUSED) {
 }
 
 describe('JoinGroup', () => {
-  it('brings everything the newest version says', async () => {
+  it('passes on every field of the latest version', async () => {
     const { fake, asked } = broker();
     await fake.answer(joinGroup, 9, REQUEST);
     expect(asked).toEqual([
@@ -49,7 +49,7 @@ describe('JoinGroup', () => {
     ]);
   });
 
-  it('fills in what old versions lack', async () => {
+  it('uses defaults for fields that old versions lack', async () => {
     const { fake, asked } = broker();
     await fake.answer(joinGroup, 0, REQUEST);
     expect(asked[0]).toMatchObject({
@@ -62,14 +62,14 @@ describe('JoinGroup', () => {
     expect(asked[1]).toMatchObject({ rebalanceTimeoutMs: 60_000, requiresKnownMemberId: true });
   });
 
-  it('has an empty protocol name before version 7 and none after it when there is no generation', async () => {
+  it('without a generation, returns an empty protocol name before version 7 and null from then on', async () => {
     const { fake } = broker();
     const refused = { errorCode: errorCode('MEMBER_ID_REQUIRED'), generationId: -1, memberId: 'm1', members: [] };
     expect(await fake.answer(joinGroup, 6, REQUEST)).toMatchObject({ ...refused, protocolName: '' });
     expect(await fake.answer(joinGroup, 7, REQUEST)).toMatchObject({ ...refused, protocolName: null });
   });
 
-  it('hands the leader all members', async () => {
+  it('returns all members to the group leader', async () => {
     const metadata = Buffer.from('m');
     const { fake } = broker({
       error: 'NONE',

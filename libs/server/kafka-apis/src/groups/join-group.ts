@@ -3,14 +3,14 @@ import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
 
-/** First version whose members are handed out an id before they join (KIP-394). */
+/** First version in which a new member is assigned a member id before it joins (KIP-394). */
 const KNOWN_MEMBER_ID_SINCE = 4;
 /** First version in which a missing protocol name is null. */
 const NULL_PROTOCOL_SINCE = 7;
-/** First version whose leaders can be told to assign nothing (KIP-814). */
+/** First version in which the group leader can be instructed to skip the assignment (KIP-814). */
 const SKIPS_ASSIGNMENT_SINCE = 9;
 
-/** JoinGroup: answered when the next generation of the group has formed. */
+/** JoinGroup: responds when the next generation of the group has formed. */
 export const joinGroupApi: ApiHandler<typeof joinGroup> = {
   api: joinGroup,
   async handle(request, { broker, apiVersion, clientId, connection, disconnectedMembers }) {
@@ -23,7 +23,7 @@ export const joinGroupApi: ApiHandler<typeof joinGroup> = {
       clientId: clientId ?? '',
       clientHost: clientHost(connection.remoteAddress),
       protocolType: request.protocolType,
-      // Copies: members are kept, the request's bytes are not.
+      // Copy the metadata: the group retains it, and the request buffer is reused.
       protocols: request.protocols.map(({ name, metadata }) => ({ name, metadata: Buffer.from(metadata) })),
       sessionTimeoutMs: request.sessionTimeoutMs,
       rebalanceTimeoutMs: rebalanceTimeoutMs(request, apiVersion),
@@ -48,7 +48,7 @@ export const joinGroupApi: ApiHandler<typeof joinGroup> = {
   },
 };
 
-/** Version 0 has no rebalance timeout; the session timeout stood for both. */
+/** Version 0 has no rebalance timeout and uses the session timeout instead. */
 function rebalanceTimeoutMs(request: RequestOf<typeof joinGroup>, version: number): number {
   return version === 0 ? request.sessionTimeoutMs : request.rebalanceTimeoutMs;
 }

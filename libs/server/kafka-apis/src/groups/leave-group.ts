@@ -2,10 +2,10 @@ import { leaveGroup } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** First version in which several members may leave, each with its own outcome (KIP-345). */
+/** First version in which several members can leave in one request, each with its own error code (KIP-345). */
 const BATCHES_SINCE = 3;
 
-/** LeaveGroup: members go at once instead of when their session ends. */
+/** LeaveGroup: removes members immediately instead of after their session timeout. */
 export const leaveGroupApi: ApiHandler<typeof leaveGroup> = {
   api: leaveGroup,
   async handle({ groupId, memberId, members }, { broker, apiVersion }) {

@@ -2,7 +2,7 @@ import { listGroups } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** ListGroups: the groups this broker coordinates; a client asks every broker. */
+/** ListGroups: lists the groups that this broker coordinates. Clients query every broker. */
 export const listGroupsApi: ApiHandler<typeof listGroups> = {
   api: listGroups,
   async handle({ statesFilter, typesFilter }, { broker }) {

@@ -26,7 +26,7 @@ function commitOf(partitionIndex: number) {
 }
 
 describe('OffsetCommit', () => {
-  it('commits what exists and refuses the rest, in the order of the request', async () => {
+  it('commits existing partitions and rejects the rest, in request order', async () => {
     const { fake, asked } = broker();
     const topics = [
       { name: 'nosuch', partitions: [commitOf(0)] },
@@ -49,13 +49,13 @@ describe('OffsetCommit', () => {
     expect(asked).toEqual([{ ...committed, groupInstanceId: 'static', knowsMemberEpochs: false }]);
   });
 
-  it('asks nobody when nothing exists', async () => {
+  it('does not call the coordinator if no partition exists', async () => {
     const { fake, asked } = broker();
     await fake.answer(offsetCommit, 8, { ...MEMBER, topics: [{ name: 'nosuch', partitions: [commitOf(0)] }] });
     expect(asked).toEqual([]);
   });
 
-  it('names topics by id in version 10', async () => {
+  it('identifies topics by id in version 10', async () => {
     const { fake, asked } = broker();
     const topics = [
       { topicId: AUDIT.id, partitions: [commitOf(0)] },
@@ -69,7 +69,7 @@ describe('OffsetCommit', () => {
     expect(asked[0]?.topics).toMatchObject([{ topic: AUDIT.name }]);
   });
 
-  it('hands on the retention time of old versions, unless it is the default', async () => {
+  it('passes on the retention time of old versions, unless it is the default', async () => {
     const { fake, asked } = broker();
     const topics = [{ name: AUDIT.name, partitions: [commitOf(0)] }];
     await fake.answer(offsetCommit, 2, { ...MEMBER, retentionTimeMs: 5000, topics });
@@ -78,7 +78,7 @@ describe('OffsetCommit', () => {
     expect(asked[1]).not.toHaveProperty('retentionTimeMs');
   });
 
-  it('calls a missing group an old generation before version 9', async () => {
+  it('maps GROUP_ID_NOT_FOUND to ILLEGAL_GENERATION before version 9', async () => {
     const { fake } = broker('GROUP_ID_NOT_FOUND');
     const topics = [{ name: AUDIT.name, topicId: AUDIT.id, partitions: [commitOf(0)] }];
     const errorIn = async (version: number) =>

@@ -7,12 +7,12 @@ import { mapInSlices } from '../map-in-slices';
 
 type TopicResponse = ResponseInputOf<typeof offsetCommit>['topics'][number];
 
-/** First version whose clients have member epochs, and understand that a group does not exist (KIP-848). */
+/** First version that supports member epochs and GROUP_ID_NOT_FOUND (KIP-848). */
 const MEMBER_EPOCHS_SINCE = 9;
-/** First version that names topics by id. */
+/** First version that identifies topics by id. */
 const TOPIC_IDS_SINCE = 10;
 
-/** OffsetCommit: offsets of partitions that exist go to the group's coordinator; the others are refused here. */
+/** OffsetCommit: passes the offsets of existing partitions to the group coordinator, and rejects the others. */
 export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
   api: offsetCommit,
   async handle({ topics, ...request }, context) {
@@ -51,7 +51,7 @@ export const offsetCommitApi: ApiHandler<typeof offsetCommit> = {
   },
 };
 
-/** Members of earlier versions know a group that is gone as a generation that is over. */
+/** Maps GROUP_ID_NOT_FOUND to ILLEGAL_GENERATION for versions that do not support it. */
 function forVersion(error: ErrorName, version: number): ErrorName {
   return error === 'GROUP_ID_NOT_FOUND' && version < MEMBER_EPOCHS_SINCE ? 'ILLEGAL_GENERATION' : error;
 }

@@ -4,7 +4,10 @@ import type { ApiHandler } from '../api-handler';
 import { outcomesByPartition } from '../records/outcomes-by-partition';
 import { requestedPartition } from '../requested-topic';
 
-/** OffsetDelete: forgets offsets of partitions the group's members do not read; those that do not exist are refused here. */
+/**
+ * OffsetDelete: deletes committed offsets of topics to which the group is not subscribed. Unknown partitions are
+ * rejected here.
+ */
 export const offsetDeleteApi: ApiHandler<typeof offsetDelete> = {
   api: offsetDelete,
   async handle({ groupId, topics }, { broker }) {

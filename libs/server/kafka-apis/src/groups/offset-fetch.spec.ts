@@ -25,7 +25,7 @@ const found = (topic = AUDIT.name): FetchOffsetsResponse => ({
 const LOADING: FetchOffsetsResponse = { error: 'COORDINATOR_LOAD_IN_PROGRESS', topics: [] };
 
 describe('OffsetFetch of one group', () => {
-  it('answers the partitions asked for', async () => {
+  it('returns the requested partitions', async () => {
     const { fake, asked } = broker(found());
     const topics = [{ name: AUDIT.name, partitionIndexes: [0] }];
     expect(await fake.answer(offsetFetch, 1, { groupId: 'g', topics })).toMatchObject({
@@ -47,7 +47,7 @@ describe('OffsetFetch of one group', () => {
     expect(asked[0]?.topics).toEqual([{ topic: AUDIT.name, partitions: [0] }]);
   });
 
-  it('answers everything when no topics are named, topics that are gone too', async () => {
+  it('returns all offsets if no topics are requested, including those of deleted topics', async () => {
     const { fake, asked } = broker(found('gone'));
     expect(await fake.answer(offsetFetch, 2, { groupId: 'g', topics: null })).toMatchObject({
       topics: [{ name: 'gone', partitions: [SHOWN] }],
@@ -55,7 +55,7 @@ describe('OffsetFetch of one group', () => {
     expect(asked).toEqual([{ groupId: 'g', requireStable: false }]);
   });
 
-  it('fails as a whole, before version 2 in every partition', async () => {
+  it('returns a group error at the top level, or in every partition before version 2', async () => {
     const { fake } = broker(LOADING);
     const code = errorCode('COORDINATOR_LOAD_IN_PROGRESS');
     const request = { groupId: 'g', topics: [{ name: AUDIT.name, partitionIndexes: [0, 1] }] };
@@ -67,7 +67,7 @@ describe('OffsetFetch of one group', () => {
 });
 
 describe('OffsetFetch of several groups', () => {
-  it('answers each', async () => {
+  it('returns a result per group', async () => {
     const { fake, asked } = broker(found());
     const groups = [
       { groupId: 'g', topics: [{ name: AUDIT.name, partitionIndexes: [0] }] },
@@ -81,7 +81,7 @@ describe('OffsetFetch of several groups', () => {
     expect(asked.map(({ groupId }) => groupId)).toEqual(['g', 'h']);
   });
 
-  it('names topics by id in version 10', async () => {
+  it('identifies topics by id in version 10', async () => {
     const { fake } = broker({ error: 'NONE', topics: [...found().topics, ...found('gone').topics] });
     const topics = [
       { topicId: AUDIT.id, partitionIndexes: [0] },
@@ -104,7 +104,7 @@ describe('OffsetFetch of several groups', () => {
     expect(answer.groups[1]?.topics).toHaveLength(1);
   });
 
-  it('carries the error of each', async () => {
+  it('returns an error per group', async () => {
     const { fake } = broker(LOADING);
     const groups = [{ groupId: 'g', topics: [{ name: EVENTS.name, partitionIndexes: [0] }] }];
     expect((await fake.answer(offsetFetch, 9, { groups })).groups).toMatchObject([

@@ -13,16 +13,16 @@ type Response = ResponseInputOf<typeof offsetFetch>;
 type GroupResponse = NonNullable<Response['groups']>[number];
 type TopicResponse = GroupResponse['topics'][number];
 
-/** First version with an error of the whole group; before, each partition carries it. */
+/** First version with a group-level error code. Earlier versions repeat the error in each partition. */
 const GROUP_ERROR_SINCE = 2;
-/** First version with several groups. */
+/** First version that can fetch the offsets of several groups in one request. */
 const BATCHES_SINCE = 8;
-/** First version that names topics by id. */
+/** First version that identifies topics by id. */
 const TOPIC_IDS_SINCE = 10;
 
 /**
- * OffsetFetch: how far groups have read. Nothing committed is offset -1, and no error. Who asks for stable offsets gets
- * UNSTABLE_OFFSET_COMMIT where an open transaction may change them.
+ * OffsetFetch: returns committed offsets. A partition without one gets offset -1 and no error. With `requireStable`, a
+ * partition whose offset an open transaction may change gets UNSTABLE_OFFSET_COMMIT.
  */
 export const offsetFetchApi: ApiHandler<typeof offsetFetch> = {
   api: offsetFetch,
@@ -72,7 +72,7 @@ async function fetchGroup(
   const fetched = await broker.groups.fetchOffsets({
     groupId,
     requireStable,
-    // An administrator, or a client that does not say who it is, has neither.
+    // Admin clients and older consumers send neither a member id nor a member epoch.
     ...(memberId === null && memberEpoch < 0 ? {} : { member: { memberId: memberId ?? '', memberEpoch } }),
     ...(wanted === undefined ? {} : { topics: wanted }),
   });
@@ -101,7 +101,7 @@ function nameOf({ name, topicId }: RequestedTopic, image: MetadataImage, version
   return version >= TOPIC_IDS_SINCE ? image.topicById(topicId)?.name : name;
 }
 
-/** All a group has committed. Where topics go by id, those that are gone have none and are left out. */
+/** All committed offsets of a group. Versions that use topic ids omit deleted topics, which have no id. */
 function everything({ topics }: FetchOffsetsResponse, image: MetadataImage, version: number): readonly TopicResponse[] {
   return topics.flatMap(({ topic, partitions }): TopicResponse[] => {
     const topicId = image.topicByName(topic)?.id;

@@ -6,14 +6,14 @@ import { requestedPartition } from '../requested-topic';
 
 type RequestedTopic = RequestOf<typeof offsetCommit>['topics'][number];
 
-/** A topic of a request: what of it goes to the coordinator, and why the other partitions do not. */
+/** One topic of a commit request: the offsets to pass to the coordinator, and the errors of the other partitions. */
 export interface RequestedOffsets {
   readonly topic: RequestedTopic;
   readonly known: OffsetsToCommit;
   readonly refused: ReadonlyMap<number, ErrorName>;
 }
 
-/** Tells the partitions of a topic that exist from those that do not. */
+/** Splits the partitions of a requested topic into those that exist and those that are rejected. */
 export function offsetsToCommit(topic: RequestedTopic, image: MetadataImage, isById: boolean): RequestedOffsets {
   const naming = isById ? { topicId: topic.topicId } : { name: topic.name };
   const refused = new Map<number, ErrorName>();

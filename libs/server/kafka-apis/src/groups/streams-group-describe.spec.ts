@@ -25,7 +25,7 @@ const GROUP: StreamsGroupDescription = {
 };
 
 describe('StreamsGroupDescribe', () => {
-  it('shows members with their tasks, and how far they have restored them', async () => {
+  it('lists members with their tasks and task offsets', async () => {
     const fake = new FakeBroker();
     fake.commit([{ type: 'FeatureLevelRecord', name: 'streams.version', featureLevel: 1 }]);
     fake.groups = { describeStreamsGroup: () => Promise.resolve(GROUP) };

@@ -9,7 +9,7 @@ import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof streamsGroupDescribe>['groups'][number];
 
-/** StreamsGroupDescribe: state, topology and members of groups of Kafka Streams. A group is described once, however often named. */
+/** StreamsGroupDescribe: the state, topology and members of streams groups. Duplicate group ids are described once. */
 export const streamsGroupDescribeApi: ApiHandler<typeof streamsGroupDescribe> = {
   api: streamsGroupDescribe,
   async handle({ groupIds, includeAuthorizedOperations }, context) {

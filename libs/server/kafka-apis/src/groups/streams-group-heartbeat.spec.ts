@@ -34,7 +34,7 @@ function broker(response: Partial<StreamsHeartbeatResponse> = {}, streamsVersion
 }
 
 describe('StreamsGroupHeartbeat', () => {
-  it('hands on what the member says anew, and tells it its tasks and who answers for what', async () => {
+  it("passes on the changed fields, and returns the member's tasks and the partitions by endpoint", async () => {
     const endpoint = { host: 'h', port: 80 };
     const { fake, asked } = broker({
       assigned: { ...NO_TASKS, active: new Map([['0', new Set([1, 0])]]) },
@@ -59,7 +59,7 @@ describe('StreamsGroupHeartbeat', () => {
     expect(asked[0]).not.toHaveProperty('topology');
   });
 
-  it('begins to create missing topics, once, and tells why that failed before', async () => {
+  it('starts creating missing topics once, and reports why an earlier attempt failed', async () => {
     const topic = { name: 'kept', partitions: 2, replicationFactor: 0, topicConfigs: [{ key: 'a', value: 'b' }] };
     const statuses = [{ code: 'MISSING_INTERNAL_TOPICS', detail: 'missing' }] as const;
     const { fake } = broker({ missingTopics: [topic], statuses });
@@ -86,7 +86,7 @@ describe('StreamsGroupHeartbeat', () => {
     expect(third.status?.[0]?.statusDetail).toContain('Creation failed');
   });
 
-  it('refuses topics that no application may have', async () => {
+  it('rejects internal and invalid topic names', async () => {
     const { fake, asked } = broker();
     for (const name of ['__consumer_offsets', 'a b']) {
       const topology = { epoch: 0, subtopologies: [{ ...SUBTOPOLOGY, repartitionSinkTopics: [name] }] };
@@ -96,13 +96,13 @@ describe('StreamsGroupHeartbeat', () => {
     expect(asked).toEqual([]);
   });
 
-  it('says why somebody is no member', async () => {
+  it("returns the coordinator's error and message", async () => {
     const { fake } = broker({ error: 'FENCED_MEMBER_EPOCH', message: 'why' });
     const answer = await fake.answer(streamsGroupHeartbeat, 0, BEAT);
     expect(answer).toMatchObject({ errorCode: errorCode('FENCED_MEMBER_EPOCH'), errorMessage: 'why', memberId: '' });
   });
 
-  it('is refused where the cluster has not agreed on the protocol', async () => {
+  it('is rejected if streams.version is not finalized', async () => {
     const { fake, asked } = broker({}, 0);
     const answer = await fake.answer(streamsGroupHeartbeat, 1, JOIN);
     expect(answer.errorCode).toBe(errorCode('UNSUPPORTED_VERSION'));
@@ -111,7 +111,7 @@ describe('StreamsGroupHeartbeat', () => {
 });
 
 describe('StreamsGroupTopologyDescriptionUpdate', () => {
-  it('finds nobody who keeps descriptions', async () => {
+  it('is rejected because there is no topology description plugin', async () => {
     const topologyDescription = { subtopologies: [], globalStores: [] };
     const request = { groupId: 'g', memberId: 'm', topologyEpoch: 0, topologyDescription };
     const answer = await new FakeBroker().answer(streamsGroupTopologyDescriptionUpdate, 0, request);

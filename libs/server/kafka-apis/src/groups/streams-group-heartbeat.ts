@@ -12,9 +12,9 @@ import { offsetsFrom } from './task-offsets';
 type Request = RequestOf<typeof streamsGroupHeartbeat>;
 type Response = ResponseInputOf<typeof streamsGroupHeartbeat>;
 
-/** First version whose members understand that client tags are missing. */
+/** First version that supports the MISSING_CLIENT_TAGS status. */
 const CLIENT_TAG_STATUS_SINCE = 1;
-/** Kafka 4.4 keeps the settings to itself, and gives nobody a task to warm up for yet. */
+/** Fixed values: Kafka 4.4 does not expose these settings, and does not assign warm-up tasks yet. */
 const TASK_OFFSET_INTERVAL_MS = 60_000;
 const ACCEPTABLE_RECOVERY_LAG = 10_000;
 
@@ -29,8 +29,8 @@ const STATUS_CODES: Readonly<Record<StreamsStatusCode, number>> = {
 };
 
 /**
- * StreamsGroupHeartbeat: a member of a Kafka Streams application joins, is alive or leaves, and learns of its tasks. Topics that the
- * application has for itself are created by the way; a later heartbeat finds them, or hears why they could not be.
+ * StreamsGroupHeartbeat: a Kafka Streams member joins, heartbeats or leaves, and receives its tasks. Missing internal
+ * topics are created in the background; a later heartbeat finds them or reports why creation failed.
  */
 export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> = {
   api: streamsGroupHeartbeat,
@@ -38,7 +38,8 @@ export const streamsGroupHeartbeatApi: ApiHandler<typeof streamsGroupHeartbeat> 
     if (!isProtocolOn('streams', broker)) return refused('UNSUPPORTED_VERSION');
     const { activeTasks, standbyTasks, warmupTasks } = request;
     const roles = [activeTasks, standbyTasks, warmupTasks].filter((tasks) => tasks !== null);
-    if (roles.length % 3 !== 0) return refused('INVALID_REQUEST', 'tasks are told of all kinds or of none');
+    if (roles.length % 3 !== 0)
+      return refused('INVALID_REQUEST', 'active, standby and warm-up tasks must be either all null or all non-null');
     const problem = topicProblem(request);
     if (problem !== undefined) return refused('STREAMS_INVALID_TOPOLOGY', problem);
     const answer = await broker.groups.streamsHeartbeat({
@@ -99,7 +100,7 @@ function accepted(answer: StreamsHeartbeatResponse, failures: readonly string[])
   };
 }
 
-/** What the member says anew; null and -1 stand for what is as before. */
+/** The fields that the heartbeat sets. Null and -1 mean unchanged since the last heartbeat. */
 function given(request: Request) {
   const { instanceId, rackId, rebalanceTimeoutMs, topology, processId, userEndpoint, clientTags } = request;
   const { activeTasks, standbyTasks, warmupTasks, taskOffsets, taskEndOffsets } = request;
@@ -120,7 +121,7 @@ function given(request: Request) {
   };
 }
 
-/** Topics of Kafka's own, and names that no topic can have. */
+/** Returns an error message if the topology uses Kafka's internal topics or invalid topic names. */
 function topicProblem({ topology }: Request): string | undefined {
   const names = topology?.subtopologies.flatMap((subtopology) => [
     ...subtopology.sourceTopics,

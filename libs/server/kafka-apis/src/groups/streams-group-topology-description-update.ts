@@ -2,7 +2,10 @@ import { streamsGroupTopologyDescriptionUpdate } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** StreamsGroupTopologyDescriptionUpdate: answered as Kafka answers without a plugin that keeps descriptions; no member is asked for one. */
+/**
+ * StreamsGroupTopologyDescriptionUpdate: always rejected, as by Kafka without a topology description plugin. Members
+ * are never asked to send a description.
+ */
 export const streamsGroupTopologyDescriptionUpdateApi: ApiHandler<typeof streamsGroupTopologyDescriptionUpdate> = {
   api: streamsGroupTopologyDescriptionUpdate,
   handle() {

@@ -2,11 +2,11 @@ import { syncGroup } from '@milena/kafka-protocol';
 import { errorCode } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
-/** First version whose members say which protocol they believe to have agreed on (KIP-559). */
+/** First version in which members send the protocol type and name that they expect (KIP-559). */
 const PROTOCOL_SINCE = 5;
 const NO_ASSIGNMENT = Buffer.alloc(0);
 
-/** SyncGroup: answered when the leader has brought the assignments. */
+/** SyncGroup: responds when the group leader has sent the assignments. */
 export const syncGroupApi: ApiHandler<typeof syncGroup> = {
   api: syncGroup,
   async handle({ groupInstanceId, protocolType, protocolName, assignments, ...request }, { broker, apiVersion }) {
@@ -18,7 +18,7 @@ export const syncGroupApi: ApiHandler<typeof syncGroup> = {
       ...(groupInstanceId === null ? {} : { groupInstanceId }),
       ...(protocolType === null ? {} : { protocolType }),
       ...(protocolName === null ? {} : { protocolName }),
-      // Copies: assignments are kept, the request's bytes are not.
+      // Copy the assignments: the group retains them, and the request buffer is reused.
       assignments: assignments.map(({ memberId, assignment }) => ({ memberId, assignment: Buffer.from(assignment) })),
     });
     return {

@@ -7,7 +7,7 @@ interface WireOffset {
   readonly offset: Int64;
 }
 
-/** How far stores are restored, as messages list it. */
+/** Converts task offsets (the restore progress of state stores) to the sorted list used in the Kafka protocol. */
 export function listedOffsets(offsets: TaskOffsets): readonly WireOffset[] {
   return [...offsets]
     .sort(([left], [right]) => (left < right ? -1 : 1))
@@ -18,7 +18,7 @@ export function listedOffsets(offsets: TaskOffsets): readonly WireOffset[] {
     );
 }
 
-/** Reads it. */
+/** Converts the Kafka protocol's list of task offsets to a map by subtopology and partition. */
 export function offsetsFrom(listed: readonly WireOffset[]): TaskOffsets {
   const offsets = new Map<string, Map<number, Int64>>();
   for (const { subtopologyId, partition, offset } of listed) {

@@ -16,14 +16,17 @@ function errorsIn(answer: unknown): readonly string[] {
   );
 }
 
-/** A handler that sees only what its caller may do, where there is an authorizer. No broker starts with one that has no line. */
+/**
+ * Wraps a handler with the ACL checks of its API, which apply if an authorizer is configured, and with auditing of
+ * changes. Throws at start-up if the API has no permission rule.
+ */
 export function guarded<Context extends NodeRequestContext>(
   handler: ApiHandler<Api, Context>,
 ): ApiHandler<Api, Context> {
   type Handle = ApiHandler<Api, Context>['handle'];
   const { api } = handler;
   const permission = PERMISSIONS.find((each) => each.api.key === api.key);
-  invariant(permission !== undefined, 'every API says what it needs', { api: api.name });
+  invariant(permission !== undefined, 'every API must have a permission rule', { api: api.name });
   const unchecked: Handle = (request, context) => handler.handle(request, context);
   const audited: Handle = async (request, context) => {
     // The guards remove denied items. A request with none left changes nothing, and its denials are already audited.

@@ -15,7 +15,7 @@ const looking = (operation: Operation, ...apis: api.Api[]) => apis.map((each) =>
 const changing = (operation: Operation, ...apis: api.Api[]) =>
   looking(operation, ...apis).map((each) => each.changes());
 
-/** The cluster, configurations, and security itself. */
+/** The ACL rules of the cluster, config and security APIs. */
 export const CLUSTER_PERMISSIONS: readonly AnyPermission[] = [
   ...anybody(api.apiVersions, api.saslHandshake, api.saslAuthenticate),
   // Kafka requires ALTER from a client that lists the controllers, and nothing from one that lists the brokers.
@@ -23,7 +23,7 @@ export const CLUSTER_PERMISSIONS: readonly AnyPermission[] = [
     endpointType === 'controller' ? access.denial('ALTER', 'CLUSTER') : undefined,
   ),
   ...anybody(api.getTelemetrySubscriptions, api.pushTelemetry),
-  // Refused to everybody.
+  // No ACL check: the delegation token handlers reject every request.
   ...anybody(api.createDelegationToken, api.renewDelegationToken, api.expireDelegationToken),
   ...anybody(api.describeDelegationToken),
   ...looking('DESCRIBE', api.describeLogDirs, api.describeQuorum, api.listPartitionReassignments),

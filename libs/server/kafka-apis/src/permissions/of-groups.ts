@@ -18,7 +18,10 @@ const coordinated =
     return type === undefined ? access.denial('CLUSTER_ACTION', 'CLUSTER') : access.denial('DESCRIBE', type, key);
   };
 
-/** Of a topic that may not be seen nothing is told, and its name only where the caller has `named` it himself. */
+/**
+ * Hides the offsets of topics that the caller may not describe. Such a topic gets TOPIC_AUTHORIZATION_FAILED if the
+ * request `named` it, and is omitted otherwise.
+ */
 async function offsetsSeen<
   Topic extends Exclude<TopicItem, string> & { readonly partitions: readonly { readonly partitionIndex: number }[] },
 >(
@@ -62,7 +65,9 @@ const topicsOfTopology = (topology: { readonly subtopologies?: readonly Subtopol
 
 type Assignment = { readonly topicPartitions: readonly TopicItem[] } | null | undefined;
 
-/** A group with an assigned topic that the caller may not describe is denied. Such a topic is omitted from subscriptions. */
+/**
+ * Denies a group that is assigned a topic which the caller may not describe, and omits such topics from subscriptions.
+ */
 function groupsSeen<
   Group extends { readonly members: readonly object[]; readonly topology?: Parameters<typeof topicsOfTopology>[0] },
 >({ groups }: { readonly groups: readonly Group[] }, context: NodeRequestContext) {
@@ -83,7 +88,7 @@ function groupsSeen<
   };
 }
 
-/** Groups of all kinds, and their offsets. */
+/** The ACL rules of the group and offset APIs, for all group types. */
 export const GROUP_PERMISSIONS: readonly AnyPermission[] = [
   to(api.findCoordinator)
     .needs(({ key, keyType }, context) =>
@@ -145,6 +150,6 @@ export const GROUP_PERMISSIONS: readonly AnyPermission[] = [
   to(api.alterShareGroupOffsets).changes().needs(group('READ')).each('topics', topic('READ')),
   to(api.deleteShareGroupOffsets).changes().needs(group('DELETE')).each('topics', topic('READ')),
   to(api.shareAcknowledge).needs(group('READ')).each('topics', topic('READ')),
-  // Its handler asks too: a session has topics that the request has not.
+  // The handler also checks READ, because a share session contains topics that the request does not list.
   to(api.shareFetch).needs(group('READ')).each('topics', topic('READ')),
 ];

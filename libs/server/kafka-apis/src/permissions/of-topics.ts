@@ -2,7 +2,10 @@ import * as api from '@milena/kafka-protocol';
 import { errorCode, ZERO_UUID } from '@milena/model';
 import { clusterOr, to, topic, topicOf, type AnyPermission, type Check, type TopicItem } from './permission';
 
-/** Who may see a topic is told that there is none before he is told that he may not delete it. */
+/**
+ * Checks a topic deletion. A caller who may describe a missing topic gets UNKNOWN_TOPIC_OR_PARTITION rather than a
+ * denial of DELETE.
+ */
 const deletable: Check<TopicItem> = clusterOr('DELETE', (item, context) => {
   if (typeof item === 'object' && item.name !== null && item.topicId !== ZERO_UUID) return 'INVALID_REQUEST';
   const isThere = context.broker.image().topicByName(topicOf(item, context) ?? '') !== undefined;
@@ -16,14 +19,15 @@ const UNTOLD = {
   configs: [],
 };
 
-/** Records and topics. */
+/** The ACL rules of the record and topic APIs. */
 export const TOPIC_PERMISSIONS: readonly AnyPermission[] = [
   to(api.produce)
     .needs(({ transactionalId: id }, { access }) =>
       id === null ? undefined : access.denial('WRITE', 'TRANSACTIONAL_ID', id),
     )
     .each('topicData', topic('WRITE')),
-  // Their handlers ask: for READ, because a session has topics that the request has not; for DESCRIBE, because no topic means all.
+  // Checked in the handlers: Fetch checks READ, because a session contains topics that the request does not list; the
+  // other two check DESCRIBE, because a request without topics means all topics.
   to(api.fetch),
   to(api.metadata),
   to(api.describeTopicPartitions),

@@ -2,13 +2,13 @@ import * as api from '@milena/kafka-protocol';
 import { cluster, clusterOr, group, isSeen, to, topic, type AnyPermission, type Check, type Guard } from './permission';
 import { mapInSlices } from '../map-in-slices';
 
-/** From here on AddPartitionsToTxn is one of brokers (KIP-890). */
+/** First version of AddPartitionsToTxn that only brokers send (KIP-890). */
 const OF_BROKERS_SINCE = 4;
 
 const writes: Check<{ readonly transactionalId: string | null }> = ({ transactionalId }, { access }) =>
   access.denial('WRITE', 'TRANSACTIONAL_ID', transactionalId ?? '');
 
-/** Partitions are added all or none. */
+/** If any topic is denied, no partition is added, and the allowed topics get OPERATION_NOT_ATTEMPTED. */
 const addsAll: Guard<typeof api.addPartitionsToTxn> = async (request, context, next) => {
   const errors = request.v3AndBelowTopics.map((each) => topic('WRITE')(each, context));
   if (errors.every((error) => error === undefined)) return next(request);
@@ -22,7 +22,7 @@ const addsAll: Guard<typeof api.addPartitionsToTxn> = async (request, context, n
   return { throttleTimeMs: 0, resultsByTopicV3AndBelow: results.flat() };
 };
 
-/** Producer ids and transactions. */
+/** The ACL rules of the producer id and transaction APIs. */
 export const TRANSACTION_PERMISSIONS: readonly AnyPermission[] = [
   to(api.initProducerId).needs((request, context) => {
     if (request.transactionalId !== null) return writes(request, context);

@@ -11,24 +11,30 @@ type ItemOf<List> = List extends readonly (infer Item)[] ? Item : never;
 
 const SHORT_LIST_MAX = 1000;
 
-/** Stands before a handler, which is `next`: refuses a request, hands on a part of it, or shows a part of the answer. */
+/**
+ * Authorization middleware around a handler (`next`). It can deny the request, pass on part of it, or filter the
+ * response.
+ */
 export type Guard<A extends Api = Api> = (
   request: RequestOf<A>,
   context: NodeRequestContext,
   next: (request: RequestOf<A>) => Answer<A>,
 ) => Answer<A>;
 
-/** Undefined where something is allowed, else its error. */
+/** An authorization check. Returns undefined if the operation is allowed, otherwise the error. */
 export type Check<Asked> = (asked: Asked, context: NodeRequestContext) => ErrorName | undefined;
 
-/** What an API needs: guards in the order in which they are asked. Without any it is for everybody. */
+/**
+ * The ACL rule of one API: its guards, in the order in which they run. An API without guards is open to every
+ * principal.
+ */
 export class Permission<A extends Api> {
   readonly guards: Guard[] = [];
   isChange = false;
 
   constructor(readonly api: A) {}
 
-  /** It is an administrator's change, and audited. */
+  /** Marks the API as an administrative change, which is audited. */
   changes(): this {
     this.isChange = true;
     return this;
@@ -39,7 +45,7 @@ export class Permission<A extends Api> {
     return this;
   }
 
-  /** Refuses all of a request or nothing. */
+  /** Adds a check that allows or denies the entire request. */
   needs(check: Check<RequestOf<A>>): this {
     return this.by(async (request, context, next) => {
       const error = check(request, context);
@@ -47,7 +53,7 @@ export class Permission<A extends Api> {
     });
   }
 
-  /** Refuses items of one of its lists, and hands the rest on. */
+  /** Adds a check for each item of one list in the request. Denied items get an error; the rest go to the handler. */
   each<List extends keyof RequestOf<A> & string>(
     list: List,
     check: (
@@ -76,7 +82,7 @@ export class Permission<A extends Api> {
     });
   }
 
-  /** Changes what the caller may not see of an answer. */
+  /** Adds a filter that removes from the response what the caller may not see. */
   shows(
     shown: (
       answer: ResponseInputOf<A>,
@@ -91,29 +97,32 @@ export class Permission<A extends Api> {
   }
 
   #refusal(request: RequestOf<A>, { apiVersion }: NodeRequestContext, error: ErrorName): ResponseInputOf<A> {
-    if (request['acks'] === 0) throw new CloseConnection(`${error}, and no answer is wanted`);
+    if (request['acks'] === 0) throw new CloseConnection(`request with acks=0 was denied: ${error}`);
     return refusalOf(this.api, apiVersion, request, error);
   }
 }
 
-/** A line of the table. */
+/** The ACL rule of any API, as stored in the permission tables. */
 export type AnyPermission = Pick<Permission<Api>, 'guards' | 'isChange'> & { readonly api: { readonly key: number } };
 
-/** Begins the line of an API. */
+/** Starts building the ACL rule of an API. */
 export const to = <A extends Api>(api: A): Permission<A> => new Permission(api);
 
-/** The ways in which messages name a topic. */
+/** The forms in which requests and responses refer to a topic. */
 export type TopicItem =
   string | ({ readonly [Field in 'name' | 'topic' | 'topicName']?: string | null } & { readonly topicId?: Uuid });
 
-/** The name of the topic that is meant; undefined for an id that none has. */
+/** The name of the topic that an item refers to; undefined for an unknown topic id. */
 export function topicOf(item: TopicItem, { broker }: NodeRequestContext): string | undefined {
   if (typeof item === 'string') return item;
   const { topicId = ZERO_UUID, name, topic: called = name, topicName = called } = item;
   return topicName || topicId === ZERO_UUID ? (topicName ?? '') : broker.image().topicById(topicId)?.name;
 }
 
-/** An id that is unknown now is refused here: it may be known by the time that the handler, or the controller, looks. */
+/**
+ * Checks an operation on a topic. An unknown topic id is rejected here, because it could become known before the
+ * handler or the controller resolves it, and would then bypass the ACLs.
+ */
 export const topic =
   (operation: Operation): Check<TopicItem> =>
   (item, context) => {
@@ -121,23 +130,23 @@ export const topic =
     return name === undefined ? 'UNKNOWN_TOPIC_ID' : context.access.denial(operation, 'TOPIC', name);
   };
 
-/** Whether a topic may stand in a list. */
+/** Whether the caller may describe a topic, and so may see it in a response. */
 export const isSeen = (item: TopicItem, context: NodeRequestContext): boolean =>
   context.access.may('DESCRIBE', 'TOPIC', topicOf(item, context) ?? '');
 
-/** Of a group by its id, or of what names one. */
+/** Checks an operation on a group, given as a group id or as an object with one. */
 export const group =
   (operation: Operation): Check<string | { readonly groupId: string | null }> =>
   (item, { access }) =>
     access.denial(operation, 'GROUP', (typeof item === 'string' ? item : item.groupId) ?? '');
 
-/** Of the cluster, whatever is asked. */
+/** Checks an operation on the cluster resource, regardless of the request's content. */
 export const cluster =
   (operation: Operation): Check<unknown> =>
   (_, { access }) =>
     access.denial(operation, 'CLUSTER');
 
-/** Who may do this with the cluster needs nothing else. */
+/** Allows a caller who may perform `operation` on the cluster resource; applies `check` to every other caller. */
 export const clusterOr =
   <Asked>(operation: Operation, check: Check<Asked>): Check<Asked> =>
   (asked, context) =>

@@ -3,7 +3,7 @@ import { errorCode } from '@milena/model';
 import { AUDIT, EVENTS, FakeBroker, testUuid, topicRecords } from '../testing/fake-broker';
 
 describe('DeleteRecords', () => {
-  it('asks the log for partitions that exist, and tells where they begin now', async () => {
+  it('deletes from existing partitions, and returns their low watermarks', async () => {
     const broker = new FakeBroker();
     const topics = [
       {
@@ -32,7 +32,7 @@ describe('DeleteRecords', () => {
     ]);
   });
 
-  it('leaves topics alone that are compacted only, or internal', async () => {
+  it('rejects compact-only and internal topics', async () => {
     const broker = new FakeBroker();
     const entry = { name: 'cleanup.policy', value: 'compact' };
     broker.commit([{ type: 'ConfigRecord', resourceType: 'TOPIC', resourceName: AUDIT.name, ...entry }]);

@@ -10,10 +10,10 @@ import { mapInSlices } from '../map-in-slices';
 
 type PartitionResponse = ResponseInputOf<typeof deleteRecords>['topics'][number]['partitions'][number];
 
-/** Kafka's "everything up to the high watermark". */
+/** The offset that means "delete up to the high watermark" in DeleteRecords. */
 const HIGH_WATERMARK = -1;
 
-/** DeleteRecords: the leader forgets what is below an offset, and its followers after it (KIP-107). */
+/** DeleteRecords (KIP-107): the leader advances the log start offset, and its followers then do the same. */
 export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   api: deleteRecords,
   async handle({ topics }, context) {
@@ -38,7 +38,7 @@ export const deleteRecordsApi: ApiHandler<typeof deleteRecords> = {
   },
 };
 
-/** Only of topics whose policy is to delete: what is compacted away is decided by its keys. */
+/** Validates a deletion. The topic must not be internal, and its `cleanup.policy` must include `delete`. */
 function checked(
   image: MetadataImage,
   config: BrokerConfig,
@@ -48,10 +48,15 @@ function checked(
 ): Result<RecordDeletion> {
   const found = requestedPartition(image, { name: topic }, partition);
   if (!found.ok) return found;
-  if (isInternalTopic(topic)) return failure('INVALID_TOPIC_EXCEPTION', `only brokers change topic '${topic}'`);
+  if (isInternalTopic(topic))
+    return failure('INVALID_TOPIC_EXCEPTION', `cannot delete records of internal topic '${topic}'`);
   const own = image.config({ type: 'TOPIC', name: topic });
   const policy = resolveTopicConfig(own, layeredServerConfig(serverConfigLayers(image, config))).list('cleanup.policy');
-  if (!policy.includes('delete')) return failure('POLICY_VIOLATION', `the policy of topic '${topic}' is not to delete`);
+  if (!policy.includes('delete'))
+    return failure(
+      'POLICY_VIOLATION',
+      `cannot delete records of topic '${topic}': its cleanup.policy does not include delete`,
+    );
   return success({
     topicPartition: { topic, partition },
     before: before === HIGH_WATERMARK ? 'high-watermark' : before,

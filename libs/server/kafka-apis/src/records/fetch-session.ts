@@ -4,23 +4,28 @@ type Topics = RequestOf<typeof fetch>['topics'];
 type Responses = ResponseInputOf<typeof fetch>['responses'];
 type Position = Topics[number]['partitions'][number];
 
-/** A partition of a session: where its client reads, and what it was told last. */
+/** A partition in a fetch session: its fetch position, and the offsets last sent to the client. */
 interface Kept extends Pick<Topics[number], 'topic' | 'topicId'> {
   readonly position: Position;
   told?: { readonly highWatermark: number; readonly logStartOffset: number | undefined } | undefined;
 }
 
-/** Of name and id one is set, by the version of the request. */
+/**
+ * The key of a partition in a session. Either the topic name or the topic id is set, depending on the request version.
+ */
 const keyOf = ({ topic, topicId }: Pick<Responses[number], 'topic' | 'topicId'>, partition: number): string =>
   `${topicId}${topic}:${partition}`;
 
-/** The partitions that a client reads (KIP-227): its requests name those where it has moved, answers those with news. */
+/**
+ * An incremental fetch session (KIP-227). Requests list only partitions whose fetch position changed, and responses
+ * only partitions with changes.
+ */
 export class FetchSession {
-  /** Which the next request must have. */
+  /** The session epoch that the next request must carry. */
   epoch = 1;
-  /** Monotonic milliseconds. */
+  /** Time of the last use, in milliseconds on the monotonic clock. */
   usedMs = 0;
-  /** Whoever got records last is last, so that a bounded answer starves nobody. */
+  /** A partition that returns records moves to the end, so that the response size limit starves no partition. */
   readonly #partitions = new Map<string, Kept>();
 
   constructor(
@@ -32,7 +37,7 @@ export class FetchSession {
     return this.#partitions.size;
   }
 
-  /** Takes in the positions that a request names, and forgets the partitions that it gives up. */
+  /** Applies an incremental request: updates the fetch positions and removes the forgotten partitions. */
   update({ topics, forgottenTopicsData }: Pick<RequestOf<typeof fetch>, 'topics' | 'forgottenTopicsData'>): void {
     for (const { topic, topicId, partitions } of topics) {
       for (const position of partitions) {
@@ -45,7 +50,7 @@ export class FetchSession {
     }
   }
 
-  /** All its partitions, as a full request would name them. */
+  /** All partitions of the session, in the form of a full fetch request. */
   topics(): Topics {
     const topics: { topic: string; topicId: string; partitions: Position[] }[] = [];
     for (const { topic, topicId, position } of this.#partitions.values()) {
@@ -56,7 +61,7 @@ export class FetchSession {
     return topics;
   }
 
-  /** What of a full answer is news, which counts as told. */
+  /** Reduces a full response to the partitions that changed, and records their state as sent. */
   tell(responses: Responses): Responses {
     return responses.flatMap((topic) => {
       const partitions = topic.partitions.filter((answer) => this.#isNews(keyOf(topic, answer.partitionIndex), answer));

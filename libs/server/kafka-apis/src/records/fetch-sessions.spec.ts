@@ -6,7 +6,7 @@ import { FetchSessions } from './fetch-sessions';
 function broker(slots: number) {
   const time = createVirtualTime();
   const sessions = new FetchSessions({ clock: time.clock, random: createSeededRandom(1) }, slots);
-  /** The id of its session, 0 without one, or why not. */
+  /** Sends a fetch request. Returns its session id, 0 if it gets no session, or the error. */
   const ask = ({ id = 0 as unknown, epoch = 0, length = 1, topic = 't' } = {}) => {
     const partitions = Array.from({ length }, (_, partition) => ({ partition }));
     const request = {
@@ -22,7 +22,7 @@ function broker(slots: number) {
 }
 
 describe('fetch sessions', () => {
-  it('are as many as there are slots; one that was not used for two minutes makes room', async () => {
+  it('are limited to the number of slots; one unused for two minutes is evicted', async () => {
     const { time, ask } = broker(2);
     const [used, unused] = [ask(), ask()];
     await time.advance(119_000);
@@ -32,14 +32,14 @@ describe('fetch sessions', () => {
     expect([ask({ id: used, epoch: 2 }), ask({ id: unused, epoch: 1 })]).toEqual([used, 'FETCH_SESSION_ID_NOT_FOUND']);
   });
 
-  it('hold a bounded number of partitions, however they grow, and give their room back', () => {
+  it('hold a bounded number of partitions as they grow, and free that capacity again', () => {
     const { ask } = broker(9);
     const id = ask({ length: 100_000 });
     expect([ask(), ask({ id, epoch: 1, topic: 'more' })]).toEqual([0, 'FETCH_SESSION_ID_NOT_FOUND']);
     expect(ask({ length: 100_000 })).toBeGreaterThan(0);
   });
 
-  it('hold no name that is too long for a topic', () => {
+  it('are not created for an overlong topic name', () => {
     expect(broker(9).ask({ topic: 'x'.repeat(250) })).toBe(0);
   });
 });

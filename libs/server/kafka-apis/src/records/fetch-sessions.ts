@@ -6,15 +6,18 @@ import { FetchSession } from './fetch-session';
 
 type FetchRequest = RequestOf<typeof fetch>;
 
-/** Epochs of full requests: one that wants a new session, one that wants none. */
+/** Session epochs of full fetch requests: 0 creates a session, -1 uses none. */
 const [INITIAL_EPOCH, FINAL_EPOCH] = [0, -1];
 const INT32_MAX = 0x7fffffff;
-/** A session that nobody has used for so long makes room, as Kafka's may. */
+/** A session that has been unused this long may be evicted, as in Kafka. */
 const UNUSED_MS = 120_000;
-/** Of all sessions together; some 30 MB. */
+/** Maximum number of partitions in all sessions together; about 30 MB. */
 const PARTITIONS_MAX = 100_000;
 
-/** The fetch sessions of a broker's clients (KIP-227). Who finds no room is answered without one, and goes on with full requests. */
+/**
+ * The broker's fetch session cache (KIP-227). If the cache is full, a client gets no session and continues with full
+ * fetch requests.
+ */
 export class FetchSessions {
   /** Least recently used first. */
   readonly #sessions = new Map<number, FetchSession>();
@@ -27,9 +30,11 @@ export class FetchSessions {
   ) {}
 
   /**
-   * The session that a request begins or continues, with the request taken in; undefined when it is to be answered as it stands.
-   * Failures, after which clients send a full request: FETCH_SESSION_ID_NOT_FOUND, also when the session has outgrown its room;
-   * INVALID_FETCH_SESSION_EPOCH; FETCH_SESSION_TOPIC_ID_ERROR when topics are named otherwise than before.
+   * Creates or continues the session of a request, and applies the request to it. Returns undefined if the request is
+   * served without a session. After each of these errors the client sends a full request:
+   * - FETCH_SESSION_ID_NOT_FOUND: the session is unknown or no longer fits in the cache
+   * - INVALID_FETCH_SESSION_EPOCH: the epoch is not the expected one
+   * - FETCH_SESSION_TOPIC_ID_ERROR: the client switched between topic names and topic ids
    */
   of(request: FetchRequest, hasTopicIds: boolean): Result<FetchSession | undefined> {
     const { sessionId, sessionEpoch } = request;
@@ -41,17 +46,24 @@ export class FetchSessions {
       begun.update({ topics: request.topics, forgottenTopicsData: [] });
       return success(this.#keep(begun, request) ? begun : undefined);
     }
-    if (known === undefined) return failure('FETCH_SESSION_ID_NOT_FOUND', `there is no session ${sessionId}`);
-    if (known.epoch !== sessionEpoch) return failure('INVALID_FETCH_SESSION_EPOCH', `${known.epoch} is next`);
-    if (known.hasTopicIds !== hasTopicIds) return failure('FETCH_SESSION_TOPIC_ID_ERROR', 'names and ids are mixed');
+    if (known === undefined) return failure('FETCH_SESSION_ID_NOT_FOUND', `fetch session ${sessionId} does not exist`);
+    if (known.epoch !== sessionEpoch)
+      return failure('INVALID_FETCH_SESSION_EPOCH', `expected fetch session epoch ${known.epoch}`);
+    if (known.hasTopicIds !== hasTopicIds)
+      return failure('FETCH_SESSION_TOPIC_ID_ERROR', 'a fetch session cannot mix topic names and topic ids');
     this.#remove(known);
     known.epoch = sessionEpoch === INT32_MAX ? 1 : sessionEpoch + 1;
     known.update(request);
     if (known.size === 0) return success(undefined);
-    return this.#keep(known, request) ? success(known) : failure('FETCH_SESSION_ID_NOT_FOUND', 'there is no room');
+    return this.#keep(known, request)
+      ? success(known)
+      : failure('FETCH_SESSION_ID_NOT_FOUND', 'the fetch session cache is full');
   }
 
-  /** False when there is no room for the session, or for a name that the request has brought into it. */
+  /**
+   * Caches a session, evicting unused ones if necessary. Returns false if it does not fit, or if the request has an
+   * overlong topic name.
+   */
   #keep(session: FetchSession, request: FetchRequest): boolean {
     session.usedMs = this.platform.clock.monotonicMs();
     if (request.topics.some(({ topic }) => topic.length > TOPIC_NAME_MAX_LENGTH)) return false;
@@ -70,7 +82,10 @@ export class FetchSessions {
     this.#partitions -= size;
   }
 
-  /** Drawn, so that a client of this broker's former life continues nobody else's. */
+  /**
+   * Session ids are random, so that a client of this broker's previous incarnation cannot continue another client's
+   * session.
+   */
   #newId(): number {
     const id = 1 + this.platform.random.below(INT32_MAX);
     return this.#sessions.has(id) ? this.#newId() : id;

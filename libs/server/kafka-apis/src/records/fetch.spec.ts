@@ -15,7 +15,7 @@ function request(
 const first = { partition: 0, fetchOffset: 3, partitionMaxBytes: 1000 };
 
 describe('Fetch', () => {
-  it('reads no more of a topic in its session once that is forbidden', async () => {
+  it('stops returning a topic in a session once READ is denied', async () => {
     const broker = new FakeBroker({ 'authorizer.class.name': 'any', 'allow.everyone.if.no.acl.found': 'true' });
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
     const { sessionId } = await broker.answer(fetch, 18, request([first], { sessionEpoch: 0 }));
@@ -28,7 +28,7 @@ describe('Fetch', () => {
     ]);
   });
 
-  it.each([4, 11, 12, 18])('hands the request on and answers what was read, version %i', async (version) => {
+  it.each([4, 11, 12, 18])('passes on the request and returns the records, version %i', async (version) => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) => entries.map((entry) => fetched(entry, Buffer.from('batches')));
     const answer = await broker.answer(fetch, version, request([first]));
@@ -67,7 +67,7 @@ describe('Fetch', () => {
     },
   );
 
-  it('asks for committed data and lists the aborted transactions only when the reader wants that', async () => {
+  it('reads committed data and lists aborted transactions only for read_committed', async () => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) =>
       entries.map((entry) => ({ ...fetched(entry), abortedTransactions: [{ producerId: 8, firstOffset: 1 }] }));
@@ -79,7 +79,7 @@ describe('Fetch', () => {
     expect(broker.fetches.map(({ isolation }) => isolation)).toEqual(['uncommitted', 'committed']);
   });
 
-  it('answers at once when one partition cannot be read, still reading the others', async () => {
+  it('responds immediately if one partition fails, and still reads the others', async () => {
     const broker = new FakeBroker();
     const answer = await broker.answer(
       fetch,
@@ -94,7 +94,7 @@ describe('Fetch', () => {
     expect(broker.fetches).toMatchObject([{ maxWaitMs: 0, entries: [{ fetchOffset: 3 }] }]);
   });
 
-  it('keeps an offset beyond every log within what can be counted from', async () => {
+  it('clamps a huge fetch offset to the safe integer range', async () => {
     const broker = new FakeBroker();
     await broker.answer(fetch, 11, request([{ ...first, fetchOffset: Number.MAX_SAFE_INTEGER }]));
     const asked = broker.fetches[0]?.entries[0]?.fetchOffset ?? 0;
@@ -102,7 +102,7 @@ describe('Fetch', () => {
     expect(Number.isSafeInteger(asked + 2 ** 32)).toBe(true);
   });
 
-  it('names topics by id from version 13 on', async () => {
+  it('identifies topics by id from version 13 on', async () => {
     const topics = [{ topicId: testUuid(99), partitions: [first] }];
     const answer = await new FakeBroker().answer(fetch, 13, request([], { topics }));
     expect(answer.responses).toMatchObject([
@@ -110,14 +110,14 @@ describe('Fetch', () => {
     ]);
   });
 
-  it('bounds the answer by fetch.max.bytes and never waits for more than fits', async () => {
+  it('limits the response to fetch.max.bytes, and never waits for more than that', async () => {
     const broker = new FakeBroker({ 'fetch.max.bytes': '2048' });
     await broker.answer(fetch, 11, request([first], { minBytes: 1_000_000, maxBytes: 0x7fffffff }));
     expect(broker.fetches).toMatchObject([{ minBytes: 2048, maxBytes: 2048 }]);
   });
 
   it.each([11, 18])(
-    'reads all partitions of a session in turns, and tells of news only, version %i',
+    'rotates through the partitions of a session, and returns only changes, version %i',
     async (version) => {
       const broker = new FakeBroker();
       let [sessionId, sessionEpoch] = [0, 0];
@@ -150,7 +150,7 @@ describe('Fetch', () => {
     ],
     ['an incremental fetch without a session', { sessionId: 0, sessionEpoch: 3 }, 'FETCH_SESSION_ID_NOT_FOUND'],
     ['an isolation level nobody knows', { isolationLevel: 2 }, 'INVALID_REQUEST'],
-  ] as const)('refuses %s', async (_name, session, error) => {
+  ] as const)('rejects %s', async (_name, session, error) => {
     const broker = new FakeBroker();
     const answer = await broker.answer(fetch, 11, request([], session));
     expect(answer).toMatchObject({ errorCode: errorCode(error), sessionId: 0, responses: [] });
@@ -160,12 +160,12 @@ describe('Fetch', () => {
   it.each([
     [14, { replicaId: 2 }],
     [15, { replicaState: { replicaId: 2, replicaEpoch: 1 } }],
-  ])('refuses a replica, version %i: replicas fetch over gRPC', async (version, replica) => {
+  ])('rejects a follower fetch, version %i: followers fetch over gRPC', async (version, replica) => {
     const answer = await new FakeBroker().answer(fetch, version, request([first], replica));
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });
 
-  it('passes on divergence, and the leader with its endpoint, in tagged fields', async () => {
+  it('returns the diverging epoch, and the leader with its endpoint, in tagged fields', async () => {
     const broker = new FakeBroker();
     broker.onFetch = ({ entries }) =>
       entries.map((entry, index) =>

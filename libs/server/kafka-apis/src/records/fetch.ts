@@ -15,23 +15,26 @@ type FetchTopic = FetchRequest['topics'][number];
 type FetchPartition = FetchTopic['partitions'][number];
 type FetchResponse = ResponseInputOf<typeof fetch>;
 type PartitionResponse = FetchResponse['responses'][number]['partitions'][number];
-/** Aborted transactions are null for whoever reads uncommitted records. */
+/** The fetch result of one partition. `abortedTransactions` is null for read_uncommitted. */
 type Outcome = Omit<FetchOutcome, 'topicPartition' | 'topicId' | 'abortedTransactions'> &
   Partial<Pick<FetchOutcome, 'topicPartition'>> & {
     readonly abortedTransactions: FetchOutcome['abortedTransactions'] | null;
   };
 
-/** First version that names topics by id. */
+/** First version that identifies topics by id. */
 const TOPIC_IDS_SINCE = 13;
 /** First version whose clients can read zstd (KIP-110). */
 const ZSTD_SINCE = 10;
-/** What is sent to older ones is looked at, and must be read for it. */
+/**
+ * Maximum response size for versions without zstd support, whose records must be read into memory to check their
+ * compression.
+ */
 const LOOKED_AT_BYTES_MAX = 1024 * 1024;
 const NO_RECORDS = Buffer.alloc(0);
 
 /**
- * Fetch for consumers, in sessions (KIP-227) or without; replicas of this broker's partitions fetch over gRPC. `records` is
- * never null, which librdkafka could not read (KAFKA-18646).
+ * Fetch for consumers, with or without a session (KIP-227). Followers fetch over gRPC instead. `records` is never null,
+ * which librdkafka cannot parse (KAFKA-18646).
  */
 export const fetchApi: ApiHandler<typeof fetch> = {
   api: fetch,
@@ -46,7 +49,7 @@ export const fetchApi: ApiHandler<typeof fetch> = {
     if (session === undefined) return answerInFull(request, isolation.value, context);
     const { id, epoch } = session;
     const full = await answerInFull({ ...request, topics: session.topics() }, isolation.value, context);
-    // Its client has gone on by another connection, and will not hear this.
+    // The client has continued the session on another connection, and will not read this response.
     if (session.epoch !== epoch) return refuse('INVALID_FETCH_SESSION_EPOCH');
     return { ...full, sessionId: id, responses: session.tell(full.responses) };
   },
@@ -62,7 +65,7 @@ async function answerInFull(
     const name = apiVersion >= TOPIC_IDS_SINCE ? image.topicById(topic.topicId)?.name : topic.topic;
     const denial = name === undefined ? undefined : access.denial('READ', 'TOPIC', name);
     return topic.partitions.map((partition) =>
-      denial ? failure(denial, 'not allowed') : fetchEntry(topic, partition, image, apiVersion),
+      denial ? failure(denial, 'not authorized to read the topic') : fetchEntry(topic, partition, image, apiVersion),
     );
   });
   const readable = entries.flatMap((entry) => (entry.ok ? [entry.value] : []));
@@ -102,7 +105,8 @@ function fetchEntry(
   const naming = version >= TOPIC_IDS_SINCE ? { topicId: topic.topicId } : { name: topic.topic };
   const found = requestedPartition(image, naming, partition.partition);
   if (!found.ok) return found;
-  if (partition.fetchOffset < 0) return failure('OFFSET_OUT_OF_RANGE', `offset ${partition.fetchOffset}`);
+  if (partition.fetchOffset < 0)
+    return failure('OFFSET_OUT_OF_RANGE', `fetch offset ${partition.fetchOffset} is negative`);
   const { name, id } = found.value;
   return success({
     topicPartition: { topic: name, partition: partition.partition },
@@ -126,16 +130,19 @@ function refused({ error }: ReturnType<typeof failure>): Outcome {
 }
 
 function readOutcome(outcome: FetchOutcome | undefined, version: number): Outcome {
-  if (outcome === undefined) return refused(failure('UNKNOWN_SERVER_ERROR', 'no outcome'));
+  if (outcome === undefined)
+    return refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
   if (version >= ZSTD_SINCE || !holdsZstd(bytesNow(outcome.records))) return outcome;
-  return refused(failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd needs fetch version ${ZSTD_SINCE}`));
+  return refused(
+    failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd compression requires Fetch version ${ZSTD_SINCE} or later`),
+  );
 }
 
 function holdsZstd(records: Buffer): boolean {
   try {
     for (const { header } of batchesOf(records)) if (header.compression === 'zstd') return true;
   } catch (error) {
-    // The last batch of an answer may be cut off.
+    // The last batch of a fetch response may be truncated.
     if (!(error instanceof MalformedInput)) throw error;
   }
   return false;
@@ -147,7 +154,9 @@ function response(request: FetchRequest, outcomes: readonly Outcome[], hints: Le
     topic,
     topicId,
     partitions: partitions.map(({ partition }): PartitionResponse => {
-      const outcome = outcomes[next++] ?? refused(failure('UNKNOWN_SERVER_ERROR', 'no outcome'));
+      const outcome =
+        outcomes[next++] ??
+        refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'));
       return {
         partitionIndex: partition,
         errorCode: errorCode(outcome.error),

@@ -3,7 +3,7 @@ import { NO_NODE, type ErrorName, type TopicPartition } from '@milena/model';
 import type { CurrentLeader } from '@milena/replica-manager';
 import { clientEndpoint, type ClientEndpoint } from '../cluster/client-endpoints';
 
-/** Outcome for a partition, with the leader that was known when it was decided. */
+/** The result for a partition, with the leader that was known when the result was produced. */
 export interface LedOutcome {
   readonly error: ErrorName;
   readonly topicPartition?: TopicPartition;
@@ -11,8 +11,8 @@ export interface LedOutcome {
 }
 
 /**
- * Collects the leaders that go along with errors and where they are reached, so that a client moves on without asking
- * for metadata (KIP-951).
+ * Collects the current leaders and their endpoints to return with leadership errors, so that a client can retry without
+ * a Metadata request (KIP-951).
  */
 export class LeaderHints {
   readonly #endpoints = new Map<number, ClientEndpoint>();
@@ -22,7 +22,7 @@ export class LeaderHints {
     readonly listenerName: string,
   ) {}
 
-  /** The leader to name beside an error; null when the error has nothing to do with leadership or none is known. */
+  /** The current leader to return with an error; null if the error is not about leadership or no leader is known. */
   for(outcome: LedOutcome): CurrentLeader | null {
     const { error, topicPartition, currentLeader } = outcome;
     if (error !== 'NOT_LEADER_OR_FOLLOWER' && error !== 'FENCED_LEADER_EPOCH') return null;
@@ -39,7 +39,7 @@ export class LeaderHints {
     return state && { leaderId: state.leader, leaderEpoch: state.leaderEpoch };
   }
 
-  /** Endpoints of the leaders named so far, each once. */
+  /** The distinct endpoints of the leaders returned so far. */
   endpoints(): readonly ClientEndpoint[] {
     return [...this.#endpoints.values()];
   }

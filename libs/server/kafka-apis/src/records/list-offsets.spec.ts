@@ -18,7 +18,7 @@ describe('ListOffsets', () => {
     [-3, 7, 'max-timestamp'],
     [-4, 8, 'earliest'],
     [1234, 1, 1234],
-  ])('timestamp %i in version %i asks the log for %s', async (timestamp, version, spec) => {
+  ])('timestamp %i in version %i queries the log for %s', async (timestamp, version, spec) => {
     const broker = new FakeBroker();
     expect(await answer(broker, version, request(timestamp))).toMatchObject({ errorCode: 0, offset: 42 });
     expect(broker.offsetQueries).toMatchObject([
@@ -32,7 +32,7 @@ describe('ListOffsets', () => {
     [-5, 8],
     [-6, 10],
     [-7, 11],
-  ])('timestamp %i is not known in version %i', async (timestamp, version) => {
+  ])('timestamp %i is not supported in version %i', async (timestamp, version) => {
     const broker = new FakeBroker();
     expect(await answer(broker, version, request(timestamp))).toMatchObject({
       errorCode: errorCode('UNSUPPORTED_VERSION'),
@@ -54,7 +54,7 @@ describe('ListOffsets', () => {
     });
   });
 
-  it('carries leader epoch and isolation to the log and the error back', async () => {
+  it('passes the leader epoch and isolation level to the log, and returns its error', async () => {
     const broker = new FakeBroker();
     broker.onListOffsets = () => ({ error: 'UNKNOWN_LEADER_EPOCH', timestamp: -1, offset: -1, leaderEpoch: -1 });
     expect(await answer(broker, 4, request(-1, 0, 1))).toMatchObject({ errorCode: errorCode('UNKNOWN_LEADER_EPOCH') });
@@ -64,13 +64,13 @@ describe('ListOffsets', () => {
   it.each([
     [5, 'OFFSET_NOT_AVAILABLE'],
     [4, 'LEADER_NOT_AVAILABLE'],
-  ] as const)('tells a client of version %i to try again by %s', async (version, error) => {
+  ] as const)('makes a client of version %i retry with %s', async (version, error) => {
     const broker = new FakeBroker();
     broker.onListOffsets = () => ({ error: 'OFFSET_NOT_AVAILABLE', timestamp: -1, offset: -1, leaderEpoch: -1 });
     expect(await answer(broker, version, request(-1))).toMatchObject({ errorCode: errorCode(error) });
   });
 
-  it('refuses an isolation level nobody knows, and a partition that is named twice', async () => {
+  it('rejects an unknown isolation level and a duplicate partition', async () => {
     const broker = new FakeBroker();
     const refused = { partitionIndex: 0, errorCode: errorCode('INVALID_REQUEST'), offset: -1 };
     expect(await answer(broker, 7, request(-1, 0, 2))).toMatchObject(refused);
@@ -81,7 +81,7 @@ describe('ListOffsets', () => {
     expect(broker.offsetQueries).toEqual([]);
   });
 
-  it('answers an unknown partition with the error clients retry', async () => {
+  it('returns a retriable error for an unknown partition', async () => {
     expect(await answer(new FakeBroker(), 7, request(-1, 8))).toMatchObject({
       errorCode: errorCode('UNKNOWN_TOPIC_OR_PARTITION'),
     });

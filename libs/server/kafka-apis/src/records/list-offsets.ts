@@ -13,8 +13,8 @@ type Partition = Topic['partitions'][number];
 type PartitionResponse = ResponseInputOf<typeof listOffsets>['topics'][number]['partitions'][number];
 
 /**
- * Timestamps below zero ask for a place in the log, each from some version on. Nothing is kept in tiered storage here:
- * the earliest local offset is the earliest one, and there is no tiered offset to name.
+ * The negative timestamps that request a special offset, each with the first version that supports it. There is no
+ * tiered storage, so the earliest local offset is the earliest offset, and there are no tiered offsets.
  */
 const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly spec: OffsetSpec | 'none' }> = new Map(
   [
@@ -27,10 +27,13 @@ const SPECIAL_TIMESTAMPS: ReadonlyMap<number, { readonly since: number; readonly
   ],
 );
 
-/** First version whose clients know OFFSET_NOT_AVAILABLE (KIP-207); earlier ones try again after LEADER_NOT_AVAILABLE. */
+/**
+ * First version that supports OFFSET_NOT_AVAILABLE (KIP-207). Earlier versions get LEADER_NOT_AVAILABLE, which they
+ * retry.
+ */
 const OFFSET_NOT_AVAILABLE_SINCE = 5;
 
-/** ListOffsets: the first offset at or after a timestamp, or one of the special places. */
+/** ListOffsets: the first offset at or after a timestamp, or a special offset such as earliest or latest. */
 export const listOffsetsApi: ApiHandler<typeof listOffsets> = {
   api: listOffsets,
   async handle(request, context) {
@@ -64,7 +67,7 @@ interface AskedTopic {
   readonly partitions: ReadonlyMap<number, Partition | 'repeated'>;
 }
 
-/** Each partition once: of one that is named again nobody knows which question counts. */
+/** Groups the partitions by topic and marks duplicates, which are rejected because they are ambiguous. */
 function eachOnce(topics: readonly Topic[]): readonly AskedTopic[] {
   const asked = new Map<string, Map<number, Partition | 'repeated'>>();
   for (const { name, partitions } of topics) {
@@ -88,11 +91,11 @@ function question(
   const { partitionIndex, timestamp, currentLeaderEpoch } = partition;
   const special = SPECIAL_TIMESTAMPS.get(timestamp);
   if (timestamp < 0 && (special === undefined || version < special.since)) {
-    return failure('UNSUPPORTED_VERSION', `timestamp ${timestamp} is not known in version ${version}`);
+    return failure('UNSUPPORTED_VERSION', `timestamp ${timestamp} is not supported in ListOffsets version ${version}`);
   }
   const found = requestedPartition(image, { name: topic }, partitionIndex);
   if (!found.ok) return found;
-  // Asked all the same where there is nothing to name, so that leader and epoch are checked.
+  // Query the log even for a tiered offset, so that leadership and leader epoch are checked.
   const spec = special === undefined ? timestamp : special.spec === 'none' ? 'latest' : special.spec;
   return success({
     topicPartition: { topic: found.value.name, partition: partitionIndex },

@@ -3,7 +3,7 @@ import { errorCode } from '@milena/model';
 import { EVENTS, FakeBroker } from '../testing/fake-broker';
 
 describe('OffsetForLeaderEpoch', () => {
-  it.each([2, 3, 4])('answers where the epoch ends, version %i', async (version) => {
+  it.each([2, 3, 4])('returns the end offset of the epoch, version %i', async (version) => {
     const broker = new FakeBroker();
     const partitions = [1, 9].map((partition) => ({ partition, currentLeaderEpoch: 5, leaderEpoch: 4 }));
     const { topics } = await broker.answer(offsetForLeaderEpoch, version, {

@@ -7,7 +7,10 @@ import { mapInSlices } from '../map-in-slices';
 
 type EpochEnd = ResponseInputOf<typeof offsetForLeaderEpoch>['topics'][number]['partitions'][number];
 
-/** OffsetForLeaderEpoch: where an epoch ends in the leader's log, so that a consumer notices truncation (KIP-320). */
+/**
+ * OffsetForLeaderEpoch: the end offset of a leader epoch in the leader's log, which lets a consumer detect truncation
+ * (KIP-320).
+ */
 export const offsetForLeaderEpochApi: ApiHandler<typeof offsetForLeaderEpoch> = {
   api: offsetForLeaderEpoch,
   async handle({ topics }, context) {

@@ -1,7 +1,7 @@
 import type { TopicOutcomes } from '@milena/groups';
 import type { ErrorName } from '@milena/model';
 
-/** Looks up what became of a partition; UNKNOWN_SERVER_ERROR for one nothing was said of. */
+/** Returns a lookup of the error code for a partition; UNKNOWN_SERVER_ERROR if the partition has no result. */
 export function outcomesByPartition(topics: readonly TopicOutcomes[]): (topic: string, partition: number) => ErrorName {
   const errors = new Map<string, Map<number, ErrorName>>();
   for (const { topic, partitions } of topics) {

@@ -25,7 +25,7 @@ async function errors(broker: FakeBroker, version: number, input: RequestInputOf
 }
 
 describe('Produce', () => {
-  it('appends the batches as they came and answers per partition in the order of the request', async () => {
+  it('appends the batches unchanged and responds per partition in request order', async () => {
     const broker = new FakeBroker();
     broker.onAppend = ({ entries }) => entries.map((entry, index) => appended(entry, 100 + index));
     const topics = [
@@ -53,7 +53,7 @@ describe('Produce', () => {
     });
   });
 
-  it('names topics by id from version 13 on', async () => {
+  it('identifies topics by id from version 13 on', async () => {
     const broker = new FakeBroker();
     const topics = [
       { topicId: EVENTS.id, partitionData: [{ index: 0, records: batch }] },
@@ -63,7 +63,7 @@ describe('Produce', () => {
     expect(broker.appends[0]?.entries).toHaveLength(1);
   });
 
-  it('lets no client write to an internal topic', async () => {
+  it('rejects writes to an internal topic', async () => {
     const broker = new FakeBroker();
     const offsets = { name: '__consumer_offsets', id: testUuid(60) };
     broker.commit(topicRecords(offsets, [1]));
@@ -72,7 +72,7 @@ describe('Produce', () => {
     expect(broker.appends[0]?.entries).toHaveLength(1);
   });
 
-  it('answers an unknown topic or partition with the error that clients retry', async () => {
+  it('returns a retriable error for an unknown topic or partition', async () => {
     const broker = new FakeBroker();
     const topics = [
       { name: 'missing', partitionData: [{ index: 0, records: batch }] },
@@ -87,13 +87,13 @@ describe('Produce', () => {
     ['acks of 2', 9, request(toEvents, 2), 'INVALID_REQUIRED_ACKS'],
     ['version 2, which is advertised only', 2, request(), 'UNSUPPORTED_VERSION'],
     ['version 0', 0, request(toEvents, 1), 'UNSUPPORTED_VERSION'],
-  ])('refuses %s for every partition', async (_name, version, input, error) => {
+  ])('rejects %s for every partition', async (_name, version, input, error) => {
     const broker = new FakeBroker();
     expect(await errors(broker, version, input)).toEqual([errorCode(error)]);
     expect(broker.appends).toEqual([]);
   });
 
-  it('refuses zstd before version 7, and transactional batches without a transactional id', async () => {
+  it('rejects zstd before version 7, and transactional batches without a transactional id', async () => {
     const withAttributes = (attributes: number) => {
       const bytes = Buffer.from(batch);
       bytes.writeInt16BE(attributes, 21);
@@ -110,7 +110,7 @@ describe('Produce', () => {
     expect(await errors(broker, 7, request(withTransaction))).toEqual([unauthorized, unauthorized]);
   });
 
-  it('hands on the transaction, and says what its coordinator said as clients of the version know it', async () => {
+  it("passes on the transaction, and maps coordinator errors to the client's version", async () => {
     const broker = new FakeBroker();
     const answers = async (version: number, error: ErrorName) => {
       broker.onAppend = ({ entries }) => entries.map((entry) => ({ ...appended(entry, -1), error }));
@@ -131,7 +131,7 @@ describe('Produce', () => {
     ]);
   });
 
-  it('refuses bytes that are not one batch before they come to the log', async () => {
+  it('rejects anything but exactly one batch before the append', async () => {
     const broker = new FakeBroker();
     const partitionData = [Buffer.alloc(80), null, batch].map((records, index) => ({ index: index % 2, records }));
     const codes = await errors(broker, 8, request([{ name: EVENTS.name, partitionData }]));
@@ -139,7 +139,7 @@ describe('Produce', () => {
     expect(broker.appends[0]?.entries).toHaveLength(1);
   });
 
-  it('names the records to blame, the first hundred with a text', async () => {
+  it('lists the invalid records, the first hundred with a message', async () => {
     const broker = new FakeBroker();
     const refusedRecords = Array.from({ length: 150 }, (_, index) => ({ index: index * 2, message: 'no key' }));
     broker.onAppend = ({ entries }) =>
@@ -150,7 +150,7 @@ describe('Produce', () => {
     expect(recordErrors?.filter(({ batchIndexErrorMessage }) => batchIndexErrorMessage === 'no key')).toHaveLength(100);
   });
 
-  it('names the leader and where it is reached when it is not the leader', async () => {
+  it('returns the current leader and its endpoint if it is not the leader', async () => {
     const broker = new FakeBroker();
     broker.onAppend = ({ entries }) =>
       entries.map((entry) => ({ ...appended(entry, -1), error: 'NOT_LEADER_OR_FOLLOWER' }));
@@ -163,13 +163,13 @@ describe('Produce', () => {
     expect(nodeEndpoints).toEqual([{ nodeId: 2, host: 'host2', port: 9092, rack: 'rack2' }]);
   });
 
-  it('answers nothing with acks=0', async () => {
+  it('sends no response with acks=0', async () => {
     const broker = new FakeBroker();
     expect(await broker.ask(produce, 7, request(toEvents, 0))).toBeUndefined();
     expect(broker.appends).toHaveLength(1);
   });
 
-  it('closes the connection when acks=0 fails, as nothing else would tell', async () => {
+  it('closes the connection if a request with acks=0 fails, because there is no response to carry the error', async () => {
     const broker = new FakeBroker();
     broker.onAppend = ({ entries }) =>
       entries.map((entry) => ({ ...appended(entry, -1), error: 'NOT_LEADER_OR_FOLLOWER' }));

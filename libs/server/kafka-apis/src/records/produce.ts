@@ -14,23 +14,23 @@ type ProduceRequest = RequestOf<typeof produce>;
 type TopicData = ProduceRequest['topicData'][number];
 type PartitionData = TopicData['partitionData'][number];
 type PartitionResponse = ResponseInputOf<typeof produce>['responses'][number]['partitionResponses'][number];
-/** What became of one partition; without `topicPartition` when it was refused before it came to the log. */
+/** The produce result of one partition. `topicPartition` is absent if the partition was rejected before the append. */
 type Outcome = Omit<AppendOutcome, 'topicPartition' | 'topicId'> & Partial<Pick<AppendOutcome, 'topicPartition'>>;
 
-/** First version whose clients can read zstd (KIP-110). */
+/** First version in which clients may send zstd (KIP-110). */
 const ZSTD_SINCE = 7;
-/** So many of the records to blame get a text of their own; the others only their number. */
+/** Maximum number of record errors that include a message. The rest carry only the record's index. */
 const RECORD_MESSAGES_MAX = 100;
-/** First version that adds partitions to a transaction by writing to them (KIP-890). */
+/** First version in which producing to a partition implicitly adds it to the transaction (KIP-890). */
 const ADDS_PARTITIONS_SINCE = 12;
-/** First version that names topics by id. */
+/** First version that identifies topics by id. */
 const TOPIC_IDS_SINCE = 13;
-/** PRODUCER_FENCED never comes of it: INVALID_PRODUCER_EPOCH tells producers to abort. */
+/** Produce never returns PRODUCER_FENCED: it returns INVALID_PRODUCER_EPOCH, which makes the producer abort. */
 const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 11 };
 
 /**
- * Produce: appends one batch per partition. With acks=0 nothing is answered, and an error closes the connection. While one
- * waits for replicas the next of its connection is appended.
+ * Produce: appends one batch per partition. With acks=0 there is no response, and an error closes the connection. While
+ * a request waits for replication, the next Produce request of the connection is already appended.
  */
 export const produceApi: ApiHandler<typeof produce> = {
   api: produce,
@@ -63,20 +63,20 @@ export const produceApi: ApiHandler<typeof produce> = {
     return response(request, outcomes, new LeaderHints(broker.image(), connection.listenerName));
   },
   refuseVersion(request) {
-    if (request.acks === 0) throw new CloseConnection('produce below version 3 is not served');
-    const refusal = refused(failure('UNSUPPORTED_VERSION', 'produce is served from version 3 on'));
+    if (request.acks === 0) throw new CloseConnection('Produce versions below 3 are not supported');
+    const refusal = refused(failure('UNSUPPORTED_VERSION', 'Produce versions below 3 are not supported'));
     const outcomes = request.topicData.flatMap(({ partitionData }) => partitionData.map(() => refusal));
     return response(request, outcomes, undefined);
   },
 };
 
-/** What the coordinator of a transaction said, as producers of the version know it. */
+/** Maps a transaction coordinator error to one that producers of this version understand. */
 function forVersion(error: ErrorName, version: number): ErrorName {
   if (error === 'CONCURRENT_TRANSACTIONS' && version >= ADDS_PARTITIONS_SINCE) return error;
   return producerError(unlessAskedLater(error, 'NOT_ENOUGH_REPLICAS'), version, KNOWN_ERRORS);
 }
 
-/** One result per partition in the order of the request: what to append, or why nothing will be. */
+/** One result per partition, in request order: the entry to append, or the error that prevents it. */
 function translated(request: ProduceRequest, image: MetadataImage, version: number): readonly Result<AppendEntry>[] {
   const refusal = requestRefusal(request);
   return request.topicData.flatMap((topic) =>
@@ -86,14 +86,14 @@ function translated(request: ProduceRequest, image: MetadataImage, version: numb
 
 function requestRefusal({ acks, transactionalId, topicData }: ProduceRequest) {
   if (acks !== 0 && acks !== 1 && acks !== -1)
-    return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, is ${acks}`);
+    return failure('INVALID_REQUIRED_ACKS', `acks must be 0, 1 or -1, but is ${acks}`);
   if (transactionalId !== null) return undefined;
   const batches = topicData.flatMap(({ partitionData }) => partitionData.map(({ records }) => records));
   if (!batches.some((batch) => batch !== null && headerOf(batch)?.isTransactional === true)) return undefined;
-  return failure('TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'a transactional batch without a transactional id');
+  return failure('TRANSACTIONAL_ID_AUTHORIZATION_FAILED', 'a transactional batch requires a transactional id');
 }
 
-/** Undefined for bytes that are no batch. */
+/** The header of a record batch; undefined if the bytes are malformed. */
 function headerOf(batch: Buffer): BatchHeader | undefined {
   try {
     return readBatchHeader(batch);
@@ -119,16 +119,19 @@ function appendEntry(
   const refusal = batchRefusal(batches, version);
   if (refusal !== undefined) return refusal;
   const { name, id } = found.value;
-  if (isInternalTopic(name)) return failure('INVALID_TOPIC_EXCEPTION', `only brokers write to topic '${name}'`);
+  if (isInternalTopic(name)) return failure('INVALID_TOPIC_EXCEPTION', `cannot produce to internal topic '${name}'`);
   return success({ topicPartition: { topic: name, partition: data.index }, topicId: id, batches });
 }
 
-/** What depends on the request rather than the log; everything else about a batch is judged where it is appended. */
+/**
+ * Checks the framing of a batch, and its compression against the request version. All other validation happens at the
+ * append.
+ */
 function batchRefusal(batches: Buffer, version: number): ReturnType<typeof failure> | undefined {
   const framed = checkProducedFrame(batches);
   if (!framed.ok) return framed;
   if (version >= ZSTD_SINCE || headerOf(batches)?.compression !== 'zstd') return undefined;
-  return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd needs produce version ${ZSTD_SINCE}`);
+  return failure('UNSUPPORTED_COMPRESSION_TYPE', `zstd compression requires Produce version ${ZSTD_SINCE} or later`);
 }
 
 function refused({ error }: ReturnType<typeof failure>): Outcome {
@@ -136,7 +139,9 @@ function refused({ error }: ReturnType<typeof failure>): Outcome {
 }
 
 function takeOutcome(outcome: Outcome | undefined): Outcome {
-  return outcome ?? refused(failure('UNKNOWN_SERVER_ERROR', 'no outcome'));
+  return (
+    outcome ?? refused(failure('UNKNOWN_SERVER_ERROR', 'the replica manager returned no result for the partition'))
+  );
 }
 
 function closeOnError(outcomes: readonly Outcome[]): undefined {

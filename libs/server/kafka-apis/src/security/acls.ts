@@ -16,9 +16,9 @@ import type { NodeApiHandler, NodeRequestContext } from '../api-handler';
 import { errorFields } from '../error-fields';
 import { mapInSlices } from '../map-in-slices';
 
-/** What Kafka's brokers answer without `authorizer.class.name`: there are no ACLs, and none can be made. */
+/** The error of all ACL APIs if `authorizer.class.name` is not set, as in Kafka. */
 const DISABLED = failure('SECURITY_DISABLED', 'no authorizer is configured');
-/** The requests have no timeout of their own; this is Kafka's default. */
+/** The ACL requests have no timeout field, so use Kafka's default request timeout. */
 const TIMEOUT_MS = 30_000;
 
 const valuesOf = <Value>(results: readonly Result<Value>[]): Value[] =>
@@ -28,7 +28,10 @@ function checked(filter: AclFilter, { access }: NodeRequestContext): Result<AclF
   if (!access.isChecked) return DISABLED;
   return isAclFilter(filter)
     ? success(filter)
-    : failure('INVALID_REQUEST', 'the filter has a number that means nothing');
+    : failure(
+        'INVALID_REQUEST',
+        'the ACL filter has an unknown resource type, pattern type, operation or permission type',
+      );
 }
 
 async function alter(
@@ -44,7 +47,7 @@ async function alter(
   return answer.ok ? answer.value.deleted : answer;
 }
 
-/** DescribeAcls: from the asked broker's own image. */
+/** DescribeAcls: served from this node's metadata image. */
 export const describeAclsApi: NodeApiHandler<typeof describeAcls> = {
   api: describeAcls,
   handle(request, context) {
@@ -59,7 +62,7 @@ export const describeAclsApi: NodeApiHandler<typeof describeAcls> = {
   },
 };
 
-/** CreateAcls: those that are well formed are made together by the active controller. */
+/** CreateAcls: forwards the valid ACLs to the active controller, which creates them together. */
 export const createAclsApi: NodeApiHandler<typeof createAcls> = {
   api: createAcls,
   async handle({ creations }, context) {
@@ -69,7 +72,10 @@ export const createAclsApi: NodeApiHandler<typeof createAcls> = {
   },
 };
 
-/** DeleteAcls: likewise. An ACL is told with every filter that means it. */
+/**
+ * DeleteAcls: forwards the valid filters to the active controller. A deleted ACL is listed under every filter that
+ * matches it.
+ */
 export const deleteAclsApi: NodeApiHandler<typeof deleteAcls> = {
   api: deleteAcls,
   async handle(request, context) {

@@ -9,12 +9,12 @@ import { mapInSlices } from '../map-in-slices';
 
 type Request = RequestOf<typeof alterUserScramCredentials>;
 
-/** The request has no timeout of its own; this is Kafka's default for requests. */
+/** The request has no timeout field, so use Kafka's default request timeout. */
 const TIMEOUT_MS = 30_000;
 
 /**
- * AlterUserScramCredentials: decided by the active controller. The salted password would do in place of the password, so it
- * ends here: what goes on only proves to know it.
+ * AlterUserScramCredentials: forwarded to the active controller. A salted password is enough to authenticate, so only
+ * the keys derived from it leave this node.
  */
 export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramCredentials> = {
   api: alterUserScramCredentials,
@@ -48,16 +48,17 @@ export const alterUserScramCredentialsApi: NodeApiHandler<typeof alterUserScramC
   },
 };
 
-/** Users for whom something is named that no credential can be made of. */
+/** The errors of users whose request has an empty password or an unknown mechanism. */
 function refusedUsers({ deletions, upsertions }: Request): ReadonlyMap<string, Result<null>> {
   const refused = new Map<string, Result<null>>();
   for (const { name, saltedPassword } of upsertions) {
-    if (saltedPassword.length === 0) refused.set(name, failure('UNACCEPTABLE_CREDENTIAL', 'there is no password'));
+    if (saltedPassword.length === 0)
+      refused.set(name, failure('UNACCEPTABLE_CREDENTIAL', 'the salted password must not be empty'));
   }
   for (const { name, mechanism } of [...deletions, ...upsertions]) {
     if (scramMechanism(mechanism) !== undefined) continue;
-    const why = failure('UNSUPPORTED_SASL_MECHANISM', `there is no SCRAM mechanism ${mechanism}`);
-    refused.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'a user has a name') : why);
+    const why = failure('UNSUPPORTED_SASL_MECHANISM', `unknown SCRAM mechanism ${mechanism}`);
+    refused.set(name, name === '' ? failure('UNACCEPTABLE_CREDENTIAL', 'the user name must not be empty') : why);
   }
   return refused;
 }

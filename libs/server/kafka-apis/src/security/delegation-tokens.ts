@@ -8,13 +8,16 @@ import { errorCode } from '@milena/model';
 import { ANONYMOUS } from '@milena/security';
 import type { ApiHandler } from '../api-handler';
 
-/** As a Kafka without `delegation.token.secret.key` answers; a token stands for whoever asked for it, so never for a stranger. */
+/**
+ * The error code that Kafka returns without `delegation.token.secret.key`. An anonymous client gets a different one,
+ * because a token represents the principal that requested it.
+ */
 const refused = ({ principal }: { readonly principal: string }): number =>
   errorCode(principal === ANONYMOUS ? 'DELEGATION_TOKEN_REQUEST_NOT_ALLOWED' : 'DELEGATION_TOKEN_AUTH_DISABLED');
-/** Kafka's word for a time that there is not. */
+/** Kafka's value for an absent timestamp. */
 const NO_TIME = -1;
 
-/** CreateDelegationToken. */
+/** CreateDelegationToken: always rejected, because delegation tokens are not supported. */
 export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> = {
   api: createDelegationToken,
   handle(_request, { connection }) {
@@ -35,7 +38,7 @@ export const createDelegationTokenApi: ApiHandler<typeof createDelegationToken> 
   },
 };
 
-/** RenewDelegationToken. */
+/** RenewDelegationToken: always rejected, because delegation tokens are not supported. */
 export const renewDelegationTokenApi: ApiHandler<typeof renewDelegationToken> = {
   api: renewDelegationToken,
   handle: (_request, { connection }) => ({
@@ -45,7 +48,7 @@ export const renewDelegationTokenApi: ApiHandler<typeof renewDelegationToken> = 
   }),
 };
 
-/** ExpireDelegationToken. */
+/** ExpireDelegationToken: always rejected, because delegation tokens are not supported. */
 export const expireDelegationTokenApi: ApiHandler<typeof expireDelegationToken> = {
   api: expireDelegationToken,
   handle: (_request, { connection }) => ({
@@ -55,7 +58,7 @@ export const expireDelegationTokenApi: ApiHandler<typeof expireDelegationToken> 
   }),
 };
 
-/** DescribeDelegationToken. */
+/** DescribeDelegationToken: always rejected, because delegation tokens are not supported. */
 export const describeDelegationTokenApi: ApiHandler<typeof describeDelegationToken> = {
   api: describeDelegationToken,
   handle: (_request, { connection }) => ({ errorCode: refused(connection), tokens: [], throttleTimeMs: 0 }),

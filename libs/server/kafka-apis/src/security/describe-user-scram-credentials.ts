@@ -5,7 +5,9 @@ import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 import { SCRAM_MECHANISMS } from './scram-mechanism';
 
-/** DescribeUserScramCredentials: mechanisms and iterations from the asked broker's own image, never a key. */
+/**
+ * DescribeUserScramCredentials: returns mechanisms and iteration counts from this node's metadata image, never keys.
+ */
 export const describeUserScramCredentialsApi: NodeApiHandler<typeof describeUserScramCredentials> = {
   api: describeUserScramCredentials,
   handle({ users }, { broker }) {
@@ -14,7 +16,9 @@ export const describeUserScramCredentialsApi: NodeApiHandler<typeof describeUser
     for (const { name } of users ?? []) counts.set(name, (counts.get(name) ?? 0) + 1);
     if (counts.size === 0) for (const { user } of image.scramCredentials()) counts.set(user, 1);
     const results = [...counts].map(([user, count]) =>
-      count > 1 ? refusal(user, failure('DUPLICATE_RESOURCE', 'a user may be named once')) : describedUser(image, user),
+      count > 1
+        ? refusal(user, failure('DUPLICATE_RESOURCE', 'the user appears more than once in the request'))
+        : describedUser(image, user),
     );
     return { throttleTimeMs: 0, errorCode: 0, results };
   },
@@ -25,7 +29,8 @@ function describedUser(image: MetadataImage, user: string) {
     const credential = image.scramCredential({ user, mechanism });
     return credential === undefined ? [] : [{ mechanism: number, iterations: credential.iterations }];
   });
-  if (credentialInfos.length === 0) return refusal(user, failure('RESOURCE_NOT_FOUND', `'${user}' has no credentials`));
+  if (credentialInfos.length === 0)
+    return refusal(user, failure('RESOURCE_NOT_FOUND', `user '${user}' has no SCRAM credentials`));
   return { user, ...errorFields(success(null)), credentialInfos };
 }
 

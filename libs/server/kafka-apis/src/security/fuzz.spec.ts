@@ -13,12 +13,12 @@ const REQUESTS: readonly (readonly [Api, object])[] = [
 const KEYS = REQUESTS.map(([{ key }]) => key);
 
 it.each(REQUESTS.map(([api, body]) => [api.name, api, body] as const))(
-  "a stranger's %s is answered or ends its connection, however it is damaged, and never as another API",
+  'a corrupt %s from an unauthenticated client gets a response or a disconnect, and is never handled as another API',
   (_, api, body) => {
     const broker = new FakeBroker({}, { logins: () => logins });
     const header = { apiVersion: api.versions.max, correlationId: 1, clientId: 'c' };
     return fuzz(api.encodeRequest(header, body as never), async (bytes, random) => {
-      broker.connectAnew();
+      broker.reconnect();
       if (api === saslAuthenticate)
         await broker.askBytes(saslHandshake.encodeRequest({ ...header, apiVersion: 1 }, { mechanism: 'NONE' }));
       if (bytes.length >= 4 && random.chance(0.3)) bytes.writeInt16BE(random.below(api.versions.max + 1), 2);
@@ -28,7 +28,7 @@ it.each(REQUESTS.map(([api, body]) => [api.name, api, body] as const))(
         if (error instanceof CloseConnection || error instanceof MalformedInput) return false;
         throw error;
       }
-      if (!KEYS.includes(bytes.readInt16BE())) throw new Error('a stranger was served');
+      if (!KEYS.includes(bytes.readInt16BE())) throw new Error('an unauthenticated client was served');
       return true;
     });
   },

@@ -3,7 +3,7 @@ import { errorName } from '@milena/model';
 import type { SaslStep } from '@milena/security';
 import { FakeBroker } from '../testing/fake-broker';
 
-/** Whoever says a name is believed, for a second. */
+/** A broker whose SASL mechanism accepts any user name, by default for one second. */
 function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: () => SaslStep } = {}) {
   const step = (user: string) =>
     Promise.resolve(outcome?.() ?? (user === '' ? { refusal: 'nobody' } : { reply: '', proven: { user } }));
@@ -19,9 +19,9 @@ function scene({ sessionMs = 1_000, outcome }: { sessionMs?: number; outcome?: (
 }
 
 describe('a connection to a listener with SASL', () => {
-  it('is served from its login until that runs out, and longer when it logs in again', async () => {
+  it('is served from authentication until the session expires, and longer after re-authentication', async () => {
     const { broker, logIn, ask } = scene();
-    await expect(ask()).rejects.toThrow('wants a login');
+    await expect(ask()).rejects.toThrow('requires SASL authentication');
     for (let round = 0; round < 2; round += 1) {
       expect(await logIn('alice')).toBe('NONE');
       await broker.passTime(900);
@@ -31,7 +31,7 @@ describe('a connection to a listener with SASL', () => {
     await expect(ask()).rejects.toThrow('has expired');
   });
 
-  it.each(['', 'bob'])('is good for nothing after it has tried to go on as "%s"', async (user) => {
+  it.each(['', 'bob'])('is unusable after it tries to re-authenticate as "%s"', async (user) => {
     const { logIn, ask } = scene();
     await logIn('alice');
     expect(await logIn(user)).toBe('SASL_AUTHENTICATION_FAILED');
@@ -46,7 +46,7 @@ describe('a connection to a listener with SASL', () => {
     await expect(ask()).resolves.toBeDefined();
   });
 
-  it('ends with its token, also where logins have no limit', async () => {
+  it('expires with its token, even if sessions have no time limit', async () => {
     const outcome = (): SaslStep => ({ reply: '', proven: { user: 'alice', expiresAtMs: broker.nowMs + 500 } });
     const { broker, logIn, ask } = scene({ sessionMs: 0, outcome });
     await logIn('alice');
@@ -55,12 +55,12 @@ describe('a connection to a listener with SASL', () => {
     await expect(ask()).rejects.toThrow('has expired');
   });
 
-  it('is closed without a verdict when its password could not be checked', async () => {
+  it('is closed without an authentication error if the broker is too busy to check the password', async () => {
     const { logIn } = scene({ outcome: () => ({ refusal: 'too many', isBusy: true }) });
     await expect(logIn('alice')).rejects.toThrow('too many');
   });
 
-  it('has no part in any quota before its login', async () => {
+  it('does not count against any quota before authentication', async () => {
     const { broker, logIn } = scene();
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'request_percentage', value: 1 }]);
     let nowMs = 0;
@@ -73,7 +73,7 @@ describe('a connection to a listener with SASL', () => {
     expect(await pauseMs()).toBeGreaterThan(0);
   });
 
-  it('sends its message bare after a handshake of version 0', async () => {
+  it('sends raw SASL tokens after a version 0 handshake', async () => {
     const { broker, ask } = scene();
     await broker.answer(saslHandshake, 0, { mechanism: 'NAME' });
     expect(await broker.askBytes(Buffer.from('alice'))).toHaveLength(0);

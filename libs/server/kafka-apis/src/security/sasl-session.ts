@@ -8,7 +8,10 @@ import { CloseConnection } from '../close-connection';
 
 const BEFORE_LOGIN: readonly number[] = [apiVersions.key, saslHandshake.key, saslAuthenticate.key];
 
-/** Who a connection of a listener with SASL has logged in as, and for how long (KIP-152, KIP-368). One failure ends it. */
+/**
+ * The SASL state of one connection: its authenticated principal and when the session expires (KIP-152, KIP-368). Any
+ * authentication failure closes the connection.
+ */
 export class SaslSession {
   #mechanism = '';
   #exchange: ReturnType<SaslLogins['begin']> | undefined;
@@ -23,41 +26,51 @@ export class SaslSession {
     private readonly broker: Pick<BrokerContext, 'platform' | 'image'>,
   ) {}
 
-  /** After a handshake of version 0 the messages of the mechanism come without any header. */
+  /** Whether the next frame is a raw SASL token without a request header, as after SaslHandshake version 0. */
   get expectsBareMessage(): boolean {
     return this.#isBare && this.#exchange !== undefined;
   }
 
-  /** Whether no login has succeeded yet. */
-  get isStranger(): boolean {
+  /** Whether the connection has never authenticated successfully. */
+  get isUnauthenticated(): boolean {
     return this.#known === undefined;
   }
 
-  /** The connection with its principal; throws CloseConnection when a request of this API may not come now. */
+  /**
+   * The connection with its authenticated principal. Throws `CloseConnection` if the API is not allowed in the current
+   * SASL state.
+   */
   connectionFor(apiKey: number): ClientConnection {
-    if (this.#hasFailed) throw new CloseConnection('its login has failed');
+    if (this.#hasFailed) throw new CloseConnection('SASL authentication has failed');
     if (BEFORE_LOGIN.includes(apiKey)) return this.#known ?? this.connection;
     if (this.#known === undefined || this.#exchange !== undefined)
-      throw new CloseConnection('this listener wants a login by SASL first');
-    if (this.broker.platform.clock.monotonicMs() > this.#endsAtMs) throw new CloseConnection('its login has expired');
+      throw new CloseConnection('this listener requires SASL authentication first');
+    if (this.broker.platform.clock.monotonicMs() > this.#endsAtMs)
+      throw new CloseConnection('the SASL session has expired');
     return this.#known;
   }
 
   handshake(mechanism: string, version: number): Result<void> {
-    if (this.#exchange !== undefined) return this.#fail('ILLEGAL_SASL_STATE', 'a login is under way');
+    if (this.#exchange !== undefined)
+      return this.#fail('ILLEGAL_SASL_STATE', 'SASL authentication is already in progress');
     if (!this.logins.mechanisms.includes(mechanism))
-      return this.#fail('UNSUPPORTED_SASL_MECHANISM', 'no such mechanism');
+      return this.#fail('UNSUPPORTED_SASL_MECHANISM', 'the SASL mechanism is not enabled');
     this.#mechanism = mechanism;
     this.#isBare = version === 0;
     this.#exchange = this.logins.begin(mechanism, { ...this.connection, image: () => this.broker.image() });
     return success(undefined);
   }
 
-  /** The answer to a message; with the last, how long the login counts, or 0. */
+  /**
+   * Processes one SASL message and returns the reply. The final step also returns the session lifetime; 0 means
+   * unlimited.
+   */
   async step(message: Buffer): Promise<Result<{ readonly authBytes: Buffer; readonly sessionLifetimeMs: number }>> {
-    if (this.#exchange === undefined) return this.#fail('ILLEGAL_SASL_STATE', 'a login begins with SaslHandshake');
+    if (this.#exchange === undefined)
+      return this.#fail('ILLEGAL_SASL_STATE', 'SaslHandshake must precede SaslAuthenticate');
     const step = await this.#exchange(message.toString());
-    // Clients give up on a login that has failed, and come again when the connection ends.
+    // When overloaded, close the connection: clients retry after a disconnect, but treat an authentication failure as
+    // fatal.
     if ('refusal' in step && step.isBusy) throw new CloseConnection(step.refusal);
     if ('refusal' in step) return this.#fail('SASL_AUTHENTICATION_FAILED', `Authentication failed: ${step.refusal}`);
     const lifetime = step.proven === undefined ? success(0) : this.#logIn(step.proven);
@@ -67,7 +80,10 @@ export class SaslSession {
   #logIn({ user, expiresAtMs = Infinity }: Proven): Result<number> {
     const principal = `User:${user}`;
     if ((this.#known?.principal ?? principal) !== principal)
-      return this.#fail('SASL_AUTHENTICATION_FAILED', 'Authentication failed: a connection keeps its user');
+      return this.#fail(
+        'SASL_AUTHENTICATION_FAILED',
+        'Authentication failed: cannot change the principal during re-authentication',
+      );
     const { clock } = this.broker.platform;
     const sessionMs = this.logins.sessionMs(this.#mechanism);
     const lifetimeMs = Math.min(
@@ -89,7 +105,7 @@ export class SaslSession {
   }
 }
 
-/** Gives the session of a connection; undefined on a listener without SASL. */
+/** Creates a function that returns the `SaslSession` of a connection, or undefined on a listener without SASL. */
 export function createSaslSessions(broker: Pick<BrokerContext, 'platform' | 'image'>, ports: ApiPorts) {
   const byListener = new Map<string, SaslLogins | undefined>();
   const sessions = new WeakMap<ClientConnection, SaslSession>();

@@ -3,9 +3,12 @@ import { failure } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
-const NO_SASL = failure('ILLEGAL_SASL_STATE', 'this listener has no SASL');
+const NO_SASL = failure('ILLEGAL_SASL_STATE', 'this listener does not use SASL');
 
-/** SaslHandshake: a login begins. On a listener without SASL Kafka names no mechanisms either. */
+/**
+ * SaslHandshake: selects the mechanism and starts authentication. As in Kafka, a listener without SASL lists no
+ * mechanisms.
+ */
 export const saslHandshakeApi: ApiHandler<typeof saslHandshake> = {
   api: saslHandshake,
   handle: ({ mechanism }, { sasl, apiVersion }) => ({
@@ -14,7 +17,7 @@ export const saslHandshakeApi: ApiHandler<typeof saslHandshake> = {
   }),
 };
 
-/** SaslAuthenticate: one message of it. */
+/** SaslAuthenticate: processes one message of the SASL exchange. */
 export const saslAuthenticateApi: ApiHandler<typeof saslAuthenticate> = {
   api: saslAuthenticate,
   async handle({ authBytes }, { sasl }) {

@@ -7,7 +7,7 @@ const secrets = { salt: Buffer.from('salt'), saltedPassword: Buffer.from('salted
 const upsertion = (name: string, mechanism = 1) => ({ name, mechanism, iterations: 4096, ...secrets });
 
 describe('AlterUserScramCredentials', () => {
-  it('passes on what proves to know the password, never the salted password', async () => {
+  it('forwards the derived keys, never the salted password', async () => {
     const broker = new FakeBroker();
     broker.onController = (method, bytes) => {
       expect(method).toBe(alterUserScramCredentialsRpc.method);
@@ -26,7 +26,7 @@ describe('AlterUserScramCredentials', () => {
     ]);
   });
 
-  it('tells every user when no controller answers', async () => {
+  it('returns an error for every user if no controller responds', async () => {
     const request = {
       deletions: [],
       upsertions: [upsertion('alice'), { ...upsertion('bob'), saltedPassword: Buffer.alloc(0) }],
@@ -41,7 +41,7 @@ describe('AlterUserScramCredentials', () => {
   });
 });
 
-it('DescribeUserScramCredentials names mechanisms and iterations of the users asked for, or of all', async () => {
+it('DescribeUserScramCredentials returns mechanisms and iterations of the requested users, or of all', async () => {
   const broker = new FakeBroker();
   const keys = { storedKey: Buffer.from('stored'), serverKey: Buffer.from('server') };
   const record = { type: 'UserScramCredentialRecord', salt: secrets.salt, ...keys, iterations: 4096 } as const;

@@ -16,7 +16,7 @@ const kind = { resourceType: 2, patternType: 3, operation: 3, permissionType: 3 
 const filter = { ...kind, resourceName: null, principal: null, host: null };
 const disabled = { errorCode: errorCode('SECURITY_DISABLED') };
 
-it('tells that there are no ACLs, once for each that is asked for', async () => {
+it('returns SECURITY_DISABLED for each requested ACL', async () => {
   const broker = new FakeBroker();
   const acl = { ...kind, resourceName: 't', principal: 'User:a', host: '*' };
   expect(await broker.answer(describeAcls, 3, filter)).toMatchObject({ ...disabled, resources: [] });
@@ -26,14 +26,14 @@ it('tells that there are no ACLs, once for each that is asked for', async () => 
   expect(await broker.answer(deleteAcls, 1, { filters: [filter] })).toMatchObject({ filterResults: [disabled] });
 });
 
-it('expects nobody to authenticate', async () => {
+it('rejects SASL requests', async () => {
   const illegal = { errorCode: errorCode('ILLEGAL_SASL_STATE') };
   const broker = new FakeBroker();
   expect(await broker.answer(saslHandshake, 1, { mechanism: 'PLAIN' })).toEqual({ ...illegal, mechanisms: [] });
   expect(await broker.answer(saslAuthenticate, 2, { authBytes: Buffer.from('x') })).toMatchObject(illegal);
 });
 
-it('gives no delegation tokens', async () => {
+it('rejects delegation token requests', async () => {
   const broker = new FakeBroker();
   const refused = { errorCode: errorCode('DELEGATION_TOKEN_AUTH_DISABLED') };
   const hmac = Buffer.from('x');

@@ -6,7 +6,7 @@ import { topicIdOf } from './describe-share-group-offsets';
 import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
 import { errorWithText } from './sharer-request';
 
-/** AlterShareGroupOffsets: a share group without members is to begin elsewhere; one that nobody knows comes into being. */
+/** AlterShareGroupOffsets: sets the start offsets of an empty share group. Creates the group if it does not exist. */
 export const alterShareGroupOffsetsApi: ApiHandler<typeof alterShareGroupOffsets> = {
   api: alterShareGroupOffsets,
   async handle({ groupId, topics }, { broker }) {

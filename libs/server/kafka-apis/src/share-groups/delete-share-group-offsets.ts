@@ -5,7 +5,7 @@ import { topicIdOf } from './describe-share-group-offsets';
 import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
 import { errorWithText } from './sharer-request';
 
-/** DeleteShareGroupOffsets: a share group without members forgets topics. */
+/** DeleteShareGroupOffsets: deletes an empty share group's offsets for the given topics. */
 export const deleteShareGroupOffsetsApi: ApiHandler<typeof deleteShareGroupOffsets> = {
   api: deleteShareGroupOffsets,
   async handle({ groupId, topics }, { broker }) {

@@ -3,7 +3,10 @@ import type { ApiHandler } from '../api-handler';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
-/** DeleteShareGroupState: likewise. */
+/**
+ * DeleteShareGroupState: deletes the state of share partitions on this share coordinator. Milena's own brokers use gRPC
+ * instead.
+ */
 export const deleteShareGroupStateApi: ApiHandler<typeof deleteShareGroupState> = {
   api: deleteShareGroupState,
   handle: (request, { broker }) =>

@@ -12,7 +12,10 @@ type Group = RequestOf<typeof describeShareGroupOffsets>['groups'][number];
 
 const NOT_BEGUN = { startOffset: -1, leaderEpoch: 0, lag: -1 };
 
-/** DescribeShareGroupOffsets: where share groups are in the partitions they read; without topics in all of them. A repeated group is described once. */
+/**
+ * DescribeShareGroupOffsets: the start offsets and lag of share groups, for all their topics if none are listed.
+ * Duplicate group ids are described once.
+ */
 export const describeShareGroupOffsetsApi: ApiHandler<typeof describeShareGroupOffsets> = {
   api: describeShareGroupOffsets,
   async handle({ groups }, context) {
@@ -53,7 +56,7 @@ function allOf(initialized: NamedPartitions) {
   }));
 }
 
-/** Id of a topic, zeros for none. */
+/** The id of a topic; the zero UUID if it does not exist. */
 export function topicIdOf(image: MetadataImage, name: string) {
   return image.topicByName(name)?.id ?? ZERO_UUID;
 }

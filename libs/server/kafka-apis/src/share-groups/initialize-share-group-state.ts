@@ -4,7 +4,10 @@ import { isOffsetInRange } from '../offset-range';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
-/** InitializeShareGroupState: Kafka's brokers ask so for what ours ask over gRPC. */
+/**
+ * InitializeShareGroupState: initializes share partitions on this share coordinator. Milena's own brokers use gRPC
+ * instead.
+ */
 export const initializeShareGroupStateApi: ApiHandler<typeof initializeShareGroupState> = {
   api: initializeShareGroupState,
   handle: (request, { broker }) =>

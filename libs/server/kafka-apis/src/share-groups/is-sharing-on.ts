@@ -2,10 +2,10 @@ import { SHARE_VERSION_FEATURE } from '@milena/metadata';
 import { errorCode } from '@milena/model';
 import type { BrokerContext } from '../broker-context';
 
-/** Whether the cluster has agreed on share groups. */
+/** Whether share groups are enabled, that is, `share.version` is finalized above 0. */
 export function isSharingOn({ image }: Pick<BrokerContext, 'image'>): boolean {
   return image().featureLevel(SHARE_VERSION_FEATURE) > 0;
 }
 
-/** What is answered until it has. */
+/** The error response of the share group APIs while share groups are disabled. */
 export const SHARING_IS_OFF = { errorCode: errorCode('UNSUPPORTED_VERSION') };

@@ -3,11 +3,14 @@ import type { ApiHandler } from '../api-handler';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
-/** Nobody who looks has an epoch. */
+/** The leader epoch for a read by a caller that is not the share partition's leader. */
 const LOOKS = -1;
 const NOT_SHARED = { stateEpoch: 0, leaderEpoch: 0, startOffset: -1, deliveryCompleteCount: -1 };
 
-/** ReadShareGroupStateSummary: likewise. A partition that the group does not share is one it has not begun. */
+/**
+ * ReadShareGroupStateSummary: reads the epochs and start offsets of share partitions on this share coordinator. An
+ * uninitialized share partition gets start offset -1 and no error.
+ */
 export const readShareGroupStateSummaryApi: ApiHandler<typeof readShareGroupStateSummary> = {
   api: readShareGroupStateSummary,
   handle: (request, { broker }) =>

@@ -3,7 +3,10 @@ import type { ApiHandler } from '../api-handler';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
-/** ReadShareGroupState: likewise. */
+/**
+ * ReadShareGroupState: reads the state of share partitions on this share coordinator. Milena's own brokers use gRPC
+ * instead.
+ */
 export const readShareGroupStateApi: ApiHandler<typeof readShareGroupState> = {
   api: readShareGroupState,
   handle: (request, { broker }) =>

@@ -4,7 +4,7 @@ import { LeaderHints } from '../records/leader-hints';
 import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
 import { byTopic, errorWithText, leaderBeside, sharerRequest } from './sharer-request';
 
-/** ShareAcknowledge: a member of a share group says what became of records; answered once that is kept. */
+/** ShareAcknowledge: a share group member acknowledges records. Responds once the acknowledgements are persisted. */
 export const shareAcknowledgeApi: ApiHandler<typeof shareAcknowledge> = {
   api: shareAcknowledge,
   async handle(request, { broker, connection }) {

@@ -6,11 +6,11 @@ import { byTopic, errorWithText, leaderBeside, sharerRequest } from './sharer-re
 
 type PartitionResponse = ResponseInputOf<typeof shareFetch>['responses'][number]['partitions'][number];
 
-/** Acquires no more records than were asked for, not even to the end of a batch (KIP-1206). */
+/** The acquire mode that never exceeds the requested number of records, even to complete a batch (KIP-1206). */
 const STRICT = 1;
 const NOTHING = { records: Buffer.alloc(0), acquired: [], error: 'NONE' } as const;
 
-/** ShareFetch: a member of a share group says what became of records, and acquires others. */
+/** ShareFetch: a share group member acknowledges records and acquires new ones. */
 export const shareFetchApi: ApiHandler<typeof shareFetch> = {
   api: shareFetch,
   async handle(request, { broker, connection, access }) {

@@ -8,10 +8,10 @@ import { mapInSlices } from '../map-in-slices';
 
 type GroupResponse = ResponseInputOf<typeof shareGroupDescribe>['groups'][number];
 
-/** The only way in which partitions of share groups are given out. */
+/** The only assignor for share groups. */
 const ASSIGNOR = 'simple';
 
-/** ShareGroupDescribe: state and members of share groups. A group is described once, however often named. */
+/** ShareGroupDescribe: the state and members of share groups. Duplicate group ids are described once. */
 export const shareGroupDescribeApi: ApiHandler<typeof shareGroupDescribe> = {
   api: shareGroupDescribe,
   async handle({ groupIds, includeAuthorizedOperations }, context) {
@@ -51,7 +51,7 @@ function groupResponse(
       memberEpoch,
       subscribedTopicNames: topicNames,
       assignment: {
-        // Topics that are gone have no name any more.
+        // Omit deleted topics, whose names are no longer known.
         topicPartitions: listedPartitions(assigned).flatMap((listed) => {
           const name = topicName(listed.topicId);
           return name === undefined ? [] : [{ ...listed, topicName: name }];

@@ -5,7 +5,7 @@ import { clientHost } from '../client-host';
 import { listedPartitions } from '../listed-partitions';
 import { isSharingOn, SHARING_IS_OFF } from './is-sharing-on';
 
-/** ShareGroupHeartbeat: a member of a share group joins, is alive or leaves, and learns what it may read. */
+/** ShareGroupHeartbeat: a share group member joins, heartbeats or leaves, and receives its assignment. */
 export const shareGroupHeartbeatApi: ApiHandler<typeof shareGroupHeartbeat> = {
   api: shareGroupHeartbeat,
   async handle(request, { broker, clientId, connection }) {

@@ -10,7 +10,7 @@ type Request = Pick<
   'groupId' | 'memberId' | 'shareSessionEpoch' | 'isRenewAck' | 'topics'
 >;
 
-/** What members say with ShareFetch and ShareAcknowledge alike. */
+/** Extracts the session fields and acknowledgements that ShareFetch and ShareAcknowledge have in common. */
 export function sharerRequest(
   { groupId, memberId, shareSessionEpoch, isRenewAck, topics }: Request,
   { closed }: ClientConnection,
@@ -29,7 +29,7 @@ export function sharerRequest(
   };
 }
 
-/** Gathers what is told of partitions by their topics. */
+/** Groups partition responses by topic id. */
 export function byTopic<T>(entries: Iterable<{ readonly topicId: Uuid; readonly answer: T }>) {
   const topics = new Map<Uuid, T[]>();
   for (const { topicId, answer } of entries) {
@@ -39,7 +39,7 @@ export function byTopic<T>(entries: Iterable<{ readonly topicId: Uuid; readonly 
   return [...topics].map(([topicId, partitions]) => ({ topicId, partitions }));
 }
 
-/** An error and its text; nothing to say is null. */
+/** The `errorCode` and default `errorMessage` of an error; the message is null for NONE. */
 export function errorWithText(error: ErrorName): { readonly errorCode: number; readonly errorMessage: string | null } {
   return { errorCode: errorCode(error), errorMessage: error === 'NONE' ? null : errorInfo(error).text };
 }
@@ -47,7 +47,7 @@ export function errorWithText(error: ErrorName): { readonly errorCode: number; r
 const NOT_CONCERNED = { leaderId: 0, leaderEpoch: 0 };
 const UNKNOWN = { leaderId: NO_NODE, leaderEpoch: NO_EPOCH };
 
-/** The leader to go on with, where the error has to do with leadership. */
+/** The `currentLeader` field of a partition response. It names a leader only with NOT_LEADER_OR_FOLLOWER. */
 export function leaderBeside(
   hints: LeaderHints,
   image: MetadataImage,

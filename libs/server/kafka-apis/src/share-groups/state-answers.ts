@@ -1,13 +1,13 @@
 import type { SharedPartition } from '@milena/cluster-protocol';
 import type { Uuid } from '@milena/model';
 
-/** What is asked of the partitions that a group shares. */
+/** The common shape of the share group state requests. */
 interface Asked<P> {
   readonly groupId: string;
   readonly topics: readonly { readonly topicId: Uuid; readonly partitions: readonly P[] }[];
 }
 
-/** Asks for each partition of a request; the answers as Kafka arranges them. */
+/** Calls a function for each partition of a share group state request, and groups the results by topic. */
 export async function answerPartitions<P extends { readonly partition: number }, Answer>(
   { groupId, topics }: Asked<P>,
   answer: (key: SharedPartition, asked: P) => Promise<Answer>,

@@ -4,7 +4,10 @@ import { isOffsetInRange } from '../offset-range';
 import { errorWithText } from './sharer-request';
 import { answerPartitions } from './state-answers';
 
-/** WriteShareGroupState: likewise. */
+/**
+ * WriteShareGroupState: writes the state of share partitions on this share coordinator. Milena's own brokers use gRPC
+ * instead.
+ */
 export const writeShareGroupStateApi: ApiHandler<typeof writeShareGroupState> = {
   api: writeShareGroupState,
   handle: (request, { broker }) =>

@@ -53,12 +53,14 @@ export function testUuid(last: number): Uuid {
   return uuidFromBytes(Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, last]));
 }
 
-/** Topic of the fake cluster: partition 0 led by broker 1, 1 by broker 2, 2 by nobody. */
+/**
+ * A topic of the fake cluster. Broker 1 leads partition 0, broker 2 leads partition 1, and partition 2 has no leader.
+ */
 export const EVENTS = { name: 'events', id: testUuid(1) };
 /** Topic of the fake cluster with one partition led by broker 1. */
 export const AUDIT = { name: 'audit', id: testUuid(2) };
 
-/** The connection that every request comes in on. */
+/** The connection on which requests to a `FakeBroker` arrive. */
 export const CLIENT: ClientConnection = {
   id: 1,
   listenerName: 'PLAINTEXT',
@@ -75,7 +77,7 @@ function listenersOf(brokerId: number): readonly BrokerListener[] {
   ];
 }
 
-/** Records that register a broker with a client and a peer listener. */
+/** The record that registers a broker with a client listener and an inter-broker listener. */
 export function registration(brokerId: number, fenced = false): MetadataRecord {
   return {
     type: 'RegisterBrokerRecord',
@@ -120,12 +122,12 @@ function replayed(image: MetadataImage, records: readonly MetadataRecord[]): Met
   return delta;
 }
 
-/** What an AppendOutcome looks like when all went well. */
+/** A successful `AppendOutcome`. */
 export function appended({ topicPartition }: AppendRequest['entries'][number], baseOffset = 0): AppendOutcome {
   return { topicPartition, error: 'NONE', baseOffset, appendTimestamp: -1, logStartOffset: 0 };
 }
 
-/** What a FetchOutcome looks like when `records` were read. */
+/** A successful `FetchOutcome` that contains `records`. */
 export function fetched({ topicPartition }: FetchRequest['entries'][number], records = Buffer.alloc(0)): FetchOutcome {
   const offsets = { highWatermark: 7, lastStableOffset: 6, logStartOffset: 0 };
   return { topicPartition, error: 'NONE', ...offsets, abortedTransactions: [], records };
@@ -142,8 +144,9 @@ function serverConfig(config: Readonly<Record<string, string>>): ServerConfig {
 }
 
 /**
- * Broker 1 of a cluster of three (3 is fenced) behind its real dispatch: `ask` encodes a request, has it handled and
- * decodes the answer. What the log and the controller answer is set by the spec through the public fields.
+ * Broker 1 of a three-broker cluster (broker 3 is fenced) with the real dispatcher and handlers. `ask` encodes a
+ * request, dispatches it and decodes the response. Specs script the responses of the log and the controller through the
+ * public fields.
  */
 export class FakeBroker {
   readonly appends: AppendRequest[] = [];
@@ -167,17 +170,17 @@ export class FakeBroker {
   onController: (method: string, request: Uint8Array) => UnaryOutcome = () => {
     return { ok: false, error: { reason: 'refused', message: 'nobody listens' } };
   };
-  /** What the leader of the metadata log answers. */
+  /** Scripts the responses of the quorum leader. */
   onQuorum: (method: string, request: Uint8Array) => Result<Uint8Array> = () =>
     failure('LEADER_NOT_AVAILABLE', 'nobody');
   logDirectories: readonly DirectoryState[] = [];
-  /** What becomes of replicas that are to be in another log directory. */
+  /** Scripts the result of assigning a replica to a log directory. */
   onPlaced: BrokerContext['logDirectories']['place'] = () => 'LOG_DIR_NOT_FOUND';
-  /** What the group coordinators answer. */
+  /** Scripts the group coordinator. */
   groups: Partial<BrokerContext['groups']> = {};
-  /** What the transaction coordinators answer. */
+  /** Scripts the transaction coordinator. */
   transactions: Partial<BrokerContext['transactions']> = {};
-  /** What share groups answer; deletions of groups go on to the coordinators. */
+  /** Scripts the share group components. DeleteGroups also goes through them. */
   shares: Partial<BrokerContext['shares']> = {};
   nextProducerId: BrokerContext['producerIds']['next'] = () => Promise.resolve(success(producerId(1000)));
   image: MetadataImage = replayed(emptyImage, [
@@ -191,7 +194,7 @@ export class FakeBroker {
   readonly awaited: number[] = [];
   readonly #time = createVirtualTime();
   readonly #lostBrokers = new LostBrokers(this.#time.clock);
-  /** What the handlers were given. */
+  /** The context passed to the handlers. */
   readonly context: BrokerContext;
   #connection = CLIENT;
   readonly #handle: ReturnType<typeof createApiHandler>;
@@ -208,17 +211,20 @@ export class FakeBroker {
     });
   }
 
-  /** Wall clock of the broker; it stands still but for `passTime`. */
+  /** The broker's wall clock. Only `passTime` advances it. */
   get nowMs(): number {
     return this.#time.clock.wallMs();
   }
 
-  /** Lets time go by, with all that is due in it. */
+  /** Advances virtual time and runs the timers that become due. */
   async passTime(ms: number): Promise<void> {
     await this.#time.advance(ms);
   }
 
-  /** Sends a request; the decoded response, or undefined when none was sent. Rejects when the connection was closed. */
+  /**
+   * Sends a request and resolves to the decoded response, or to undefined if there is none. Rejects if the broker
+   * closes the connection.
+   */
   async ask<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A> | undefined> {
     const correlationId = ++this.#correlationId;
     const frame = api.encodeRequest({ apiVersion: version, correlationId, clientId: 'spec' }, request as never);
@@ -229,26 +235,26 @@ export class FakeBroker {
     return decoded.body as ResponseOf<A>;
   }
 
-  /** The same for a request that must be answered. */
+  /** Sends a request and resolves to the decoded response. Throws if there is none. */
   async answer<A extends Api>(api: A, version: number, request: RequestInputOf<A>): Promise<ResponseOf<A>> {
     const response = await this.ask(api, version, request);
     if (response === undefined) throw new Error('no response');
     return response;
   }
 
-  /** Sends a frame as it is. Its bytes are used for something else as soon as it is answered, as by a listener. */
+  /** Sends a raw frame. Overwrites the frame after the response, as a listener reuses its buffer. */
   async askBytes(frame: Buffer, turn = ONLY_TURN): Promise<Buffer | undefined> {
     const answer = await this.#handle(frame, this.#connection, turn);
     frame.fill(0xff);
     return answer === undefined ? undefined : joinFrame(answer);
   }
 
-  /** What is asked from now on comes over another connection. */
-  connectAnew(): void {
+  /** Sends later requests on a new connection. */
+  reconnect(): void {
     this.#connection = { ...CLIENT };
   }
 
-  /** Writes records to the metadata log, seen at once; the offset of the last one. */
+  /** Applies records to the metadata image immediately. Returns the offset of the last one. */
   commit(records: readonly MetadataRecord[]): Offset {
     const delta = replayed(this.image, records);
     this.image = delta.apply();

@@ -1,6 +1,6 @@
 import type { GroupCoordinators } from '@milena/group-coordinator';
 
-/** Group coordinators of which a spec scripts what it needs; anything else that is asked fails the spec. */
+/** A fake group coordinator. Methods that the spec has not scripted throw. */
 export function fakeGroups(scripted: Partial<GroupCoordinators> = {}): GroupCoordinators {
   const unscripted = (name: string) => (): never => {
     throw new Error(`the spec has no answer for groups.${name}`);

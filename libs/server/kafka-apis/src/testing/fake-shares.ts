@@ -1,6 +1,6 @@
 import type { BrokerShares } from '@milena/share-coordinator';
 
-/** Share groups of which a spec scripts what it needs; anything else that is asked fails the spec. */
+/** Fake share group components. Methods that the spec has not scripted throw. */
 export function fakeShares(scripted: Partial<BrokerShares> = {}): BrokerShares {
   const unscripted = (name: string) => (): never => {
     throw new Error(`the spec has no answer for shares.${name}`);

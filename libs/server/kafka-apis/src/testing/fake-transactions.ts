@@ -1,6 +1,6 @@
 import type { TransactionCoordinators } from '@milena/transaction-coordinator';
 
-/** Transaction coordinators of which a spec scripts what it needs; anything else that is asked fails the spec. */
+/** A fake transaction coordinator. Methods that the spec has not scripted throw. */
 export function fakeTransactions(scripted: Partial<TransactionCoordinators> = {}): TransactionCoordinators {
   const unscripted = (name: string) => (): never => {
     throw new Error(`the spec has no answer for transactions.${name}`);

@@ -5,8 +5,8 @@ import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
 /**
- * AlterPartitionReassignments: decided by the active controller; answered when the moves have begun, or have been taken
- * back, in this broker's own image.
+ * AlterPartitionReassignments: forwarded to the active controller. Responds once this node's metadata image shows the
+ * reassignments as started or cancelled.
  */
 export const alterPartitionReassignmentsApi: NodeApiHandler<typeof alterPartitionReassignments> = {
   api: alterPartitionReassignments,

@@ -4,7 +4,7 @@ import { errorCode, failure, success } from '@milena/model';
 import { AUDIT, EVENTS, FakeBroker } from '../testing/fake-broker';
 
 describe('CreatePartitions', () => {
-  it('asks the controller, and waits until its own image has the partitions', async () => {
+  it('forwards to the controller, and waits until the local image has the partitions', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const metadataOffset = broker.commit([{ type: 'NoOpRecord' }]);
@@ -35,7 +35,7 @@ describe('CreatePartitions', () => {
     expect(broker.awaited).toEqual([broker.image.provenance.offset]);
   });
 
-  it('refuses more topics than one request may change', async () => {
+  it('rejects a request with too many topics', async () => {
     const topics = Array.from({ length: 10_001 }, (_, index) => ({ name: `t${index}`, count: 2, assignments: null }));
     const broker = new FakeBroker();
     const { results } = await broker.answer(createPartitions, 0, { topics, timeoutMs: 900, validateOnly: false });

@@ -8,10 +8,15 @@ import type { ApiHandler, RequestContext } from '../api-handler';
 type RequestedTopic = RequestOf<typeof createPartitions>['topics'][number];
 type TopicResponse = ResponseInputOf<typeof createPartitions>['results'][number];
 
-/** The first version whose clients are refused when they change too much (KIP-599). */
+/**
+ * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
+ */
 const QUOTA_REFUSED_SINCE = 3;
 
-/** CreatePartitions: decided by the active controller; the answer comes when this broker's own image has the partitions. */
+/**
+ * CreatePartitions: forwarded to the active controller. Responds once this broker's metadata image contains the
+ * partitions.
+ */
 export const createPartitionsApi: ApiHandler<typeof createPartitions> = {
   api: createPartitions,
   async handle({ topics, validateOnly, timeoutMs }, context) {

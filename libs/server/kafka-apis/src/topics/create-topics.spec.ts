@@ -16,7 +16,7 @@ function answering(broker: FakeBroker, result: Parameters<typeof createTopicsRpc
 }
 
 describe('CreateTopics', () => {
-  it.each([2, 5, 7])('has the controller create topics and waits for its own image, version %i', async (version) => {
+  it.each([2, 5, 7])('forwards to the controller and waits for the local image, version %i', async (version) => {
     const broker = new FakeBroker();
     const metadataOffset = broker.commit(topicRecords({ name: 'orders', id: testUuid(20) }, [1]));
     answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset });
@@ -58,7 +58,7 @@ describe('CreateTopics', () => {
     expect(answer.topics[0]?.topicId).toBe(version >= 7 ? testUuid(20) : ZERO_UUID);
   });
 
-  it('only checks when asked to, and then waits for nothing', async () => {
+  it('with validateOnly, does not wait for the local image', async () => {
     const broker = new FakeBroker();
     const result = success({ ...created, topicId: undefined });
     answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
@@ -68,7 +68,7 @@ describe('CreateTopics', () => {
     expect(broker.awaited).toEqual([]);
   });
 
-  it('passes on what the controller refuses, with its reason', async () => {
+  it("returns the controller's error and its message", async () => {
     const broker = new FakeBroker();
     const result = failure('TOPIC_ALREADY_EXISTS', "topic 'orders' already exists");
     answering(broker, { topics: [{ name: 'orders', result }], metadataOffset: -1 as never });
@@ -77,7 +77,7 @@ describe('CreateTopics', () => {
     ]);
   });
 
-  it('answers although its own image is still behind when the time is up', async () => {
+  it('responds at the timeout even if the local image is still behind', async () => {
     const broker = new FakeBroker();
     answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
     expect((await broker.answer(createTopics, 7, { topics: [wanted] })).topics).toMatchObject([{ errorCode: 0 }]);
@@ -88,7 +88,7 @@ describe('CreateTopics', () => {
     ['cancelled', 'NOT_CONTROLLER'],
     ['timeout', 'REQUEST_TIMED_OUT'],
     ['reset', 'REQUEST_TIMED_OUT'],
-  ] as const)('answers a retriable error when the controller cannot be asked: %s', async (reason, error) => {
+  ] as const)('returns a retriable error if the controller is unreachable: %s', async (reason, error) => {
     const broker = new FakeBroker();
     broker.onController = () => ({ ok: false, error: { reason, message: 'gone' } });
     expect((await broker.answer(createTopics, 7, { topics: [wanted], timeoutMs: -5 })).topics).toMatchObject([
@@ -97,7 +97,7 @@ describe('CreateTopics', () => {
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1 }]);
   });
 
-  it('creates no internal topic', async () => {
+  it('rejects internal topics', async () => {
     const broker = new FakeBroker();
     answering(broker, { topics: [{ name: 'orders', result: success(created) }], metadataOffset: offset(999) });
     const topics = [{ ...wanted, name: '__consumer_offsets' }, wanted];
@@ -108,7 +108,7 @@ describe('CreateTopics', () => {
     expect(createTopicsRpc.decodeRequest(broker.controllerCalls[0]!.request).topics).toHaveLength(1);
   });
 
-  it('does not bother the controller with more topics than one request may create', async () => {
+  it('rejects a request with too many topics without calling the controller', async () => {
     const broker = new FakeBroker();
     const topics = Array.from({ length: 10_001 }, (_, index) => ({ ...wanted, name: `topic-${index}` }));
     const answer = await broker.answer(createTopics, 7, { topics });
@@ -116,7 +116,7 @@ describe('CreateTopics', () => {
     expect(broker.controllerCalls).toEqual([]);
   });
 
-  it('answers INVALID_REQUEST for what the controller cannot read', async () => {
+  it('returns INVALID_REQUEST for a request that the controller cannot decode', async () => {
     const broker = new FakeBroker();
     broker.onController = () => ({
       ok: false,

@@ -9,20 +9,22 @@ import type { ApiHandler, RequestContext } from '../api-handler';
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type TopicResponse = ResponseInputOf<typeof createTopics>['topics'][number];
 
-/** The first version whose clients are refused when they change too much (KIP-599). */
+/**
+ * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
+ */
 const QUOTA_REFUSED_SINCE = 6;
 
 const INTERNAL: Failure = {
   code: 'INVALID_REQUEST',
-  message: 'internal topics are created by brokers when they need them',
+  message: 'cannot create an internal topic: brokers create it when it is first needed',
 };
 
-/** CreateTopics: decided by the active controller; the answer comes when this broker's own image has the topics. */
+/** CreateTopics: forwarded to the active controller. Responds once this broker's metadata image contains the topics. */
 export const createTopicsApi: ApiHandler<typeof createTopics> = {
   api: createTopics,
   async handle({ topics, validateOnly, timeoutMs }, context) {
     if (topics.length > MAX_NEW_PARTITIONS) {
-      const message = `${topics.length} topics in one request are more than ${MAX_NEW_PARTITIONS}`;
+      const message = `the request has ${topics.length} topics, more than the maximum of ${MAX_NEW_PARTITIONS}`;
       const error = { code: 'POLICY_VIOLATION', message } as const;
       return { topics: topics.map(({ name }) => refused(name, error)) };
     }

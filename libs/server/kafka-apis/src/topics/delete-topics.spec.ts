@@ -4,7 +4,7 @@ import { errorCode, failure, success, ZERO_UUID } from '@milena/model';
 import { AUDIT, EVENTS, FakeBroker, testUuid } from '../testing/fake-broker';
 
 describe('DeleteTopics', () => {
-  it('names topics before version 6, and waits until they are gone from its own image', async () => {
+  it('identifies topics by name before version 6, and waits until they are gone from the local image', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const metadataOffset = broker.commit([{ type: 'RemoveTopicRecord', topicId: EVENTS.id }]);
@@ -21,7 +21,7 @@ describe('DeleteTopics', () => {
     expect(broker.awaited).toEqual([broker.image.provenance.offset]);
   });
 
-  it('names topics by name or id in version 6', async () => {
+  it('identifies topics by name or id in version 6', async () => {
     const broker = new FakeBroker();
     broker.onController = (_method, bytes) => {
       const topics = deleteTopicsRpc
@@ -41,7 +41,7 @@ describe('DeleteTopics', () => {
     ]);
   });
 
-  it('answers a retriable error for each topic while no controller can be reached', async () => {
+  it('returns a retriable error for each topic while no controller is reachable', async () => {
     const answer = await new FakeBroker().answer(deleteTopics, 1, { topicNames: ['a', 'b'], timeoutMs: 900 });
     const error = errorCode('NOT_CONTROLLER');
     expect(answer.responses).toMatchObject([

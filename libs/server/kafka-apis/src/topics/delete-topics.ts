@@ -7,10 +7,15 @@ import type { ApiHandler, RequestContext } from '../api-handler';
 
 type TopicResponse = ResponseInputOf<typeof deleteTopics>['responses'][number];
 
-/** The first version whose clients are refused when they change too much (KIP-599). */
+/**
+ * First version that is rejected, rather than only throttled, when it exceeds the controller mutation quota (KIP-599).
+ */
 const QUOTA_REFUSED_SINCE = 5;
 
-/** DeleteTopics: decided by the active controller; the answer comes when the topics are gone from this broker's image. */
+/**
+ * DeleteTopics: forwarded to the active controller. Responds once this broker's metadata image no longer contains the
+ * topics.
+ */
 export const deleteTopicsApi: ApiHandler<typeof deleteTopics> = {
   api: deleteTopics,
   async handle(request, context) {
@@ -39,7 +44,7 @@ function withinQuota({ name, topicId }: TopicReference, context: RequestContext)
   return context.throttle.mutate(context, topic.partitionCount, context.apiVersion >= QUOTA_REFUSED_SINCE);
 }
 
-/** Version 6 names topics by name or by id, earlier ones by name. */
+/** The topics to delete: by name or id in version 6, by name in earlier versions. */
 function references(request: RequestOf<typeof deleteTopics>, version: number): readonly TopicReference[] {
   if (version < 6) return request.topicNames.map((name) => ({ name }));
   return request.topics.map(({ name, topicId }) => ({

@@ -38,7 +38,7 @@ describe('DescribeTopicPartitions', () => {
     expect(nextCursor).toBeNull();
   });
 
-  it('goes through all topics in order of name, page by page', async () => {
+  it('pages through all topics in name order', async () => {
     expect(await pages(new FakeBroker(), [], 2)).toEqual(['audit:0 events:0', 'events:1,2']);
     expect(await pages(new FakeBroker(), ['events', 'audit', 'events'], 1)).toEqual([
       'audit:0',
@@ -52,13 +52,13 @@ describe('DescribeTopicPartitions', () => {
     expect(await pages(new FakeBroker(), [AUDIT.name], 0)).toEqual(['audit:0']);
   });
 
-  it('goes on with the next topic when the one of the cursor is gone', async () => {
+  it("continues with the next topic if the cursor's topic was deleted", async () => {
     const cursor = { topicName: 'deleted', partitionIndex: 7 };
     const answer = await new FakeBroker().answer(describeTopicPartitions, 0, { topics: [], cursor });
     expect(answer.topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([['events', 3]]);
   });
 
-  it('says of names it does not know, or that cannot be, which is which', async () => {
+  it('distinguishes unknown topics from invalid names', async () => {
     const request = { topics: [{ name: 'missing' }, { name: 'no good' }] };
     const { topics } = await new FakeBroker().answer(describeTopicPartitions, 0, request);
     expect(topics.map((topic) => topic.errorCode)).toEqual([
@@ -67,14 +67,14 @@ describe('DescribeTopicPartitions', () => {
     ]);
   });
 
-  it('refuses a cursor at a topic that is not asked for', async () => {
+  it('rejects a cursor at a topic that is not requested', async () => {
     const request = { topics: [{ name: EVENTS.name }], cursor: { topicName: AUDIT.name, partitionIndex: 0 } };
     expect((await new FakeBroker().answer(describeTopicPartitions, 0, request)).topics).toMatchObject([
       { name: EVENTS.name, errorCode: errorCode('INVALID_REQUEST'), partitions: [] },
     ]);
   });
 
-  it('refuses a cursor before the first partition', async () => {
+  it('rejects a cursor with a negative partition', async () => {
     const request = { topics: [{ name: EVENTS.name }], cursor: { topicName: EVENTS.name, partitionIndex: -1 } };
     const { topics } = await new FakeBroker().answer(describeTopicPartitions, 0, request);
     expect(topics).toMatchObject([{ errorCode: errorCode('INVALID_REQUEST') }]);

@@ -11,12 +11,14 @@ type DescribeResponse = ResponseInputOf<typeof describeTopicPartitions>;
 type TopicResponse = DescribeResponse['topics'][number];
 type Cursor = NonNullable<DescribeRequest['cursor']>;
 
-/** Most partitions in one page, whatever the client asks for (Kafka's `max.request.partition.size.limit`). */
+/**
+ * Maximum number of partitions per page, even if the client requests more (Kafka's `max.request.partition.size.limit`).
+ */
 const PAGE_PARTITIONS_MAX = 2_000;
 
 /**
- * DescribeTopicPartitions: topics in order of name, page by page. A page ends after so many partitions, with a cursor
- * from which the next one goes on; a topic that was deleted meanwhile is passed over.
+ * DescribeTopicPartitions: describes topics in name order, with pagination. A page ends at the partition limit with a
+ * cursor for the next page. A topic deleted between pages is skipped.
  */
 export const describeTopicPartitionsApi: ApiHandler<typeof describeTopicPartitions> = {
   api: describeTopicPartitions,
@@ -47,12 +49,15 @@ export const describeTopicPartitionsApi: ApiHandler<typeof describeTopicPartitio
   },
 };
 
-/** A page goes on within the topics it is asked of; when those are all there are, one may have been deleted meanwhile. */
+/**
+ * Whether a cursor is valid: its topic must be one of the requested topics. If all topics are requested, any name is
+ * valid, because the topic may have been deleted.
+ */
 function continues({ topicName, partitionIndex }: Cursor, topics: DescribeRequest['topics']): boolean {
   return partitionIndex >= 0 && (topics.length === 0 || topics.some(({ name }) => name === topicName));
 }
 
-/** The names asked for, or all, sorted, each once, from the cursor on. */
+/** The requested topic names, or all names: sorted, distinct, and starting at the cursor. */
 function namesFrom({ topics, cursor }: DescribeRequest, image: MetadataImage): readonly string[] {
   const names = topics.length === 0 ? [...image.topics()].map(({ name }) => name) : topics.map(({ name }) => name);
   const sorted = [...new Set(names)].sort();

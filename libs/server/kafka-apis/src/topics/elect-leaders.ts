@@ -6,17 +6,19 @@ import { errorCode, failure } from '@milena/model';
 import type { NodeApiHandler } from '../api-handler';
 import { errorFields } from '../error-fields';
 
-/** By Kafka's numbers. */
+/** Election types, indexed by Kafka's id. */
 const ELECTION_TYPES: readonly ElectionType[] = ['PREFERRED', 'UNCLEAN'];
 
-/** ElectLeaders: held by the active controller; answered when this broker's own image has the new leaders. */
+/**
+ * ElectLeaders: forwarded to the active controller. Responds once this node's metadata image contains the new leaders.
+ */
 export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
   api: electLeaders,
   async handle({ electionType: type, topicPartitions, timeoutMs }, context) {
     const electionType = ELECTION_TYPES[type];
     const answer =
       electionType === undefined
-        ? failure('INVALID_REQUEST', `election type ${type} is not known`)
+        ? failure('INVALID_REQUEST', `unknown election type ${type}`)
         : await changeMetadata(context, electLeadersRpc, {
             principal: context.connection.principal,
             electionType,
@@ -34,7 +36,7 @@ export const electLeadersApi: NodeApiHandler<typeof electLeaders> = {
       }));
       return { throttleTimeMs: 0, errorCode: 0, replicaElectionResults };
     }
-    // Version 0 has no field for an error of the whole request.
+    // Repeat the error in each partition, because version 0 has no top-level error code.
     const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
       topic,
       partitionResult: partitions.map((partitionId) => ({ partitionId, ...errorFields(answer) })),

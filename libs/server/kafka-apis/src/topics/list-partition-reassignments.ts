@@ -6,8 +6,8 @@ type ListRequest = RequestOf<typeof listPartitionReassignments>;
 type TopicResponse = ResponseInputOf<typeof listPartitionReassignments>['topics'][number];
 
 /**
- * ListPartitionReassignments, from this broker's own image. Partitions at rest are left out, and so is what does not
- * exist, as Kafka does: a reassignment that is over cannot be told from one that never was.
+ * ListPartitionReassignments: served from this node's metadata image. As in Kafka, partitions that are not being
+ * reassigned or do not exist are omitted.
  */
 export const listPartitionReassignmentsApi: NodeApiHandler<typeof listPartitionReassignments> = {
   api: listPartitionReassignments,

@@ -3,7 +3,7 @@ import { metadata, NO_AUTHORIZED_OPERATIONS } from '@milena/kafka-protocol';
 import { errorCode, NO_OFFSET, success, ZERO_UUID } from '@milena/model';
 import { AUDIT, EVENTS, FakeBroker, registration, testUuid, topicRecords } from '../testing/fake-broker';
 
-/** A controller that creates what it is asked for. */
+/** Scripts a controller that creates the requested topics. */
 function creating(broker: FakeBroker): void {
   broker.onController = (_method, bytes) => {
     const { topics } = createTopicsRpc.decodeRequest(bytes);
@@ -27,7 +27,7 @@ function stopInOrder(broker: FakeBroker, brokerId: number): void {
 }
 
 describe('Metadata', () => {
-  it('shows live brokers by the listener the client came in on, and no peer listener', async () => {
+  it("lists unfenced brokers with their endpoints on the client's listener, not the inter-broker listener", async () => {
     const { brokers, clusterId, controllerId } = await new FakeBroker().answer(metadata, 9, { topics: [] });
     expect(brokers).toEqual([
       { nodeId: 1, host: 'host1', port: 9092, rack: 'rack1' },
@@ -37,7 +37,7 @@ describe('Metadata', () => {
     expect(controllerId).toBe(1);
   });
 
-  it('shows a broker that was lost for as long as Apache Kafka would, and names a live one as controller', async () => {
+  it('lists a failed broker for as long as Apache Kafka would, and names an unfenced broker as controller', async () => {
     const broker = new FakeBroker();
     broker.commit([registration(1, true)]);
     const shown = async () => {
@@ -51,7 +51,7 @@ describe('Metadata', () => {
     expect(await shown()).toEqual({ brokers: [2], controllerId: 2 });
   });
 
-  it('shows no broker that went in order', async () => {
+  it('does not list a broker after its controlled shutdown', async () => {
     const broker = new FakeBroker();
     stopInOrder(broker, 2);
     const { brokers } = await broker.answer(metadata, 9, { topics: [] });
@@ -61,16 +61,19 @@ describe('Metadata', () => {
   it.each([
     ['has stopped', (broker: FakeBroker) => stopInOrder(broker, 2)],
     ['was just lost', (broker: FakeBroker) => broker.commit([registration(2, true)])],
-  ])('shows all, so that clients can come back, when it is the last to go and another %s', async (_, takeAway) => {
-    const broker = new FakeBroker();
-    takeAway(broker);
-    stopInOrder(broker, 1);
-    const { brokers, controllerId } = await broker.answer(metadata, 9, { topics: [] });
-    expect(brokers.map(({ host }) => host).sort()).toEqual(['host1', 'host2', 'host3']);
-    expect(controllerId).toBe(-1);
-  });
+  ])(
+    'lists all brokers, so that clients can reconnect, when it is the last to stop and another %s',
+    async (_, takeAway) => {
+      const broker = new FakeBroker();
+      takeAway(broker);
+      stopInOrder(broker, 1);
+      const { brokers, controllerId } = await broker.answer(metadata, 9, { topics: [] });
+      expect(brokers.map(({ host }) => host).sort()).toEqual(['host1', 'host2', 'host3']);
+      expect(controllerId).toBe(-1);
+    },
+  );
 
-  it('shows itself when no broker is registered any more', async () => {
+  it('lists itself if no broker is registered', async () => {
     const broker = new FakeBroker();
     for (const { id, epoch } of broker.image.brokers()) {
       broker.commit([{ type: 'UnregisterBrokerRecord', brokerId: id, brokerEpoch: epoch }]);
@@ -100,7 +103,7 @@ describe('Metadata', () => {
     ]);
   });
 
-  it('says when the leader has no listener of the kind the client uses', async () => {
+  it("returns LISTENER_NOT_FOUND if the leader lacks the client's listener", async () => {
     const broker = new FakeBroker();
     const peerOnly = { ...registration(2), listeners: [] };
     broker.commit([peerOnly as ReturnType<typeof registration>]);
@@ -137,13 +140,13 @@ describe('Metadata', () => {
     },
   );
 
-  it('describes a topic once, however often it is named', async () => {
+  it('describes a duplicate topic once', async () => {
     const topics = [{ name: EVENTS.name }, { name: null, topicId: EVENTS.id }, { name: 'none' }, { name: 'none' }];
     const answer = await new FakeBroker().answer(metadata, 12, { topics, allowAutoTopicCreation: false });
     expect(answer.topics.map(({ name }) => name)).toEqual([EVENTS.name, 'none']);
   });
 
-  it('gives authorized operations to those who ask', async () => {
+  it('returns authorized operations on request', async () => {
     const ask = { topics: [{ name: AUDIT.name }] };
     const without = await new FakeBroker().answer(metadata, 9, ask);
     expect(without.clusterAuthorizedOperations).toBe(NO_AUTHORIZED_OPERATIONS);
@@ -164,7 +167,7 @@ describe('Metadata for a topic that does not exist', () => {
     partitions: [],
   };
 
-  it.each([0, 3, 4, 13])('creates it and answers with its leader, version %i', async (version) => {
+  it.each([0, 3, 4, 13])('creates it and returns its leader, version %i', async (version) => {
     const broker = new FakeBroker({ 'num.partitions': '3', 'default.replication.factor': '2' });
     creating(broker);
     const { topics } = await broker.answer(metadata, version, ask);
@@ -190,14 +193,14 @@ describe('Metadata for a topic that does not exist', () => {
     expect(broker.controllerCalls).toEqual([]);
   });
 
-  it('answers with the error clients retry when no controller can be reached', async () => {
+  it('returns a retriable error if no controller is reachable', async () => {
     const broker = new FakeBroker();
     expect((await broker.answer(metadata, 12, ask)).topics).toMatchObject([unknown]);
     expect(broker.controllerCalls).toMatchObject([{ timeoutMs: 1000 }]);
-    expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'topics were not created on demand' }]);
+    expect(broker.logger.lines).toMatchObject([{ level: 'warn', message: 'failed to auto-create topics' }]);
   });
 
-  it('charges controller_mutation_rate, and creates nothing beyond it without pausing the client', async () => {
+  it('charges controller_mutation_rate, and over the quota creates nothing but does not throttle the client', async () => {
     const broker = new FakeBroker({ 'quota.window.num': '1', 'num.partitions': '3' });
     broker.commit([{ type: 'ClientQuotaRecord', entity: { user: null }, key: 'controller_mutation_rate', value: 2 }]);
     creating(broker);
@@ -210,14 +213,14 @@ describe('Metadata for a topic that does not exist', () => {
     expect(broker.controllerCalls).toHaveLength(2);
   });
 
-  it('creates it once when two clients ask at a time', async () => {
+  it('creates it once if two clients request it concurrently', async () => {
     const broker = new FakeBroker();
     creating(broker);
     await Promise.all([broker.answer(metadata, 12, ask), broker.answer(metadata, 12, ask)]);
     expect(broker.controllerCalls).toHaveLength(1);
   });
 
-  it('never creates names that are not allowed, nor internal topics', async () => {
+  it('never creates invalid names or internal topics', async () => {
     const broker = new FakeBroker();
     const topics = [{ name: 'no good' }, { name: '__consumer_offsets' }];
     const answer = await broker.answer(metadata, 12, { topics });

@@ -11,13 +11,13 @@ type MetadataRequest = RequestOf<typeof metadata>;
 type RequestedTopic = NonNullable<MetadataRequest['topics']>[number];
 type TopicResponse = ResponseInputOf<typeof metadata>['topics'][number];
 
-/** First version in which a topic may be asked for by its id (KIP-516). */
+/** First version in which a topic can be requested by id (KIP-516). */
 const TOPIC_IDS_SINCE = 12;
 
 /**
- * Metadata: brokers, and topics with their leaders. Null topics mean all, an empty list means none (all in version 0).
- * A topic that does not exist is created when client and broker allow it; the answer waits for it a moment. A topic is
- * described once, however often it is named.
+ * Metadata: lists brokers, and topics with their leaders. Null topics means all; an empty list means none (all in
+ * version 0). A missing topic is auto-created if both client and broker allow it, and the response waits briefly for
+ * it. Duplicate topics are described once.
  */
 export const metadataApi: ApiHandler<typeof metadata> = {
   api: metadata,
@@ -69,7 +69,7 @@ function requestedTopics({ topics }: MetadataRequest, version: number): readonly
   return topics.map((topic) => (topic.topicId === ZERO_UUID ? topic : { ...topic, name: null }));
 }
 
-/** Resolves to the names of those that the caller may not create. */
+/** Auto-creates the missing topics. Resolves to the names of the topics that the caller is not authorized to create. */
 async function createMissing(
   request: MetadataRequest,
   asked: readonly RequestedTopic[],
@@ -97,7 +97,10 @@ async function visibleTopics(image: MetadataImage, context: RequestContext): Pro
   return topics.filter((topic) => topic !== undefined).sort((left, right) => (left.name < right.name ? -1 : 1));
 }
 
-/** A topic may be asked for by its name and by its id; one that is not there is told by what it was asked for by. */
+/**
+ * Removes duplicate topics, also if one is requested both by name and by id. An unknown topic is keyed by the name or
+ * id that was requested.
+ */
 async function eachOnce(
   asked: readonly RequestedTopic[],
   image: MetadataImage,

@@ -2,7 +2,7 @@ import { hasDirectory, type MetadataImage, type PartitionState, type TopicImage 
 import { errorCode, NO_NODE, ZERO_UUID } from '@milena/model';
 import { clientEndpoint } from '../cluster/client-endpoints';
 
-/** One partition in the form Metadata and DescribeTopicPartitions share. */
+/** The partition fields that Metadata and DescribeTopicPartitions responses have in common. */
 export interface PartitionView {
   readonly errorCode: number;
   readonly partitionIndex: number;
@@ -14,8 +14,9 @@ export interface PartitionView {
 }
 
 /**
- * Shows partitions as the clients of one listener see them: a replica is offline when its broker is fenced or has no
- * such listener, or no longer the log directory that the replica is in, and a leader that is offline is an error.
+ * Describes partitions for the clients of one listener. A replica is offline if its broker is fenced, lacks that
+ * listener, or has lost the replica's log directory. A partition gets an error if its leader is missing, fenced or
+ * lacks the listener.
  */
 export class PartitionViews {
   readonly #isOnline = new Map<number, boolean>();

@@ -18,7 +18,7 @@ function moving(topicId: string, partitionId: number): MetadataRecord {
 }
 
 describe('AlterPartitionReassignments', () => {
-  it('asks the controller, and waits until its own image has the moves', async () => {
+  it('forwards to the controller, and waits until the local image has the reassignments', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const metadataOffset = broker.commit([moving(EVENTS.id, 1)]);
@@ -72,7 +72,7 @@ describe('AlterPartitionReassignments', () => {
     expect(broker.awaited).toEqual([broker.image.provenance.offset]);
   });
 
-  it('allows another replication factor in version 0, and says of the whole that no controller answers', async () => {
+  it('allows a replication factor change in version 0, and returns a top-level error if no controller responds', async () => {
     const broker = new FakeBroker();
     const { errorCode: code, responses } = await broker.answer(alterPartitionReassignments, 0, { topics: [] });
     expect([code, responses]).toEqual([errorCode('NOT_CONTROLLER'), []]);
@@ -82,7 +82,7 @@ describe('AlterPartitionReassignments', () => {
 });
 
 describe('ListPartitionReassignments', () => {
-  it('lists what is on the move, of all topics or of those named, and leaves out what is not', async () => {
+  it('lists only ongoing reassignments, of all topics or of the requested ones', async () => {
     const broker = new FakeBroker();
     broker.commit([moving(EVENTS.id, 1), moving(AUDIT.id, 0)]);
     const all = await broker.answer(listPartitionReassignments, 0, { topics: null });
@@ -98,7 +98,7 @@ describe('ListPartitionReassignments', () => {
 });
 
 describe('ElectLeaders', () => {
-  it('asks for unclean elections from version 1 on, and for preferred ones before', async () => {
+  it('requests unclean elections from version 1 on, and preferred ones before', async () => {
     const broker = new FakeBroker();
     broker.onController = () => {
       const partitions = [
@@ -125,7 +125,7 @@ describe('ElectLeaders', () => {
     ]);
   });
 
-  it('refuses a kind of election nobody knows, and tells each partition when no controller answers', async () => {
+  it('rejects an unknown election type, and returns an error per partition if no controller responds', async () => {
     const broker = new FakeBroker();
     const topicPartitions = [{ topic: EVENTS.name, partitions: [0, 1] }];
     const unknown = await broker.answer(electLeaders, 2, { electionType: 7, topicPartitions });

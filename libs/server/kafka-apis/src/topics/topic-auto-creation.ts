@@ -5,14 +5,17 @@ import { isInternalTopic } from '@milena/metadata';
 import type { BrokerContext } from '../broker-context';
 import type { ClientThrottle, ThrottledClient } from '../client-quotas/client-throttle';
 
-/** How long a metadata request waits for the topics it brings into being; what takes longer the client asks for again. */
+/** How long a Metadata request waits for auto-created topics. If creation takes longer, the client retries. */
 const WAIT_MS = 1_000;
-/** Topics under creation at one time, and those of which it is remembered why they could not be; more are left to the client's next request. */
-const UNDER_WAY_MAX = 1_000;
-/** Reasons that one client is told at a time. */
+/**
+ * Maximum number of topic creations in flight, and of cached creation errors. Further topics wait for the client's next
+ * request.
+ */
+const IN_FLIGHT_MAX = 1_000;
+/** Maximum number of creation errors reported in one response. */
 const FAILURES_TOLD_MAX = 3;
 
-/** A topic to create; -1 leaves the number to the cluster. */
+/** A topic to create. -1 for partitions or replication factor means the cluster default. */
 export interface WantedTopic {
   readonly name: string;
   readonly partitions: number;
@@ -20,23 +23,26 @@ export interface WantedTopic {
   readonly configs: readonly { readonly name: string; readonly value: string }[];
 }
 
-/** Creates topics that clients need and that do not exist: those they ask for (`auto.create.topics.enable`), and those of Kafka Streams. */
+/**
+ * Creates missing topics: those that clients request (`auto.create.topics.enable`), and the internal topics of Kafka
+ * Streams.
+ */
 export interface TopicAutoCreation {
-  /** Tries to create the topics; resolves when all attempts are over or have taken too long, whatever their outcome. */
+  /** Tries to create the topics. Resolves when all attempts have succeeded, failed or timed out. */
   create(names: readonly string[], client: ThrottledClient): Promise<void>;
-  /** Begins to create the topics that are not under creation yet; returns why earlier tries failed, a few of them. */
+  /** Starts creating the topics that are not already being created. Returns a few errors of earlier attempts. */
   begin(topics: readonly WantedTopic[], client: ThrottledClient): readonly string[];
 }
 
-/** Makes the creation of a broker. A topic that several clients ask for at a time is created once. */
+/** Creates a broker's `TopicAutoCreation`. Concurrent requests for the same topic cause one creation. */
 export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientThrottle): TopicAutoCreation {
-  const underWay = new Map<string, Promise<void>>();
-  /** Why topics could not be created, until somebody tries again. */
+  const inFlight = new Map<string, Promise<void>>();
+  /** The last creation error of each topic, until the next attempt. */
   const refusals = new Map<string, string>();
 
   function remember(name: string, why: string): void {
     const [oldest = ''] = refusals.keys();
-    if (refusals.size >= UNDER_WAY_MAX) refusals.delete(oldest);
+    if (refusals.size >= IN_FLIGHT_MAX) refusals.delete(oldest);
     refusals.set(name, why);
   }
 
@@ -46,24 +52,24 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
     const request = { principal, topics: wanted, validateOnly: false, timeoutMs: WAIT_MS };
     const created = await changeMetadata({ broker, trace: undefined }, createTopicsRpc, request);
     if (!created.ok) {
-      broker.platform.logger.warn('topics were not created on demand', { names, error: created.error.message });
+      broker.platform.logger.warn('failed to auto-create topics', { names, error: created.error.message });
     }
     for (const { name, result } of created.ok ? created.value.topics : []) {
       if (!result.ok && result.error.code !== 'TOPIC_ALREADY_EXISTS') remember(name, result.error.message);
     }
-    for (const name of names) underWay.delete(name);
+    for (const name of names) inFlight.delete(name);
   }
 
   function begin(topics: readonly WantedTopic[], client: ThrottledClient): void {
     const fresh: WantedTopic[] = [];
-    for (const topic of topics.filter(({ name }) => !underWay.has(name)).slice(0, UNDER_WAY_MAX - underWay.size)) {
+    for (const topic of topics.filter(({ name }) => !inFlight.has(name)).slice(0, IN_FLIGHT_MAX - inFlight.size)) {
       const partitions = topic.partitions > 0 ? topic.partitions : broker.config.server.number('num.partitions');
       if (throttle.admitAutoCreation(client, partitions)) fresh.push(topic);
       else remember(topic.name, 'controller_mutation_rate is exceeded');
     }
     if (fresh.length === 0) return;
     const attempted = attempt(fresh, client.connection.principal);
-    for (const { name } of fresh) underWay.set(name, attempted);
+    for (const { name } of fresh) inFlight.set(name, attempted);
   }
 
   return {
@@ -77,7 +83,7 @@ export function createTopicAutoCreation(broker: BrokerContext, throttle: ClientT
       const wanted = [...new Set(names)].filter(isCreatable);
       const topics = wanted.map((name) => ({ name, ...numbers, configs: [] }));
       begin(topics, client);
-      await Promise.all(new Set(wanted.flatMap((name) => underWay.get(name) ?? [])));
+      await Promise.all(new Set(wanted.flatMap((name) => inFlight.get(name) ?? [])));
       for (const name of wanted) refusals.delete(name);
     },
     begin(topics, client) {

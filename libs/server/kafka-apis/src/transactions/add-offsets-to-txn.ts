@@ -6,7 +6,10 @@ import { producerErrorCode } from './producer-errors';
 
 const KNOWN_ERRORS = { fencedSince: 2, abortableSince: 4 };
 
-/** AddOffsetsToTxn: adds the partition of `__consumer_offsets` that keeps a group, before older clients commit its offsets. */
+/**
+ * AddOffsetsToTxn: adds a group's `__consumer_offsets` partition to a transaction. Older clients send it before
+ * TxnOffsetCommit.
+ */
 export const addOffsetsToTxnApi: ApiHandler<typeof addOffsetsToTxn> = {
   api: addOffsetsToTxn,
   async handle({ transactionalId, groupId, ...producer }, { broker, apiVersion }) {

@@ -29,7 +29,7 @@ const outcome = (name: string, error: ErrorName) => ({
 const producer = { transactionalId: 'orders', producerId: 7, producerEpoch: 2 };
 
 describe('AddPartitionsToTxn', () => {
-  it('adds what a client names', async () => {
+  it('adds the requested partitions', async () => {
     const { fake, asked } = broker();
     const answer = await fake.answer(addPartitionsToTxn, 3, old([EVENTS.name]));
     expect(answer.resultsByTopicV3AndBelow).toEqual([outcome(EVENTS.name, 'NONE')]);
@@ -44,7 +44,7 @@ describe('AddPartitionsToTxn', () => {
     expect(asked).toEqual([]);
   });
 
-  it('answers brokers for each transaction, and clients with the errors they know', async () => {
+  it('responds to brokers per transaction, and to clients with errors of their version', async () => {
     const { fake } = broker('PRODUCER_FENCED');
     const transactions = [{ ...producer, verifyOnly: true, topics: topics(AUDIT.name) }];
     const answer = await fake.answer(addPartitionsToTxn, 5, { transactions });
@@ -57,7 +57,7 @@ describe('AddPartitionsToTxn', () => {
 });
 
 describe('AddOffsetsToTxn', () => {
-  it('adds the partition that keeps the group', async () => {
+  it("adds the group's __consumer_offsets partition", async () => {
     const { fake, asked } = broker();
     fake.groups = {
       partitionFor: () => 11,

@@ -9,13 +9,13 @@ type Request = RequestOf<typeof addPartitionsToTxn>;
 type Transaction = Request['transactions'][number];
 type TopicResult = NonNullable<ResponseInputOf<typeof addPartitionsToTxn>['resultsByTopicV3AndBelow']>[number];
 
-/** First version with several transactions: brokers of Kafka speak it, clients the ones before. */
+/** First version that batches transactions. Kafka's brokers use it; clients use earlier versions. */
 const BATCHES_SINCE = 4;
 const KNOWN_ERRORS = { fencedSince: 2, abortableSince: 5 };
 
 /**
- * AddPartitionsToTxn: what older clients send before they write. All partitions of a transaction are added or none: when one
- * does not exist, the others get OPERATION_NOT_ATTEMPTED.
+ * AddPartitionsToTxn: older clients send it before they produce. Either all partitions are added or none: if one does
+ * not exist, the others get OPERATION_NOT_ATTEMPTED.
  */
 export const addPartitionsToTxnApi: ApiHandler<typeof addPartitionsToTxn> = {
   api: addPartitionsToTxn,

@@ -14,7 +14,7 @@ const producer = {
 };
 
 describe('DescribeProducers', () => {
-  it('tells what the log knows of each producer, and each partition once', async () => {
+  it('returns the state of each producer, and describes a duplicate partition once', async () => {
     const broker = new FakeBroker();
     broker.onProducers = () => success([producer, { ...producer, producerId: producerId(1001), batches: [] }]);
     const topics = [{ name: EVENTS.name, partitionIndexes: [0, 0] }];
@@ -40,7 +40,7 @@ describe('DescribeProducers', () => {
   it.each([
     [EVENTS.name, 'NOT_LEADER_OR_FOLLOWER'],
     ['bad name!', 'INVALID_TOPIC_EXCEPTION'],
-  ] as const)('says why there is nothing to tell of %s', async (name, error) => {
+  ] as const)('returns the error for %s', async (name, error) => {
     const broker = new FakeBroker();
     broker.onProducers = () => failure('NOT_LEADER_OR_FOLLOWER', 'elsewhere');
     const { topics } = await broker.answer(describeProducers, 0, { topics: [{ name, partitionIndexes: [1] }] });

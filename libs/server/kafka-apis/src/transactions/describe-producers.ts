@@ -13,7 +13,7 @@ type ProducerResponse = PartitionResponse['activeProducers'][number];
 
 const NO_SEQUENCE = -1;
 
-/** DescribeProducers: who has written to the replicas on this broker lately, leader or not. */
+/** DescribeProducers: the active producers of the replicas on this broker, whether leader or follower. */
 export const describeProducersApi: ApiHandler<typeof describeProducers> = {
   api: describeProducers,
   async handle({ topics }, context) {

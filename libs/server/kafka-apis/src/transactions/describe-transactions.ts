@@ -3,7 +3,7 @@ import { errorCode, failure, type Result } from '@milena/model';
 import type { Transaction } from '@milena/transactions';
 import type { ApiHandler } from '../api-handler';
 
-/** DescribeTransactions: transactional ids coordinated by this broker, each once. */
+/** DescribeTransactions: describes transactional ids that this broker coordinates. Duplicate ids are described once. */
 export const describeTransactionsApi: ApiHandler<typeof describeTransactions> = {
   api: describeTransactions,
   handle({ transactionalIds }, { broker }) {

@@ -6,7 +6,7 @@ import { FakeBroker } from '../testing/fake-broker';
 const request = { transactionalId: 'orders', producerId: 7, producerEpoch: 2, committed: true };
 
 describe('EndTxn', () => {
-  it('ends as the version says: from 5 on the producer goes on with another epoch', async () => {
+  it('bumps the producer epoch from version 5 on', async () => {
     const fake = new FakeBroker();
     const asked: EndTransactionRequest[] = [];
     fake.transactions = {
@@ -27,14 +27,14 @@ describe('EndTxn', () => {
   it.each([
     [1, 'INVALID_PRODUCER_EPOCH'],
     [2, 'PRODUCER_FENCED'],
-  ] as const)('tells a fenced producer of version %i so by %s', async (version, error) => {
+  ] as const)('returns to a fenced producer of version %i the error %s', async (version, error) => {
     const fake = new FakeBroker();
     const nobody = { producerId: producerId(-1), producerEpoch: -1 };
     fake.transactions = { endTransaction: () => Promise.resolve({ error: 'PRODUCER_FENCED', ...nobody }) };
     expect((await fake.answer(endTxn, version, request)).errorCode).toBe(errorCode(error));
   });
 
-  it('refuses who does not say who he is', async () => {
+  it('rejects an empty transactional id', async () => {
     const answer = await new FakeBroker().answer(endTxn, 3, { ...request, transactionalId: '' });
     expect(answer.errorCode).toBe(errorCode('INVALID_REQUEST'));
   });

@@ -4,10 +4,13 @@ import type { ApiHandler } from '../api-handler';
 import { producerErrorCode } from './producer-errors';
 
 const KNOWN_ERRORS = { fencedSince: 2, abortableSince: 4 };
-/** First version whose clients go on with another epoch after every transaction (KIP-890, transaction.version 2). */
+/** First version in which the producer epoch is bumped after every transaction (KIP-890, transaction.version 2). */
 const EPOCHS_SINCE = 5;
 
-/** EndTxn: commits or aborts. Answered when the decision is committed; the markers that carry it out follow. */
+/**
+ * EndTxn: commits or aborts a transaction. Responds once the decision is committed to the transaction log; the markers
+ * are written afterwards.
+ */
 export const endTxnApi: ApiHandler<typeof endTxn> = {
   api: endTxn,
   async handle({ transactionalId, committed, ...producer }, { broker, apiVersion }) {

@@ -16,7 +16,7 @@ describe('InitProducerId', () => {
     expect(again).toMatchObject({ producerId: 1001, producerEpoch: 0 });
   });
 
-  it('gives a transactional producer what its coordinator says, also to one that wants to go on', async () => {
+  it("returns the coordinator's result to a transactional producer, also to one that sends its current id", async () => {
     const broker = new FakeBroker();
     const asked: InitProducerRequest[] = [];
     broker.transactions = {
@@ -47,13 +47,13 @@ describe('InitProducerId', () => {
     ['a timeout above the largest', { transactionTimeoutMs: 900_001 }, 'INVALID_TRANSACTION_TIMEOUT'],
     ['no timeout', { transactionTimeoutMs: 0 }, 'INVALID_TRANSACTION_TIMEOUT'],
     ['an epoch of nobody', { producerEpoch: 3 }, 'INVALID_REQUEST'],
-  ] as const)('refuses %s', async (_name, difference, error) => {
+  ] as const)('rejects %s', async (_name, difference, error) => {
     const request = { transactionalId: 'orders', transactionTimeoutMs: 60_000, ...difference };
     const answer = await new FakeBroker().answer(initProducerId, 4, request);
     expect(answer).toMatchObject({ errorCode: errorCode(error), producerId: -1, producerEpoch: -1 });
   });
 
-  it('answers what every client retries while no controller gives out ids', async () => {
+  it('returns an error that every client retries while no controller can allocate ids', async () => {
     const broker = new FakeBroker();
     broker.nextProducerId = () => Promise.resolve(failure('REQUEST_TIMED_OUT', 'no controller'));
     expect(await broker.answer(initProducerId, 1, idempotent)).toMatchObject({

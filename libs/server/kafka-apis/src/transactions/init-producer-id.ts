@@ -15,12 +15,12 @@ import type { BrokerContext } from '../broker-context';
 import type { ApiHandler } from '../api-handler';
 import { producerErrorCode } from './producer-errors';
 
-/** TRANSACTION_ABORTABLE never comes of it. */
+/** InitProducerId never returns TRANSACTION_ABORTABLE, so it needs no mapping. */
 const KNOWN_ERRORS = { fencedSince: 4, abortableSince: 0 };
 
 /**
- * InitProducerId. An idempotent producer gets a fresh id with epoch 0, whatever id it had before, as in Kafka; a transactional
- * one the next epoch of its transactional id, which fences all others.
+ * InitProducerId: as in Kafka, an idempotent producer always gets a new producer id with epoch 0. A transactional
+ * producer gets the next epoch of its transactional id, which fences earlier producers.
  */
 export const initProducerIdApi: ApiHandler<typeof initProducerId> = {
   api: initProducerId,
@@ -46,17 +46,23 @@ function translated(
   const { transactionTimeoutMs: timeoutMs, producerId: id, producerEpoch } = request;
   if (transactionalId === '') return failure('INVALID_REQUEST', 'empty transactional id');
   if (timeoutMs <= 0 || timeoutMs > config.server.number('transaction.max.timeout.ms')) {
-    return failure('INVALID_TRANSACTION_TIMEOUT', `transaction timeout of ${timeoutMs} ms`);
+    return failure(
+      'INVALID_TRANSACTION_TIMEOUT',
+      `transaction timeout of ${timeoutMs} ms must be positive and at most transaction.max.timeout.ms`,
+    );
   }
   if (id < NO_PRODUCER_ID || (id === NO_PRODUCER_ID) !== (producerEpoch === NO_EPOCH)) {
-    return failure('INVALID_REQUEST', 'a producer id and its epoch belong together');
+    return failure('INVALID_REQUEST', 'the producer id and the producer epoch must both be set or both be -1');
   }
   const isNew = id === NO_PRODUCER_ID;
   const expected = isNew ? {} : { expected: { producerId: producerId(id), producerEpoch } };
   return success({ transactionalId, timeoutMs, ...expected });
 }
 
-/** Older clients take any error but this one for final, even one that only says that no controller answers right now. */
+/**
+ * Maps retriable errors to COORDINATOR_LOAD_IN_PROGRESS. Older clients treat any other error as fatal, even if the
+ * controller is only temporarily unavailable.
+ */
 function retriedByOldClients(error: ErrorName): ErrorName {
   return errorInfo(error).retriable ? 'COORDINATOR_LOAD_IN_PROGRESS' : error;
 }

@@ -18,7 +18,7 @@ const transaction: Transaction = {
 };
 
 describe('transactional ids', () => {
-  it('are listed by state, producer and how long they run', async () => {
+  it('are filtered by state, producer id and duration', async () => {
     const fake = new FakeBroker();
     const idle: Transaction = { ...transaction, producerId: producerId(8), status: 'Empty', startedMs: -1 };
     const startedMs = fake.nowMs - 1000;
@@ -45,7 +45,7 @@ describe('transactional ids', () => {
     expect(unknown.unknownStateFilters).toEqual(['Asleep']);
   });
 
-  it('are listed by a pattern of RE2, some at a time', async () => {
+  it('are filtered by an RE2 pattern, in slices', async () => {
     const fake = new FakeBroker();
     const ids = Array.from({ length: 3_000 }, (_, index) => `orders-${index}`);
     const transactions = ids.map((transactionalId) => ({ transactionalId, transaction }));
@@ -81,7 +81,7 @@ describe('transactional ids', () => {
     expect(await fake.answer(listTransactions, 2, request)).toMatchObject({ errorCode: 0, transactionStates: [] });
   });
 
-  it('are not listed while some are being loaded', async () => {
+  it('are not listed while the coordinator is loading', async () => {
     const fake = new FakeBroker();
     const transactions = [{ transactionalId: 'busy', transaction }];
     fake.transactions = { list: () => ({ error: 'COORDINATOR_LOAD_IN_PROGRESS', transactions }) };

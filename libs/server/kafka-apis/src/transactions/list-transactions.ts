@@ -15,10 +15,10 @@ const STATUSES: readonly TransactionStatus[] = [
   'CompleteCommit',
   'CompleteAbort',
 ];
-/** States that Kafka knows and that nothing is ever found in. */
+/** States that are valid in a filter, because Kafka has them, but that never occur here. */
 const NEVER_SEEN: readonly string[] = ['Dead', 'PrepareEpochFence'];
 
-/** ListTransactions: transactional ids coordinated by this broker that pass the filters. */
+/** ListTransactions: lists the transactional ids that this broker coordinates and that match the filters. */
 export const listTransactionsApi: ApiHandler<typeof listTransactions> = {
   api: listTransactions,
   async handle(request, { broker, access }) {
@@ -59,7 +59,7 @@ function filterOf({ stateFilters, producerIdFilters, durationFilter }: Request, 
   return ({ producerId, status, startedMs }: Transaction): boolean => {
     if (states.size > 0 && !states.has(status)) return false;
     if (producerIds.size > 0 && !producerIds.has(producerId)) return false;
-    // An id without a transaction counts as one that runs for ever, as in Kafka.
+    // As in Kafka, a transactional id without a transaction matches every duration filter.
     return durationFilter < 0 || nowMs - startedMs > durationFilter;
   };
 }

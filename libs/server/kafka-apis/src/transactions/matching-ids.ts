@@ -2,7 +2,7 @@ import { failure, success, type Result } from '@milena/model';
 import { compilePattern } from '@milena/patterns';
 import type { Timers } from '@milena/platform';
 
-/** Work between two pauses: the lengths of ids times the size of the pattern. */
+/** Work between two yields to the event loop, measured as id length times pattern cost. */
 const STEP_WORK = 200_000;
 
 /**

@@ -1,14 +1,14 @@
 import { errorCode, type ErrorName } from '@milena/model';
 
-/** What a version of an API can say of a transaction: which errors its clients know. */
+/** The first versions of an API that support the newer transaction errors. */
 export interface KnownErrors {
-  /** First version with PRODUCER_FENCED (KIP-588); older clients know INVALID_PRODUCER_EPOCH. */
+  /** First version with PRODUCER_FENCED (KIP-588); older versions get INVALID_PRODUCER_EPOCH. */
   readonly fencedSince: number;
-  /** First version with TRANSACTION_ABORTABLE (KIP-890); older clients know INVALID_TXN_STATE. */
+  /** First version with TRANSACTION_ABORTABLE (KIP-890); older versions get INVALID_TXN_STATE. */
   readonly abortableSince: number;
 }
 
-/** The error as clients of the version know it. */
+/** Maps a transaction error to one that clients of the given version understand. */
 export function producerError(
   error: ErrorName,
   version: number,
@@ -19,14 +19,14 @@ export function producerError(
   return error;
 }
 
-/** The same, as Kafka's number. */
+/** Maps a transaction error to the numeric code that clients of the given version understand. */
 export function producerErrorCode(error: ErrorName, version: number, known: KnownErrors): number {
   return errorCode(producerError(error, version, known));
 }
 
 /**
- * What a leader or a group's coordinator says when the coordinator of the transaction cannot be asked now, or still ends the
- * transaction before: something that makes clients send their request again where they sent it.
+ * Replaces the errors that mean the transaction coordinator is unavailable, or is still completing the previous
+ * transaction, with an error that makes the client retry on the same partition leader or group coordinator.
  */
 export function unlessAskedLater(error: ErrorName, askLater: ErrorName): ErrorName {
   const isForLater: readonly ErrorName[] = [

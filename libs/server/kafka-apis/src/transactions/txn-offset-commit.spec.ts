@@ -6,7 +6,7 @@ import { EVENTS, FakeBroker } from '../testing/fake-broker';
 
 const place = { topic: '__consumer_offsets', partition: 3 };
 
-/** A group whose coordinator answers what the transaction's coordinator says. */
+/** A broker whose group coordinator returns the transaction coordinator's error. */
 function broker(error: ErrorName = 'NONE') {
   const fake = new FakeBroker();
   const admitted: AddTransactionPartitions[] = [];
@@ -64,12 +64,12 @@ describe('TxnOffsetCommit', () => {
     ['GROUP_ID_NOT_FOUND', 6, 'GROUP_ID_NOT_FOUND'],
     ['STALE_MEMBER_EPOCH', 5, 'ILLEGAL_GENERATION'],
     ['STALE_MEMBER_EPOCH', 6, 'STALE_MEMBER_EPOCH'],
-  ])('tells %s to clients of version %i as %s', async (error, version, told) => {
+  ])('returns %s to clients of version %i as %s', async (error, version, told) => {
     const { topics } = await broker(error).fake.answer(txnOffsetCommit, version, request(version));
     expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode(told));
   });
 
-  it('refuses partitions that do not exist', async () => {
+  it('rejects partitions that do not exist', async () => {
     const { topics } = await broker().fake.answer(txnOffsetCommit, 3, request(3, 9));
     expect(topics[0]?.partitions[0]?.errorCode).toBe(errorCode('UNKNOWN_TOPIC_OR_PARTITION'));
   });

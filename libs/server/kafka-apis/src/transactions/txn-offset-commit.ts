@@ -5,14 +5,16 @@ import { offsetsToCommit } from '../groups/offsets-to-commit';
 import { outcomesByPartition } from '../records/outcomes-by-partition';
 import { producerError, unlessAskedLater } from './producer-errors';
 
-/** PRODUCER_FENCED never comes of it: INVALID_PRODUCER_EPOCH tells clients to abort. */
+/** TxnOffsetCommit never returns PRODUCER_FENCED: it returns INVALID_PRODUCER_EPOCH, which makes the client abort. */
 const KNOWN_ERRORS = { fencedSince: Infinity, abortableSince: 4 };
-/** First version that adds the group to the transaction by itself (KIP-890). */
+/** First version that implicitly adds the group's offsets partition to the transaction (KIP-890). */
 const ADDS_GROUP_SINCE = 5;
-/** First version that names topics by id, and that can return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319). */
+/**
+ * First version that identifies topics by id, and that can return GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH (KIP-1319).
+ */
 const TOPIC_IDS_SINCE = 6;
 
-/** TxnOffsetCommit: offsets of a group that count once the transaction is committed. */
+/** TxnOffsetCommit: commits a group's offsets within a transaction. They take effect when the transaction commits. */
 export const txnOffsetCommitApi: ApiHandler<typeof txnOffsetCommit> = {
   api: txnOffsetCommit,
   async handle({ topics, transactionalId, groupInstanceId, ...request }, { broker, apiVersion }) {

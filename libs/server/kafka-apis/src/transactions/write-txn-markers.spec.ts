@@ -15,7 +15,7 @@ const marker = {
 };
 
 describe('WriteTxnMarkers', () => {
-  it('writes every marker and tells the outcome of each', async () => {
+  it('writes every marker and returns a result for each', async () => {
     const fake = new FakeBroker();
     const written: TransactionEnd[] = [];
     fake.transactions = {
@@ -38,7 +38,7 @@ describe('WriteTxnMarkers', () => {
     expect(written).toEqual([{ ...producer, outcome: 'abort', endsEpoch: true, decision: 0, partitions }]);
   });
 
-  it('refuses a producer that cannot be', async () => {
+  it('rejects an invalid producer id', async () => {
     const { markers } = await new FakeBroker().answer(writeTxnMarkers, 1, { markers: [{ ...marker, producerId: -1 }] });
     const refused = errorCode('INVALID_REQUEST');
     expect(markers[0]?.topics[1]?.partitions).toEqual([{ partitionIndex: 2, errorCode: refused }]);

@@ -4,15 +4,15 @@ import { errorCode, producerId, type Int64 } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 
 const TIMEOUT_MS = 30_000;
-/** `transaction.version` from which on markers have an epoch of their own (KIP-1228). */
+/** First `transaction.version` in which markers carry a bumped producer epoch (KIP-1228). */
 const EPOCHS_SINCE = 2;
 
-/** No producer has a negative id, or one that is not a safe integer. */
+/** Whether a value is a valid producer id: a non-negative safe integer. */
 const isProducerId = (id: Int64): id is number => typeof id === 'number' && id >= 0;
 
 /**
- * WriteTxnMarkers: ends transactions in partitions led here, for administrators that abort a hanging one (KIP-664). Our own
- * coordinators ask over gRPC.
+ * WriteTxnMarkers: writes transaction markers to partitions that this broker leads, so that an administrator can abort
+ * a hanging transaction (KIP-664). Milena's own coordinators use gRPC instead.
  */
 export const writeTxnMarkersApi: ApiHandler<typeof writeTxnMarkers> = {
   api: writeTxnMarkers,
