@@ -1,4 +1,4 @@
-// Rules of the house that a machine can check (docs/internals/architecture.md, CONTRIBUTING.md). tools/tidy checks the rest.
+// Project rules that a machine can check (docs/internals/architecture.md, CONTRIBUTING.md). tools/tidy checks the rest.
 import nx from '@nx/eslint-plugin';
 import prettier from 'eslint-config-prettier';
 import { builtinRules } from 'eslint/use-at-your-own-risk';
@@ -158,7 +158,7 @@ export default tseslint.config(
     rules: { '@typescript-eslint/no-non-null-assertion': 'off' },
   },
   {
-    // What a scene is set up with has its say in what the spec then expects.
+    // The values that a fixture is set up with also appear in the expectations of the spec.
     files: ['**/*.spec.ts', '**/test/**/*.ts', '**/testing/**/*.ts'],
     rules: { 'house/ignored-refusal': 'off' },
   },

@@ -29,14 +29,14 @@ async function writeTable(stdin) {
   stdin.end();
 }
 
-/** Seconds of processor time and MiB of memory that a process has used. */
+/** CPU seconds and resident MiB of a process. */
 function used(pid) {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
   const residentKib = Number(capture(/VmRSS:\s+(\d+)/, readFileSync(`/proc/${pid}/status`, 'utf8')));
   return { seconds: (Number(fields[11]) + Number(fields[12])) / processorTicksPerSecond, mib: residentKib / 1024 };
 }
 
-/** Up to where the cleaner's checkpoint says that the topic was compacted. */
+/** The offset up to which the topic is compacted, according to the cleaner's checkpoint. */
 function compactedUpTo(data) {
   try {
     const lines = readFileSync(join(data, 'cleaner-offset-checkpoint'), 'utf8').split('\n');
@@ -46,7 +46,7 @@ function compactedUpTo(data) {
   }
 }
 
-/** Fills a topic that is not compacted, then has it compacted and measures until nothing is left to do. */
+/** Fills an uncompacted topic, enables compaction and measures until the cleaner has finished. */
 async function measure({ bootstrap, data, pid }) {
   const kafka = new kafkajs.Kafka({ brokers: [bootstrap], logLevel: kafkajs.logLevel.NOTHING });
   const admin = kafka.admin();

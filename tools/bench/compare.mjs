@@ -16,14 +16,14 @@ import { performancePage } from './compare/performance-page.mjs';
 import { inTurns, note, printFigures } from './compare/turns.mjs';
 
 const rounds = Number(process.env.COMPARE_ROUNDS ?? '5');
-/** Loads before the first that counts: a JVM is as fast as it gets after some of them. */
+/** Warm-up runs that are not measured, so that the JVM reaches full speed. */
 const warmUps = 3;
-/** Until a cluster has done what it does once after its start. */
+/** Time for a cluster to finish its one-time work after startup. */
 const settlesMs = 20_000;
 
 export const title = `the same load on Apache Kafka and Milena in turns, ${rounds} rounds`;
 
-/** Those who do nothing are not in each other's way. */
+/** Measures all idle clusters at once: they do not compete for CPU. */
 async function measureIdle(peers, figures) {
   await delay(settlesMs);
   for (let round = 0; round < rounds; round += 1)

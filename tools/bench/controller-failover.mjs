@@ -1,8 +1,8 @@
-// How long administrators wait when the active controller goes: three real controllers with default timeouts, brokers that
-// keep no logs, and a caller who creates topics at all controllers without pause, again after a millisecond when refused.
-// The clock runs from the signal, or from the moment its network is cut, to the first create that another controller has
-// committed.
-//   CONTROLLER_FAILOVER_ROUNDS (30)      CONTROLLER_FAILOVER_PARTITIONS (0): loaded before
+// Controller failover time: three real controllers with default timeouts, stub brokers without logs, and a client that
+// creates topics at all controllers continuously, retrying after 1 ms. Measured from the signal or network cut to the
+// first CreateTopics that another controller commits.
+// CONTROLLER_FAILOVER_ROUNDS (30)
+// CONTROLLER_FAILOVER_PARTITIONS (0): partitions created beforehand
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
 import { spread, until } from '../conformance/harness/process.mjs';
@@ -18,7 +18,7 @@ const width = 1_000;
 /** Pause between rounds, so that the start of a controller does not compete with the next failover for CPU. */
 const settleMs = 1_000;
 
-/** Waits until every controller follows or leads, level with the log. */
+/** Waits until every controller is leader or follower and has caught up with the log. */
 function allLevel(listeners) {
   return until('all controllers to be level', 60_000, async () => {
     const described = await milenaJson('quorum', 'describe', '--bootstrap-controller', listeners.join()).catch(

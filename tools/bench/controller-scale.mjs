@@ -1,7 +1,8 @@
-// A quorum of three real controllers with a million partitions: creating them, memory, snapshots, restart, failover, and a
-// broker that leads a tenth of them and goes, in order or not. These brokers are a process of the bench's that keeps no logs;
-// beside them a real broker, which has no replica, shows what the metadata cost every broker.
-//   CONTROLLER_SCALE_PARTITIONS (1000000)      CONTROLLER_SCALE_ROUNDS (3): failovers of each kind
+// Three real controllers with a million partitions: creation, memory, snapshots, restart, failover, and the controlled
+// shutdown or crash of a broker that leads a tenth of the partitions. The brokers are stubs without logs; one real
+// broker without replicas shows what the metadata costs every broker.
+// CONTROLLER_SCALE_PARTITIONS (1000000)
+// CONTROLLER_SCALE_ROUNDS (3): failovers of each kind
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { milenaJson, startCluster } from '../conformance/harness/cluster.mjs';
@@ -34,13 +35,13 @@ async function readyAfter(cluster, role, id) {
   return performance.now() - started;
 }
 
-/** Keeps what the nodes' logs say of snapshots, before the latest lines push it out. */
+/** Saves the nodes' log lines about snapshots before newer lines evict them. */
 function listen({ cluster, heard }) {
   const lines = Buffer.concat(cluster.errors).toString().split('\n');
   for (const line of lines) if (/ (metadata snapshot|snapshot of the metadata)"}$/.test(line)) heard.add(line);
 }
 
-/** Milliseconds that snapshots took, by node: those whose line begins its message with `verb`. */
+/** Snapshot durations in ms by node, from the log messages that start with `verb`. */
 function snapshotTimes({ heard }, verb) {
   const byNode = new Map();
   for (const line of heard) {
@@ -66,7 +67,7 @@ export async function run(print) {
       controller: await liveBytes(cluster.pid('controller', ids[0])),
       broker: await liveBytes(cluster.pid('broker', 1)),
     };
-    // It gets no replicas while it is away.
+    // The real broker is assigned no replicas while it is stopped.
     cluster.signal('broker', 1, 'SIGTERM');
     await cluster.exited('broker', 1, 20_000);
     await outside.ask('brokers', { count: brokers });

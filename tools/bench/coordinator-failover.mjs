@@ -1,9 +1,9 @@
-// How long groups wait for their offsets when the broker that coordinates them is killed: three brokers, one partition of
-// `__consumer_offsets`, so that one coordinator has everything. The clock runs from the signal to the first offset that
-// another broker tells, asked again without pause. Beside it a cluster that has lost what it keeps for this, and reads the topic.
-//   COORDINATOR_FAILOVER_ROUNDS (5)
-//   COORDINATOR_FAILOVER_GROUPS (10000): with 100 offsets each
-//   COORDINATOR_FAILOVER_TIMES (1): how often each offset is committed
+// Group coordinator failover time: three brokers and one `__consumer_offsets` partition, so one coordinator has all
+// groups. Measured from the kill to the first successful OffsetFetch at another broker. For comparison, also measures a
+// cluster that has lost its coordinator state stores and must replay the topic.
+// COORDINATOR_FAILOVER_ROUNDS (5)
+// COORDINATOR_FAILOVER_GROUPS (10000): with 100 offsets each
+// COORDINATOR_FAILOVER_TIMES (1): how often each offset is committed
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';
@@ -29,7 +29,7 @@ export const title = `failover of a coordinator with ${groups * partitions} comm
 const nameOf = (group) => `group-${group}`;
 const offsetOf = (group, partition) => group * partitions + partition;
 
-/** The brokers by id, each with a connection that is made when it is first asked after a start. */
+/** Connections to the brokers by ID, each opened on first use after a start. */
 class Brokers {
   #asked = new Map();
 
@@ -51,7 +51,7 @@ class Brokers {
     });
   }
 
-  /** Waits until a broker tells the last offset that a group committed. */
+  /** Waits until a broker returns the last offset that a group committed. */
   async fetched(ids, group) {
     const wanted = [{ Topic: topic, Partitions: [partitions - 1] }];
     for (;;) {
@@ -96,7 +96,7 @@ function memory(cluster) {
   return cluster.ids('broker').map((id) => `${Math.round(footprint(cluster.pid('broker', id)).rssMib)} MiB`);
 }
 
-/** Kills the coordinator; milliseconds until another one has answered. */
+/** Kills the coordinator and returns the ms until another broker responds. */
 async function failOver(cluster, brokers, round) {
   const coordinator = await brokers.coordinator();
   const others = cluster.ids('broker').filter((id) => id !== coordinator);
@@ -112,7 +112,7 @@ async function failOver(cluster, brokers, round) {
   return tookMs;
 }
 
-/** Kills all brokers and starts them again, having removed some of their files; milliseconds until offsets are told. */
+/** Kills all brokers, deletes the files `removed` and restarts them. Returns the ms until offsets can be fetched. */
 async function startAgain(cluster, brokers, removed) {
   const ids = cluster.ids('broker');
   brokers.close();
@@ -143,7 +143,7 @@ export async function run(print) {
     print(`committed in ${Math.round((performance.now() - began) / 1000)} s; memory ${memory(cluster).join(', ')}`);
     const tookMs = [];
     for (let round = 0; round < rounds; round += 1) {
-      await delay(20_000); // whoever has just started may read its state in peace
+      await delay(20_000); // lets a restarted broker load its state
       tookMs.push(await failOver(cluster, brokers, round));
     }
     print(`killed: ${spread(tookMs)}; memory ${memory(cluster).join(', ')}`);

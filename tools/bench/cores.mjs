@@ -1,5 +1,5 @@
-// What a broker could gain from more processors (decision 56): its partitions are shared out among processes that accept their own
-// connections and share nothing. No way to spread one broker over threads has less to do than that.
+// Upper bound on what a broker could gain from more cores (decision 56): the partitions are split among processes that
+// accept their own connections and share nothing. Any multi-threaded broker has more overhead than that.
 import { availableParallelism } from 'node:os';
 import { startCluster } from '../conformance/harness/cluster.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';

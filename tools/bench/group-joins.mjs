@@ -1,8 +1,10 @@
-// How long a group of consumers takes until everybody has a share when all join at once, by both protocols of groups, and how
-// many partitions move when members with a group.instance.id are started again one after the other. Java's consumers, in one
-// process, with their defaults; the first of the rounds warms them up and is not counted.
-//   GROUP_JOINS_MEMBERS (100)      GROUP_JOINS_ROUNDS (4)      GROUP_JOINS_PROTOCOLS (classic,consumer)
-//   GROUP_JOINS_STARTED_AGAIN (3): members, in the last round
+// Time until every consumer has an assignment when all join at once, with both group protocols, and the number of
+// partitions that move in a rolling restart of static members. Uses Java consumers with defaults in one process. The
+// first round is a warm-up.
+// GROUP_JOINS_MEMBERS (100)
+// GROUP_JOINS_ROUNDS (4)
+// GROUP_JOINS_PROTOCOLS (classic,consumer)
+// GROUP_JOINS_STARTED_AGAIN (3): members restarted in the last round
 import { join } from 'node:path';
 import kafkajs from 'kafkajs';
 import { startApacheKafka } from '../conformance/harness/apache-kafka.mjs';

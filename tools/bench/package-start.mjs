@@ -1,4 +1,4 @@
-// What a test waits for before it has written and read its first record, with milena-kafka and with Apache Kafka's jars.
+// Time until a test has produced and consumed its first record, with milena-kafka and with Apache Kafka's jars.
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { performance } from 'node:perf_hooks';

@@ -1,6 +1,7 @@
-// How much simulated time passes in a second, by profile, over seeds that are always the same: one process, a first round to
-// warm up, medians of three. Beside the wall clock the processor time of the process, which other load disturbs less.
-//   SIMULATION_SEEDS (10): of each profile      SIMULATION_BUNDLE: another bundle of the lib to measure instead
+// Simulated seconds per real second, by profile, over fixed seeds: one process, a warm-up round, then the median of
+// three. Also reports CPU time, which other load affects less than wall-clock time.
+// SIMULATION_SEEDS (10): seeds per profile
+// SIMULATION_BUNDLE: another bundle of the lib to measure instead
 import { spawnSync } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,8 @@
-// What strangers at a secured port cost a client that has logged in, and the broker's memory. Needs Linux, chrt and python3.
-//   STRANGERS_ROUNDS (5): of each attack, in turns
-//   STRANGERS_SECONDS (20): of each round, 100 at most
-//   STRANGERS_ONLY: a word that the attacks have in their names, which are wanted
+// Measures how attacks on a secured listener affect an authenticated client and the broker's memory. Needs Linux, chrt
+// and python3.
+// ATTACKS_ROUNDS (5): rounds per attack, interleaved
+// ATTACKS_SECONDS (20): duration of a round, at most 100
+// ATTACKS_ONLY: run only the attacks whose name contains this word
 import { spawn } from 'node:child_process';
 import { text } from 'node:stream/consumers';
 import { kafkaTool } from '../conformance/harness/clients/kafka-tools.mjs';
@@ -12,17 +13,18 @@ import { startSecuredNode } from '../conformance/harness/secured/secured-node.mj
 import { makeSecurityFolder } from '../conformance/harness/secured/security-folder.mjs';
 import { produce } from './compare/loads.mjs';
 import { Peer } from './compare/peers.mjs';
-import { attacks } from './strangers/attacks.mjs';
+import { attacks } from './attacks/attacks.mjs';
 
-export const title = 'acknowledgements over TLS while strangers try passwords, stall and lie';
+export const title =
+  'acknowledgements over TLS while attackers guess passwords, stall connections and send malformed input';
 
-const rounds = Number(process.env.STRANGERS_ROUNDS ?? '5');
-const only = process.env.STRANGERS_ONLY ?? '';
-const seconds = Number(process.env.STRANGERS_SECONDS ?? '20');
+const rounds = Number(process.env.ATTACKS_ROUNDS ?? '5');
+const only = process.env.ATTACKS_ONLY ?? '';
+const seconds = Number(process.env.ATTACKS_SECONDS ?? '20');
 const rate = 500;
 const steadily = ['linger.ms=0', 'socket.nagle.disable=true', `rate=${rate}`];
 
-/** The login of a user who may write to the topic `own`. */
+/** Creates a user who may write to the topic `own`, and returns the credentials. */
 async function hostileUser(node, folder, { requestPercentage }) {
   const [address, user, topic] = [node.at.CLIENTS, 'mallory', 'own'];
   const password = await node.admin(`user set ${user}`);
@@ -34,7 +36,7 @@ async function hostileUser(node, folder, { requestPercentage }) {
   return { address, ca: folder.file('ca.crt'), mechanism: 'scram-sha-512', user, password, topic };
 }
 
-/** The figures of one attack, which begins with the load, at a node that has seen no other. */
+/** Measures one attack on a fresh node. The attack starts together with the workload. */
 async function measure(name, folder) {
   const node = await startSecuredNode(folder);
   try {
@@ -43,7 +45,7 @@ async function measure(name, folder) {
     await produce(peer, 'steady', { count: 20_000, set: ['batch.num.messages=1'] });
     await produce(peer, 'own', { count: 1 });
     const login = await hostileUser(node, folder, attacks[name]);
-    // It gives way at once, as if it had a machine of its own; one that is only nice keeps a processor for milliseconds.
+    // SCHED_IDLE yields the CPU at once, as if the attacker had its own machine; `nice` would hold it for milliseconds.
     const child = spawn('chrt', ['--idle', '0', ...attacks[name].argv(login)]);
     const count = text(child.stdout);
     const load = produce(peer, 'steady', { count: seconds * rate, set: steadily });

@@ -1,6 +1,6 @@
-// Clients' own znodes, beside Apache ZooKeeper with three nodes on the same machine. Both ensembles stand all the time and are
-// asked in turn; their clients take their share of the same processors.
-//   ZOOKEEPER_ROUNDS (5): of each load, and leaders killed
+// Compares znode operations with a three-node Apache ZooKeeper ensemble on the same machine. Both ensembles run
+// throughout and are measured in turn; the clients share the same cores.
+// ZOOKEEPER_ROUNDS (5): rounds per workload, and number of leader kills
 import { setTimeout as delay } from 'node:timers/promises';
 import { footprint, shareOfMemory } from '../conformance/harness/footprint.mjs';
 import { unmet } from '../conformance/harness/prerequisites.mjs';
@@ -11,10 +11,10 @@ import { Writer } from './zookeeper/writer.mjs';
 
 const rounds = Number(process.env.ZOOKEEPER_ROUNDS ?? '5');
 const seconds = 5;
-/** Until both have compiled what they run often. */
+/** Time for JIT compilation in both ensembles. */
 const warmUpSeconds = 15;
 const operations = ['setData', 'getData'];
-/** Around the death of a leader: writes of everybody, and the time until everybody has noticed. */
+/** Writes per client around a leader kill. `steadyMs` is the time for all clients to notice the kill. */
 const writes = 100;
 const steadyMs = 1_000;
 
@@ -40,7 +40,7 @@ function measureMemory({ name, processes }, print) {
   print(`${name}: resident MiB after it: ${resident.join(', ')}; together ${together}, shared pages counted once`);
 }
 
-/** Kills the leader under writers at every server, and gives the longest time that one of them waited. */
+/** Kills the leader while clients write at every server, and returns the longest time that a client waited. */
 async function longestGap(ensemble) {
   const { addresses } = ensemble;
   const writers = addresses.map((_, first) => new Writer(firstPath, { addresses, first }));

@@ -1,5 +1,5 @@
 // Bundles apps for deployment:  node tools/build/bundle.mjs apps/broker [apps/milena ...]
-//   dist/apps/<app>/main.js      tells V8 how heaps grow (decision 52), turns its compile cache on, then loads the program;
+//   dist/apps/<app>/main.js      configures V8 heap growth (decision 52), turns its compile cache on, then loads the program;
 //                                kept apart because both work only for what comes after
 //   dist/apps/<app>/program.js   everything of ours, as CommonJS, with a source map
 //   dist/apps/<app>/apart-*.js   large packages that only some commands need, loaded when they are
@@ -12,7 +12,7 @@ import { externalPackages } from './external-packages.mjs';
 import { inputHash, root, stampOf } from './input-hash.mjs';
 import { writeLicenseFiles } from './license-files.mjs';
 
-/** Reached by `import()` only; what such a package needs from node_modules itself comes after its name. */
+/** Packages bundled separately and loaded only by `import()`, each with its dependencies that stay in node_modules. */
 const APART = new Map([['@platformatic/kafka', ['@platformatic/wasm-utils', 'protobufjs']]]);
 const FORBIDDEN = [/\.spec\.ts$/, /\/testing\//, /^node_modules\/(?:@swc|jest|fast-check|typescript)\b/, /\.node$/];
 
@@ -43,7 +43,7 @@ const leaveApart = (used) => ({
   },
 });
 
-/** One of APART as a file: several times faster to load than its hundreds of modules. */
+/** Bundles one package of APART into a file, which loads several times faster than its hundreds of modules. */
 function bundleApart(name, folder) {
   return build({
     absWorkingDir: root,

@@ -1,5 +1,5 @@
-// Builds the bundles whose sources changed, told by a hash of the inputs and without Nx, because `npm start` and the tests
-// wait for it. What the build says goes to stderr: stdout belongs to the caller.
+// Rebuilds the bundles whose input hash changed. Does not use Nx, because `npm start` and the tests wait for it. Build
+// output goes to stderr, since stdout belongs to the caller.
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

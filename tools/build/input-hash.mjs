@@ -1,5 +1,5 @@
-// What a bundle was built from, as one hash. Each bundle carries the hash of its inputs beside it, so that wherever it came
-// from (a build, Nx's cache), it can be told whether it is still right.
+// Hashes the inputs of the bundles. The hash is stored next to each bundle, so a stale bundle is detected whether it
+// came from a build or from Nx's cache.
 import { createHash } from 'node:crypto';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

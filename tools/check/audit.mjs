@@ -1,10 +1,10 @@
-// `npm run audit`: fails when an advisory of the registry, moderate or worse, is about a package that Milena runs with.
-//   --if-served   a registry that has no advisories, as mirrors often do not, is told of and is no failure
+// `npm run audit`: fails if a runtime dependency has an advisory of moderate or higher severity.
+// --if-served   only warn if the registry serves no advisories, as is common for mirrors
 import { spawnSync } from 'node:child_process';
 
 const GRAVE = ['moderate', 'high', 'critical'];
 
-// Offline npm asks nobody, and reports nothing wrong.
+// In offline mode npm would skip the request and report no advisories.
 const args = ['audit', '--omit', 'dev', '--package-lock-only', '--offline=false', '--json'];
 const { stdout } = spawnSync('npm', args, { encoding: 'utf8' });
 const { vulnerabilities, message } = JSON.parse(stdout);
@@ -12,7 +12,7 @@ if (vulnerabilities === undefined) {
   console.log(`NOT AUDITED: the registry gives no advisories (${message})`);
   process.exit(process.argv.includes('--if-served') ? 0 : 1);
 }
-// Those that only depend on one name it by a text.
+// A package that only depends on a vulnerable one has a string in `via` instead of an advisory.
 const advisories = Object.values(vulnerabilities).flatMap(({ via }) => via.filter((each) => typeof each === 'object'));
 for (const { severity, name, title, url } of advisories) console.log(`${severity}: ${name}: ${title} (${url})`);
 const grave = advisories.filter(({ severity }) => GRAVE.includes(severity));

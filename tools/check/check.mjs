@@ -20,7 +20,7 @@ const steps = Object.entries({
 
 function run([name, command]) {
   const started = performance.now();
-  // The project graph must be computed in this checkout, not asked of a daemon that another one started.
+  // Compute the project graph in this checkout, not in a daemon that another checkout started.
   const child = spawn(command, {
     shell: true,
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -1,7 +1,7 @@
-// `npm run -s sbom`: the bill of materials of what Milena runs with, as CycloneDX.
+// `npm run -s sbom`: prints the software bill of materials of the runtime dependencies, as CycloneDX.
 import { execFileSync } from 'node:child_process';
 
-// With `--omit dev` npm also leaves out whatever both Milena and a tool of development need, gRPC for one.
+// `--omit dev` would also drop packages that both Milena and a development tool need, such as gRPC.
 const args = ['sbom', '--sbom-format', 'cyclonedx', '--package-lock-only'];
 const whole = JSON.parse(execFileSync('npm', args, { encoding: 'utf8', maxBuffer: 64 * 1024 * 1024 }));
 const components = whole.components.filter(({ properties }) =>

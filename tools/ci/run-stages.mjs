@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 
-/** A step that takes this long hangs. */
+/** A step that takes this long is considered hung. */
 const STEP_TIMEOUT_MS = 60 * 60_000;
 
 /**

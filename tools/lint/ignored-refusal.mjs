@@ -1,6 +1,6 @@
-// ESLint rule: whoever asks something that may refuse must look at the answer. A function may refuse when it gives a Result
-// (or anything else with an `ok: false` among its shapes), or when its name begins with `offer` or `try` and it gives
-// anything at all. Dropping the answer, voiding it and returning it to somebody who takes none are all ignoring it.
+// ESLint rule: the result of a call that can be rejected must be checked. That applies to a function that returns a
+// Result (or any type with an `ok: false` variant), and to one named `offer*` or `try*` that returns a value. Dropping
+// the result, voiding it, or returning it from a void callback counts as ignoring it.
 const REFUSING_NAME = /^(offer|try)([A-Z]|$)/;
 
 /** The call behind `await`, `?.` and `void`, if that is what an expression is. */
@@ -42,7 +42,7 @@ function create(context) {
     }
   }
 
-  /** Whether an arrow function stands where none of its callers takes what it gives. */
+  /** Whether an arrow function is passed where its return value is discarded. */
   function isAnswerUnused(arrow) {
     const signatures = types.getContextualType(nodes.get(arrow))?.getCallSignatures() ?? [];
     return signatures.length > 0 && signatures.every((each) => text(each.getReturnType()) === 'void');
@@ -59,7 +59,7 @@ function create(context) {
   };
 }
 
-/** The rule, for the plugin of the house in eslint.config.mjs. */
+/** The rule, for the `house` plugin in eslint.config.mjs. */
 export const ignoredRefusal = {
   meta: {
     type: 'problem',

@@ -1,5 +1,5 @@
-// Proves that lint still refuses what it is there to refuse: each planted text must be reported by its rule, once for each
-// line that says so. Part of `npm run check`.
+// Proves that the lint rules still work: each planted text must be reported by its rule once for every marked line.
+// Part of `npm run check`.
 import { join } from 'node:path';
 import { ESLint } from 'eslint';
 

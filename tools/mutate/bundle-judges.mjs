@@ -1,4 +1,4 @@
-// The specs and the simulation as one file, over rules that have all their mutants in them.
+// Bundles the specs and the simulation into one file, with all mutants compiled into the code under test.
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, relative } from 'node:path';
 import { bundleSimulation } from '../sim/bundle-simulation.mjs';

@@ -1,4 +1,4 @@
-// What can be changed in a source file, and the file with all those changes in it, each behind a switch (mutant schemata).
+// Finds the mutations of a source file and compiles all of them into it, each behind a switch (mutant schemata).
 import ts from 'typescript';
 
 const OPERATORS = {
@@ -36,7 +36,7 @@ const FUNCTIONS = new Map([
 const operatorOf = (node) => (ts.isBinaryExpression(node) ? node.operatorToken.getText() : undefined);
 const oneLine = (text) => text.replaceAll(/\s+/g, ' ');
 
-/** What may stand for an expression, as `[what is changed, its text]`. */
+/** The replacements for an expression, as `[description, text]`. */
 function changesOf(node) {
   return [...changesOfOperation(node), ...constantsFor(node).map((constant) => [constant, constant])];
 }
@@ -56,7 +56,7 @@ function changesOfOperation(node) {
   return [[opposite, text.slice(node.getStart(), name.getStart()) + opposite + text.slice(name.end, node.end)]];
 }
 
-/** A condition always holds, or never; a part of one counts for nothing. */
+/** Constants that make a condition always true or always false, or make one of its operands irrelevant. */
 function constantsFor(node) {
   const { parent, kind } = node;
   if (kind === ts.SyntaxKind.TrueKeyword) return ['false'];
@@ -68,15 +68,15 @@ function constantsFor(node) {
   return neutral !== undefined && isPart ? [neutral] : [];
 }
 
-/** No rules: types, constants of a module, assertions and what is logged. */
+/** Code that is not mutated: types, module constants, assertions and logging. */
 function isLeftAlone(node) {
   if (ts.isTypeNode(node) || (ts.isVariableStatement(node) && ts.isSourceFile(node.parent))) return true;
   return ts.isCallExpression(node) && /^invariant$|\blogger\.\w+$/.test(node.expression.getText());
 }
 
 /**
- * The text of a file in which mutant n is at work while `isMutant(n)` says so. The mutants are appended to `mutants` as
- * `{ id, path, line, name }`; a name has no line in it, so that it outlives changes elsewhere.
+ * Returns the file's text in which mutant n is active while `isMutant(n)` is true. Appends the mutants to `mutants` as
+ * `{ id, path, line, name }`. A name has no line number, so that it survives unrelated edits.
  */
 export function withMutants({ path, text }, mutants) {
   const file = ts.createSourceFile(path, text, ts.ScriptTarget.Latest, true);

@@ -1,11 +1,11 @@
-// `npm run mutate`: changes each operator, condition and bound of the rules (rules.mjs) in turn; the specs that come by there,
+// `npm run mutate`: changes each operator, condition and bound of the rules (rules.mjs) in turn; the specs that reach it,
 // and then some seeds of the simulation, must notice. Fails below a score of 90 %, for a survivor that survivors.txt gives no
-// reason for, and for a line there that names none.
+// reason for, and for a line there that matches no survivor.
 //   --simulation   measures the simulation: it is the only oracle, for the rules of transactions and groups. Lists the survivors
 //                  and the mutants that no seed reaches, and does not fail for them
 //   --only TEXT    mutants whose path or name contains it; may be repeated
 //   --sample N     N of the mutants, chosen by the hash of their names: the same ones in every run
-//   --seeds N      seeds that a mutant meets which the specs let through (3)
+//   --seeds N      seeds to run against a mutant that survives the specs (3)
 //   --workers N    processes to use (2)
 import { fork } from 'node:child_process';
 import { hash } from 'node:crypto';
@@ -15,8 +15,8 @@ import { parseArgs } from 'node:util';
 import { bundleJudges } from './bundle-judges.mjs';
 
 const SCORE_MIN = 0.9;
-/** A mutant hangs whose judges take so many times as long as they did without it. */
-const PATIENCE = { factor: 5, msMin: 10_000 };
+/** A mutant counts as hung when its tests exceed `msMin` plus `factor` times their normal duration. */
+const TIMEOUT = { factor: 5, msMin: 10_000 };
 
 const { values: flags } = parseArgs({
   options: {
@@ -30,11 +30,11 @@ const { values: flags } = parseArgs({
 const isPartial = flags.only !== undefined || flags.sample !== undefined;
 const bundle = resolve('dist', 'mutate', `${process.pid}.cjs`);
 
-/** A process that judges; another takes its place when a mutant has ended it, or made it hang. */
+/** A worker process that runs tests. It is replaced when a mutant crashes or hangs it. */
 class Worker {
   #child;
 
-  /** The answer; undefined when there was none in time. */
+  /** Runs a task and returns its result, or undefined on timeout. */
   async ask(task, withinMs) {
     const child = (this.#child ??= fork(join(import.meta.dirname, 'worker.mjs'), [bundle]));
     const timer = setTimeout(() => child.kill('SIGKILL'), withinMs);
@@ -56,7 +56,7 @@ class Worker {
   }
 }
 
-/** Who comes by a mutant: specs, the quickest first, and then the seeds that come by most of the rules. */
+/** The tests that reach a mutant: specs, fastest first, then the seeds with the highest coverage. */
 function panelOf({ id }, judges) {
   const { spec = [], simulation = [] } = Object.groupBy(
     judges.filter(({ reached }) => reached.includes(id)),
@@ -75,7 +75,7 @@ async function judgeAll(mutants, workers) {
   const work = async (worker) => {
     for (const mutant of queue) {
       const panel = panelOf(mutant, judges);
-      const withinMs = PATIENCE.msMin + PATIENCE.factor * panel.reduce((sum, { ms }) => sum + ms, 0);
+      const withinMs = TIMEOUT.msMin + TIMEOUT.factor * panel.reduce((sum, { ms }) => sum + ms, 0);
       const answer = await worker.ask({ mutant: mutant.id, panel }, withinMs);
       const fate = answer === undefined ? 'hung' : (answer.killedBy ?? 'survived');
       judged.push({ ...mutant, fate, isReached: panel.length > 0 });
@@ -85,7 +85,7 @@ async function judgeAll(mutants, workers) {
   return judged.sort((left, right) => left.id - right.id);
 }
 
-/** Prints the outcome; whether it is as it should be. */
+/** Prints the outcome and returns whether the run passed. */
 function tell(judged) {
   const { spec = [], simulation = [], hung = [], survived = [] } = Object.groupBy(judged, ({ fate }) => fate);
   const lines = readFileSync(join(import.meta.dirname, 'survivors.txt'), 'utf8').split('\n');

@@ -1,4 +1,4 @@
-// The code that is mutated, and who judges it.
+// The code that is mutated, and the tests that must kill the mutants.
 
 /** Rules of replication, of the controller for partitions, and of a log's recovery. */
 export const RULES = [

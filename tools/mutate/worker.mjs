@@ -1,11 +1,13 @@
-// One process of tools/mutate: has specs and seeds judge the mutants it is sent. Specs run here without jest's sandbox, whose
-// start would take longer than all judges of a mutant.
+// Worker of tools/mutate: runs specs and seeds against the mutants that it receives. Specs run without Jest's sandbox,
+// whose startup would take longer than all tests of a mutant.
 import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 import { expect } from 'expect';
 import { SEEDS } from './rules.mjs';
 
-/** So many times the switches that a judge passes without a mutant: one that needs more is in a loop. */
+/**
+ * A test that passes this many times more mutant switches than it does normally is considered to be in an endless loop.
+ */
 const STEPS_FACTOR = 100;
 const STEPS_MIN = 100_000;
 
@@ -50,12 +52,12 @@ async function passes(
   } catch (error) {
     trial.error = error;
   }
-  // What was rejected without anybody waiting for it is told in the next turn.
+  // Unhandled rejections are reported in the next turn of the event loop.
   await new Promise(setImmediate);
   return trial.error === undefined;
 }
 
-/** Every judge without a mutant: what it reaches, and what that costs. */
+/** Runs every test without a mutant, to record its coverage and cost. */
 async function survey() {
   const found = [];
   for (const [index, { kind, name }] of judges.entries()) {
@@ -71,7 +73,7 @@ async function judge({ mutant, panel }) {
     if (await passes(index, { mutant, stepsMax: STEPS_MIN + STEPS_FACTOR * steps })) continue;
     const { kind, name } = judges[index];
     if (kind === 'simulation') return { killedBy: kind };
-    // A spec that fails for what an earlier run of it left behind has killed nobody.
+    // A spec that fails because of state left by its earlier run has not killed the mutant.
     return (await passes(index)) ? { killedBy: kind } : { problem: `${name} cannot be repeated: ${trial.error}` };
   }
   return {};

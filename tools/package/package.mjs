@@ -9,7 +9,7 @@ import { writeLicenseFiles } from '../build/license-files.mjs';
 const app = join(root, 'apps', 'milena-kafka');
 const [, , elsewhere] = process.argv;
 const folder = elsewhere ?? join(root, 'dist', 'milena-kafka');
-/** What the types of users reach. */
+/** The modules that the public type declarations refer to. */
 const declared = ['index', 'start-kafka', 'use-kafka', 'api/faults', 'api/kafka', 'api/options', 'api/protocol-names'];
 const read = (...path) => readFileSync(join(...path), 'utf8');
 
@@ -18,7 +18,7 @@ function write(name, text) {
   writeFileSync(join(folder, name), text);
 }
 
-/** Our modules do nothing by being loaded, so that those of which nothing is used stay out, with all they import. */
+/** Marks Milena's modules as free of side effects, so that unused ones and their imports are left out. */
 const withoutSideEffects = {
   name: 'without-side-effects',
   setup({ onResolve, resolve }) {

@@ -23,7 +23,7 @@ export function runtimeNode() {
   process.exit(2);
 }
 
-/** Has glibc give freed memory back to the system, of which it keeps a lot after a burst; it reads this when a process starts. */
+/** Makes glibc return freed memory to the system, which it otherwise retains after a burst. Read at process start. */
 const FREES_MEMORY = { MALLOC_TRIM_THRESHOLD_: '131072' };
 
 /** Environment in which `node` and `npm` resolve to the pinned runtime and to the project's binaries. */
@@ -69,7 +69,7 @@ function alone(install) {
   }
 }
 
-/** Takes the lock, a name that only one of several can give its file; one whose process is gone is removed first. */
+/** Tries to take the lock by hard-linking a file to it. Removes a lock whose process has exited. */
 function takes(lock, mine) {
   try {
     linkSync(mine, lock);
@@ -109,7 +109,7 @@ export function bootstrap() {
     installAll();
   } catch (error) {
     if (!(error instanceof InstallFailed)) throw error;
-    process.exit(error.exitCode); // npm has said why
+    process.exit(error.exitCode); // npm has printed the reason
   }
 }
 

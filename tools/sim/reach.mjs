@@ -1,17 +1,17 @@
-// How many seeds reach each storm and rare state of their profile: what is not reached is not checked.
+// Counts how many seeds reach each storm and rare state of their profile. A state that is never reached is untested.
 
 /** One seed in a hundred. */
 const SHARE_MIN = 0.01;
-/** Fewer seeds say little of that. */
+/** The minimum number of seeds for meaningful coverage figures. */
 const SEEDS_MIN = 200;
-/** So many miss no state by bad luck that has its share. */
+/** With this many seeds, a state with the minimum share is practically never missed by chance. */
 const SEEDS_CERTAIN = 500;
 
 export class Reach {
   /** By profile: its seeds, and how many of them reached each state. */
   #profiles = new Map();
 
-  /** `rareStates`: by profile, what it is to reach. */
+  /** `rareStates` lists the states that each profile must reach. */
   constructor(rareStates) {
     for (const [profile, states] of Object.entries(rareStates)) {
       this.#profiles.set(profile, { seeds: 0, counts: new Map(states.map((state) => [state, 0])) });
@@ -24,7 +24,7 @@ export class Reach {
     for (const mark of marks) if (played.counts.has(mark)) played.counts.set(mark, played.counts.get(mark) + 1);
   }
 
-  /** Prints what is reached too seldom, or else the rarest; false when something is out of reach. */
+  /** Prints the states that are reached too rarely, or else the rarest. Returns false if a state is unreachable. */
   tell() {
     let isAllReached = true;
     for (const [profile, { seeds, counts }] of this.#profiles) {

@@ -7,7 +7,7 @@ const LOG_LINES = 30;
 /** Stacks of errors are longer; `--replay` shows them. */
 const LINE_LENGTH = 240;
 
-/** A player of runs that survives those that end the process: such a run is no violation, and tells nothing. */
+/** Runs scenarios and replaces a worker that crashes. A run that crashes the worker does not count as a violation. */
 function createPlayer(startWorker) {
   let worker = startWorker();
   return {
@@ -48,8 +48,8 @@ function printShrunk({ scenario, run, story, log, file, commit }) {
 }
 
 /**
- * Shrinks the first of `seeds` that fails and prints the story; false when none fails. `simulation` is the bundle,
- * the scenario is left below `root`, in dist/sim-shrunk, for `--replay`.
+ * Shrinks the first of `seeds` that fails and prints its scenario. Returns false if none fails. `simulation` is the
+ * bundle. Writes the scenario to dist/sim-shrunk under `root`, for `--replay`.
  */
 export async function shrinkSeed({ simulation, startWorker, task, seeds, seconds, commit, root }) {
   const { shrinkScenario, countChoices, storyOf, formatScenario } = simulation;

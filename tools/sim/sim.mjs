@@ -9,13 +9,13 @@
 //   --planted        plants each bug alone and runs its known seed, then up to 1000 others (--seeds) until it is caught
 //   --record         with --planted: writes the seed that caught each bug to planted-seeds.json
 //   --bug TEXT       the bugs whose name contains it: with --planted only those, with --seed plants each of them
-//   --shrink         with --seed, or with --bug for the first seed that catches it: looks for the smallest story that still
+//   --shrink         with --seed, or with --bug for the first seed that catches it: looks for the smallest scenario that still
 //                    fails, prints it and leaves it in dist/sim-shrunk
 //   --within SECONDS time for --shrink (300)
-//   --replay FILE    plays the story in a file; fails when it breaks a promise, or when it has a planted bug and breaks none
+//   --replay FILE    replays a scenario file; fails on an invariant violation, or if its planted bug causes none
 //   --crash-points N every N-th effect of each scenario of crash-points.ts is a crash, in three disk modes; --from shifts them
 //   --crash NAME     one of those crashes alone, at effect --at N in disk mode --mode (keep, lose-unsynced, tear); when it
-//                    breaks a promise, what the nodes logged is printed
+//                    violates an invariant, what the nodes logged is printed
 //   --workers N      processes to use (2)
 //   --log LEVEL      with --seed or --crash: print what nodes log from this level on (debug, info, warn, error), failing or not
 // Prints each seed that fails with the commands that play it again and shrink it. Exit code 1 when anything failed.
@@ -38,9 +38,9 @@ const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
 const folder = join(root, 'dist', 'sim', String(process.pid));
 const bundle = join(folder, 'simulation.cjs');
 const library = join(root, 'libs', 'harness', 'simulation');
-/** Seeds that a story with a planted bug may try: what is luck in it changes with the code. */
+/** Seeds that a scenario with a planted bug may try, because its random choices change with the code. */
 const LUCKS = 10;
-/** Of its seeds, what a run plays however late it is. */
+/** The minimum share of its seeds that a run executes, even after the time limit. */
 const SHARE_PLAYED_MIN = 0.2;
 const CRASH_MODES = ['keep', 'lose-unsynced', 'tear'];
 
@@ -93,7 +93,7 @@ function printFailure({ profile, seed, plantedBug, script }, { violation }) {
   console.log(`  shrink: ${command} --shrink`);
 }
 
-/** What once found a defect: seeds, and stories that were shrunk, some of them with the bug planted that they catch. */
+/** Reads the seeds and shrunk scenarios that once found a bug. Some name the planted bug that they catch. */
 function readRegressions(profiles) {
   const known = JSON.parse(readFileSync(join(library, 'regressions.json'), 'utf8'));
   return known.filter(({ profile }) => profiles.includes(profile)).map(({ found: _found, ...task }) => task);
@@ -112,7 +112,7 @@ async function runRegressions(profiles, rareStates) {
   return (await runSeeds(withoutBugs, rareStates)) && areCaught;
 }
 
-/** Plays stories that catch a planted bug: each must still do, whatever luck of a few it takes. */
+/** Runs the scenarios that catch a planted bug. Each must still catch it with one of a few seeds. */
 async function runStories(stories) {
   const caught = new Set();
   const tasks = stories.flatMap((story) =>
@@ -249,7 +249,7 @@ async function oneTask(task) {
   return answer;
 }
 
-/** What seeds are played of: the profiles as they are, or with each bug that was asked for. */
+/** What to run seeds for: each profile, or with --bug each selected bug. */
 function kindsToRun(bugs, profiles) {
   if (flags.bug === undefined) return profiles.map((profile) => ({ profile }));
   return bugs.map(({ bug, profile }) => ({ profile, plantedBug: bug }));
@@ -271,7 +271,7 @@ async function runShrink(simulation, bugs, profiles) {
   return escaped === 0;
 }
 
-/** Plays the story in a file. */
+/** Replays the scenario in a file. */
 async function runReplay({ parseScenario }) {
   const { invariant, ...task } = parseScenario(readFileSync(String(flags.replay), 'utf8'));
   const report = await oneTask({ ...task, log: flags.log ?? 'info', always: flags.log !== undefined });

@@ -1,4 +1,4 @@
-// One process of tools/sim: runs the seeds it is sent, one at a time, and answers with their reports.
+// Worker of tools/sim: runs the seeds that it receives, one at a time, and returns their reports.
 import { createRequire } from 'node:module';
 import { PATCHED_BUGS } from './patched-sources.mjs';
 
@@ -9,7 +9,7 @@ Object.assign(globalThis, { isPlanted: (bug) => bug === activePatch });
 const { runSeed, CRASH_SCENARIOS, countEffects, playCrash } = createRequire(import.meta.url)(process.argv[2]);
 const LEVELS = ['debug', 'info', 'warn', 'error'];
 const LINES_MAX = 200;
-/** Most buffers of a run are small: cut out of large ones they cost a third of an allocation of their own. */
+/** Most buffers of a run are small, and slicing them from a pool costs a third of a separate allocation. */
 Buffer.poolSize = 128 * 1024;
 
 function text({ atMs, level, message, facts }) {
@@ -27,7 +27,7 @@ async function play(task) {
 
 process.on('message', (task) => void play(task));
 
-/** Takes in what nodes log from a level on: prints it, or keeps the last lines. */
+/** Receives the nodes' log lines at or above a level, and prints them or retains the last ones. */
 function recorder({ log, always }) {
   const lines = [];
   const onLog = (line) => {

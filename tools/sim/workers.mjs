@@ -6,8 +6,8 @@ import { join } from 'node:path';
 export const WORKER_FLAGS = ['--enable-source-maps', '--max-semi-space-size=64'];
 
 /**
- * Processes that load `bundle`, at most `count` at a time. One that has run its tasks waits for more: its code is warm by
- * then, which takes ten seconds of a processor.
+ * A pool of at most `count` processes that load `bundle`. Idle workers are reused, because JIT warm-up takes ten CPU
+ * seconds.
  */
 export function createWorkers(bundle, count) {
   const idle = [];
@@ -56,7 +56,7 @@ export function createWorkers(bundle, count) {
     );
   }
 
-  /** Ends the processes that wait; tasks to come run in fresh ones. */
+  /** Stops the idle workers, so that later tasks run in fresh processes. */
   function endAll() {
     for (const worker of idle.splice(0)) worker.end();
   }

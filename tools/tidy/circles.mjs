@@ -1,4 +1,4 @@
-// Circles in a graph, by Tarjan's algorithm for strongly connected components.
+// Finds cycles in a graph with Tarjan's algorithm for strongly connected components.
 
 /** Groups of two or more nodes that can all reach each other; `edges` maps a node to those it points at. */
 export function circlesIn(edges) {

@@ -146,13 +146,13 @@ const relativeImports = new Map(
   ]),
 );
 
-/** Files that import each other, types included, know more than they need: the lower one wants an interface of its own. */
+/** Rejects import cycles, including type-only ones. Break a cycle with an interface in the lower file. */
 function checkCircles() {
   for (const circle of circlesIn(relativeImports))
     report(circle[0], `stands in a circle of imports: ${circle.join(' ')}`);
 }
 
-/** More files than one can take in at a glance want rooms, unless they are like things, which the folder's README says. */
+/** A directory with too many files needs subdirectories, unless its README says that the files are all of one kind. */
 function checkCrowdedFolders() {
   const counts = new Map();
   for (const path of libSources.filter((each) => !/(\.spec|\.d)\.ts$/.test(each)))

@@ -1,4 +1,5 @@
-// Thousands of connections, hundreds of which ask for much and take little: what that costs the broker and everybody else.
+// Measures what thousands of connections, hundreds of them slow readers of large fetches, cost the broker and other
+// clients.
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { consume, partitions, produce, withTopic } from './loads.mjs';
@@ -7,7 +8,7 @@ const connections = 2_000;
 const slow = { readers: 200, bytesASecond: 10_000 };
 const count = 300_000;
 
-/** A request with its size: numbers are 32 bits, `[n]` 16, bigints 64, buffers as they are. */
+/** Encodes a size-prefixed request: numbers as int32, `[n]` as int16, bigints as int64, buffers unchanged. */
 function request(key, version, ...fields) {
   const fixed = (bytes, /** @type {string} */ write, value) => {
     const field = Buffer.alloc(bytes);

@@ -1,14 +1,14 @@
-// The load of `single` by Apache Kafka's own tools for it, which are what people measure with.
+// The `single` workload, run with kafka-producer-perf-test and kafka-consumer-perf-test.
 import { writeFileSync } from 'node:fs';
 import { mainClasses } from '../../conformance/harness/clients/kafka-tools.mjs';
 import { kafkaClassPath } from '../../conformance/harness/prerequisites.mjs';
 import { expect, run } from '../../conformance/harness/process.mjs';
 import { withTopic } from './loads.mjs';
 
-/** So many that the time in which Java compiles counts little. */
+/** Enough records to make JIT compilation time negligible. */
 const count = 1_000_000;
 const size = 1024;
-/** librdkafka's batches are larger by themselves; with Java's 16 KiB the requests would be measured, not the bytes. */
+/** Larger batches, as librdkafka has by default. With Java's 16 KiB, per-request overhead would dominate. */
 const batching = ['acks=1', 'linger.ms=5', 'batch.size=262144'];
 
 async function tool(name, { java }, keys, words) {
@@ -25,7 +25,7 @@ export const singleByJava = (peer) =>
     const words = `--topic ${topic} --record-size ${size} --throughput -1`;
     const sent = await tool('kafka-producer-perf-test', peer, batching, words);
     const [written, writtenPerSecond] = sent.split(', ').map(parseFloat);
-    // The last column leaves out the time in which it joins its group.
+    // The last column excludes the time that the consumer takes to join its group.
     const fetched = (await tool('kafka-consumer-perf-test', peer, [], `--topic ${topic}`)).split(', ').map(Number);
     expect(written === count && fetched[4] >= count, `${peer.name}: not all records came through: ${sent}; ${fetched}`);
     return {

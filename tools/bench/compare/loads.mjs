@@ -1,4 +1,4 @@
-// What both clusters are asked, by one program around librdkafka: each load gives its figures by name.
+// The workloads for both clusters, run by one librdkafka client program. Each returns its results by name.
 import { setTimeout as delay } from 'node:timers/promises';
 import { Kafka, logLevel } from 'kafkajs';
 import { recordClient } from '../../conformance/harness/prerequisites.mjs';
@@ -10,10 +10,12 @@ const oneByOne = ['linger.ms=0', 'batch.num.messages=1'];
 const idleSeconds = 5;
 const removalMs = 300;
 const withinMs = 150_000;
-/** How many were made for loads. */
+/** Number of topics created for workloads so far. */
 let topics = 0;
 
-/** `count`, behind the size or the partitions, have to come through: less would pass for speed. */
+/**
+ * Runs the client and checks that all `count` records (`args[4]`) were processed: lost records would look like speed.
+ */
 async function client(peer, ...args) {
   const before = peer.cpuSeconds;
   const { stdout } = await run(recordClient(), [...args, ...peer.clientKeys], { timeoutMs: withinMs });
@@ -28,15 +30,15 @@ export async function produce(peer, topic, { size = kib, count, set = /** @type 
   return client(peer, 'produce', peer.bootstrap, topic, `${size}`, `${count}`, acks, ...set);
 }
 
-/** A consumer whose queue is full asks nothing for a second, which is no broker's time. */
+/** A large queue: with a full one the consumer stops fetching for a second, which would count against the broker. */
 const roomyQueue = ['queued.min.messages=10000000', 'queued.max.messages.kbytes=2000000'];
 
 export const consume = (peer, topic, count) =>
   client(peer, 'consume', peer.bootstrap, topic, `${partitions}`, `${count}`, ...roomyQueue);
 
 /**
- * Runs `load` with a topic that is there for it alone. Its files go afterwards, so that the next load writes to the same pages of
- * memory: those that a virtual machine touches first cost several times as much.
+ * Runs `load` on a topic of its own, then deletes the topic so that the next workload reuses the same memory pages. In
+ * a virtual machine, the first access to a page costs several times as much.
  */
 export async function withTopic(peer, config, load) {
   const topic = `load-${(topics += 1)}`;
@@ -45,7 +47,7 @@ export async function withTopic(peer, config, load) {
   try {
     const configEntries = Object.entries(config).map(([name, value]) => ({ name, value }));
     await admin.createTopics({ topics: [{ topic, configEntries }], waitForLeaders: false });
-    // Who writes first waits for the leaders.
+    // The first write waits for leader election, so it is not measured.
     await produce(peer, topic, { count: 20 * partitions, set: ['sticky.partitioning.linger.ms=0'] });
     const figures = await load(topic);
     await admin.deleteTopics({ topics: [topic] });
@@ -61,7 +63,7 @@ const rates = (name, { seconds, cpu }, bytes) => ({
   [`${name}, processor s/GB`]: cpu / (bytes / 1e9),
 });
 
-/** The first record that a new cluster takes. */
+/** Produces the first record to a new cluster. */
 export const firstRecord = (peer) => produce(peer, 'first', { count: 1 });
 
 /** Records of 1 KiB written and read again, then requests with one small record each. */
@@ -78,7 +80,7 @@ export const single = (peer) =>
     };
   });
 
-/** Requests that are answered only when their record is on the disk. */
+/** Produce requests that are acknowledged only after fsync. */
 export const synced = (peer) =>
   withTopic(peer, { 'flush.messages': '1' }, async (topic) => {
     const count = 4_000;
@@ -97,10 +99,10 @@ export const replicated = (peer) =>
     };
   });
 
-/** How long an acknowledgement takes at a rate that both can hold. */
+/** Acknowledgement latency at a rate that both clusters can sustain. */
 export async function acknowledged(peer, topic) {
   const rate = 500;
-  await produce(peer, topic, { count: 1 }); // who writes first waits for the topic
+  await produce(peer, topic, { count: 1 }); // the first write waits for the topic
   const slow = await produce(peer, topic, { count: 4 * rate, set: ['linger.ms=0', `rate=${rate}`] });
   return {
     [`acknowledged at ${rate}/s, p50 ms`]: slow.p50 / 1e3,
@@ -109,7 +111,7 @@ export async function acknowledged(peer, topic) {
   };
 }
 
-/** What a cluster takes that nobody asks anything. */
+/** Resource usage of an idle cluster. */
 export async function idle(peer) {
   const before = peer.cpuSeconds;
   await delay(idleSeconds * 1e3);

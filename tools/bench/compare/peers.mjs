@@ -1,12 +1,12 @@
-// Apache Kafka and Milena, each as one broker or as three with a quorum of three, configured alike and otherwise as they come.
+// Starts Apache Kafka and Milena with one or three brokers and controllers, with equal settings and otherwise defaults.
 import { readFileSync } from 'node:fs';
 import { startApacheKafka } from '../../conformance/harness/apache-kafka.mjs';
 import { startCombinedNodes } from '../../conformance/harness/combined-nodes.mjs';
 import { shareOfMemory } from '../../conformance/harness/footprint.mjs';
 
-/** What Kafka's own script gives a broker. */
+/** The heap options of Kafka's start script. */
 const asShipped = ['-Xms1g', '-Xmx1g'];
-/** Ticks a second of what the kernel counts. */
+/** Kernel clock ticks per second. */
 const ticks = 100;
 
 export const settings = (nodes) => ({
@@ -25,7 +25,7 @@ export class Peer {
    */
   java;
 
-  /** `clientKeys` are what librdkafka is told beyond a load's own, as `key=value`. */
+  /** `clientKeys` are additional librdkafka settings for every workload, as `key=value`. */
   constructor(name, { bootstrap, pids, stop = async () => {}, clientKeys = /** @type {string[]} */ ([]) }) {
     this.name = name;
     this.bootstrap = bootstrap;
@@ -34,7 +34,7 @@ export class Peer {
     this.clientKeys = clientKeys;
   }
 
-  /** Seconds of processor time that its brokers have used. */
+  /** CPU seconds used by the cluster's brokers. */
   get cpuSeconds() {
     return this.pids.reduce((sum, pid) => {
       const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ');
@@ -42,7 +42,7 @@ export class Peer {
     }, 0);
   }
 
-  /** MiB that its brokers take together, pages they share counted once. */
+  /** Total memory of the cluster's brokers in MiB, with shared pages counted once. */
   get memoryMib() {
     return this.pids.reduce((sum, pid) => sum + shareOfMemory(pid), 0);
   }

@@ -1,7 +1,7 @@
 // docs/reference/performance.md and its picture, from what `npm run bench -- compare` measured.
 import { median } from '../../conformance/harness/process.mjs';
 const peers = ['Apache Kafka', 'Milena'];
-/** Of these more is better. */
+/** Whether a result is a rate, where higher is better. */
 const isRate = (name) => /MB\/s$|1\/s$/.test(name);
 
 const shown = (value) => (value >= 100 ? Math.round(value).toLocaleString('en') : `${Number(value.toPrecision(2))}`);
@@ -12,7 +12,7 @@ function advantage(name, byPeer) {
   return isRate(name) ? milena / kafka : kafka / milena;
 }
 
-/** The page and its picture; both sides have to have been measured. */
+/** Renders the page and its chart. Requires results of both Apache Kafka and Milena. */
 export function performancePage({ commit, machine, rounds, figures }) {
   const rows = Object.entries(figures).map(([name, byPeer]) => {
     const cells = peers.map((peer) => {

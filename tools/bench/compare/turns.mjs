@@ -1,7 +1,7 @@
-// Clusters that take turns under a load, and their figures.
+// Runs a workload on several clusters in turn and collects the results.
 import { median } from '../../conformance/harness/process.mjs';
 
-/** Adds what was measured of a peer to the figures: by name, each a list by peer. */
+/** Appends a cluster's measurements to `figures`, which holds lists by result name and cluster name. */
 export function note(figures, peer, measured) {
   for (const [name, value] of Object.entries(measured)) {
     figures[name] ??= {};

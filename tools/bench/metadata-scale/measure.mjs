@@ -10,7 +10,7 @@ const partitionsWanted = Number(wanted);
 const BROKERS = 10;
 /** Partitions of the topics of each shape, in turn. */
 const WIDTHS = { wide: [10_000], mixed: [1, 3, 6, 12, 50, 100, 1_000], single: [1] };
-/** As many as the controller puts into one step of a large change. */
+/** The number of records that the controller writes in one step of a large change. */
 const BATCH_RECORDS = 4_000;
 const SINGLE_CHANGES = 2_000;
 
@@ -79,7 +79,7 @@ function heapBytes() {
   return heapUsed + external;
 }
 
-/** CPU time of this process, garbage collection included: the same on a busy machine. */
+/** Measures the CPU time of `work`, including garbage collection. Other load on the machine does not affect it. */
 function timed(work) {
   const started = process.cpuUsage();
   const value = work();
@@ -146,7 +146,7 @@ function loadSnapshot({ blocks }, { provenance }) {
   return delta.apply();
 }
 
-/** Takes broker 0 out of every ISR it is in, as its fencing does. Reading the image counts, deciding is the controller's. */
+/** Removes broker 0 from every ISR, as fencing does. Measures reading the image, not the controller's decisions. */
 function fence(image) {
   const scan = timed(() => {
     const values = [];
@@ -167,7 +167,7 @@ function fence(image) {
   return { changes: scan.value.length, scanMs: scan.ms, applyMs: apply.ms };
 }
 
-/** One partition's change at a time, all over the image, each a delta and an image of its own, all images kept. */
+/** Changes one partition at a time across the image, with a delta and a new image for each, and retains all images. */
 function changeSingly(image) {
   const topics = [...image.topics()];
   const before = heapBytes();

@@ -1,24 +1,23 @@
-// The active controller fails while administrators outside call all controllers.
+// Fails the active controller while external admin clients call all controllers.
 import { expect } from '../../conformance/harness/process.mjs';
 import { canCut } from './network-cut.mjs';
 
 const withinMs = 15_000;
 
-/** Whether a disturbance ends the process; from the others it comes back by itself. */
+/** Whether a fault ends the process. After the other faults the controller recovers without a restart. */
 export const endsProcess = (how) => how === 'SIGKILL' || how === 'SIGTERM';
 
-/** What an active controller fails of: signals, and a network cut without a reset where this machine lets us. */
+/** The faults to inject: signals and, where the machine permits it, a network cut without a TCP reset. */
 export const disturbances = ['SIGKILL', 'SIGTERM', 'SIGSTOP', ...(canCut() ? ['cut'] : [])];
 
-/** Says what this machine did not let us try. */
+/** Reports the faults that could not be injected on this machine. */
 export function sayWhatIsMissing(print) {
   if (!canCut()) print('the network was not cut: that needs root, iptables and iproute2');
 }
 
 /**
- * Sends the signal `how` to the controller `leaderId`, or cuts its network (`cut`). Milliseconds until another one has
- * committed a create. A process that ended is started again; one that came back
- * must not have changed anything.
+ * Sends the signal `how` to controller `leaderId`, or cuts its network (`cut`). Returns the ms until another controller
+ * has committed a topic creation. Restarts a process that exited; checks that a resumed one changed nothing.
  */
 export async function failController({ cluster, outside, ids }, { leaderId, how }) {
   const pid = cluster.pid('controller', leaderId);

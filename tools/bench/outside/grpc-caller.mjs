@@ -3,8 +3,8 @@ import { Client, credentials, Metadata } from '@grpc/grpc-js';
 const bytes = (value) => Buffer.from(value);
 
 /**
- * Calls one controller as any gRPC client does: while nobody listens, most calls fail at once without a connection being
- * tried. Our own channels try anew with every call, which a caller without pause would pay for with a processor.
+ * Calls one controller like an ordinary gRPC client: while the port is closed, most calls fail at once without a
+ * connection attempt. Milena's own channels reconnect on every call, which would use a full core in a tight loop.
  */
 export class GrpcCaller {
   #client;
@@ -17,7 +17,7 @@ export class GrpcCaller {
     });
   }
 
-  /** The encoded answer or the error, as a Channel gives them. */
+  /** Returns the encoded response or the error, like `Channel`. */
   unary(method, request, { timeoutMs }) {
     return new Promise((resolve) => {
       const deadline = Date.now() + timeoutMs;

@@ -1,5 +1,5 @@
-// What a running Node process keeps alive: its garbage is collected first, by the inspector that SIGUSR1 turns on in any
-// process, so that two measurements of the same content agree. One process at a time: all of them take the same port.
+// Measures the live memory of a running Node process. Forces garbage collection first, through the inspector that
+// SIGUSR1 enables, so that measurements are repeatable. One process at a time: all inspectors use the same port.
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../conformance/harness/process.mjs';
 
@@ -28,7 +28,7 @@ function ask(socket, id, method, params = {}) {
   });
 }
 
-/** Bytes of objects and of memory that belongs to them, typed arrays above all. */
+/** Bytes of live heap objects and their external memory, mostly typed arrays. */
 export async function liveBytes(pid) {
   await until('the inspector of another process to be gone', 10_000, async () => (await targets()) === undefined);
   process.kill(pid, 'SIGUSR1');
@@ -39,7 +39,7 @@ export async function liveBytes(pid) {
     socket.addEventListener('error', reject, { once: true });
   });
   await ask(socket, 1, 'HeapProfiler.collectGarbage');
-  // What is freed outside of the heap is freed a moment later.
+  // External memory is freed shortly after the collection.
   await delay(200);
   await ask(socket, 2, 'HeapProfiler.collectGarbage');
   const { result } = await ask(socket, 3, 'Runtime.evaluate', { expression: EXPRESSION });

@@ -7,7 +7,7 @@ import { randomUuid } from '@milena/model';
 
 const heartbeatMs = 1_000;
 
-/** Brokers that register, heartbeat and stop as real ones do, and keep no logs. */
+/** Stub brokers that register, send heartbeats and shut down like real ones, but have no logs. */
 export class LoglessBrokers {
   #brokers = new Map();
 
@@ -20,14 +20,16 @@ export class LoglessBrokers {
     await Promise.all(Array.from({ length: count }, (_, index) => this.#start(firstId + index)));
   }
 
-  /** Begins an orderly stop; the function returned tells whether the controllers allow it to end. */
+  /**
+   * Starts a controlled shutdown. The returned function reports whether the controller has allowed the broker to stop.
+   */
   shutDown(brokerId) {
     const broker = this.#brokers.get(brokerId);
     broker.wantShutDown = true;
     return () => broker.mayStop;
   }
 
-  /** From here on the broker is silent, and its port refuses. */
+  /** Stops the broker's heartbeats and closes its port. */
   crash(brokerId) {
     const broker = this.#brokers.get(brokerId);
     broker.isSilent = true;
@@ -36,7 +38,7 @@ export class LoglessBrokers {
 
   async #start(brokerId) {
     const { ask, platform, principal, clusterId } = this.options;
-    // Whoever refuses connections is fenced at once: somebody must be at home.
+    // A broker whose port refuses connections is fenced at once, so the stub must listen.
     const home = createServer((socket) => socket.on('error', () => {}));
     await once(home.listen(0, '127.0.0.1'), 'listening');
     const newId = () => randomUuid((size) => platform.random.bytes(size));

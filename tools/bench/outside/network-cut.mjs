@@ -1,18 +1,18 @@
-// Cuts a process off without breaking its connections: whatever is sent to or from its ports on the loopback interface is
-// dropped, as by a switch that lost its power. Only in a network namespace of the benchmark's own, because the rules would
-// outlive a benchmark that is killed, and drop what anybody sends from those ports later. Needs root, iptables and iproute2.
+// Partitions a process from the network without resetting its connections, by dropping all loopback packets to and from
+// its ports. Works only in the benchmark's own network namespace, because the rules would otherwise outlive a killed
+// benchmark and affect later users of those ports. Needs root, iptables and iproute2.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const loopbackUp = 'ip link set lo up';
 const marker = 'BENCH_HAS_OWN_NETWORK';
 
-/** Whether this process is in a network namespace of its own, where it may cut. */
+/** Whether this process has its own network namespace, in which it may drop packets. */
 export const canCut = () => process.env[marker] !== undefined;
 
 /**
- * Starts this process again in a network namespace of its own, where this machine lets us; else goes on here. The namespace
- * and the rules in it are gone with its last process, however that ends.
+ * Re-executes this process in its own network namespace if the machine permits it; otherwise returns. The namespace and
+ * its rules disappear when its last process exits.
  */
 export function enterOwnNetwork() {
   if (canCut()) return;

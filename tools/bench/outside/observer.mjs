@@ -3,7 +3,7 @@ import { createRaftDriver, formatStorage, readMetaProperties } from '@milena/raf
 
 const nodeId = 999;
 
-/** An observer of the metadata log that counts partitions and who leads them, by what each delta changed. */
+/** Starts a metadata log observer that counts partitions and their leaders from each delta. */
 export async function startObserver({ platform, connector, clusterId, folder, endpoints }) {
   const voters = /** @type {const} */ ({ kind: 'none' });
   await formatStorage({ platform, logFolders: [folder], metadataLogFolder: folder, clusterId, nodeId, voters });

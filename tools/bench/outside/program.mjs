@@ -1,6 +1,6 @@
-// Everybody outside of the quorum in one process: brokers that register and heartbeat but keep no logs, administrators who
-// create topics, and, given a folder, an observer of the metadata log. Takes commands as JSON lines on stdin, answers each
-// with one on stdout.    node outside.mjs CLUSTER_ID CONTROLLERS [FOLDER]
+// Simulates all clients of the quorum in one process: stub brokers without logs, admin clients that create topics and,
+// if FOLDER is given, a metadata log observer. Reads JSON commands from stdin and writes one response line each.
+// node outside.mjs CLUSTER_ID CONTROLLERS [FOLDER]
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createTopicsRpc } from '@milena/cluster-protocol';
@@ -15,9 +15,9 @@ import { cutOff, portsOf } from './network-cut.mjs';
 
 const [clusterId, controllers, folder] = process.argv.slice(2);
 const principal = 'User:bench';
-/** How long it calls before something happens: a controller that came back has answered many calls by then. */
+/** How long calls run before a fault is injected, so that a restarted controller is warmed up. */
 const warmUpMs = 1_000;
-/** How long one controller may be silent before an administrator asks it again; the others are asked meanwhile. */
+/** Timeout of a call to one controller. Calls to the other controllers continue meanwhile. */
 const askAgainMs = 5_000;
 
 const platform = createNodePlatform({ logger: silentLogger, tracer: noTracer, meter: noMeter });
@@ -43,7 +43,7 @@ const brokers = new LoglessBrokers({
   principal,
   clusterId,
   ask: (rpc, request) => call(anyController, rpc, request, 5_000),
-  // Without an observer they have nothing to catch up with.
+  // Without an observer, the brokers always report that they have caught up.
   appliedOffset: () => observer?.appliedOffset ?? 2 ** 40,
 });
 
@@ -51,7 +51,7 @@ let serial = 0;
 const run = process.pid.toString(36);
 const newName = () => `topic-${run}-${serial++}`;
 
-/** Asks for a topic once; the error's name, NONE when it was created, undefined without an answer. */
+/** Sends one CreateTopics request. Returns the error name, NONE on success, or undefined without a response. */
 async function create(channel, { name = newName(), width = 1, replicationFactor = 1, timeoutMs = askAgainMs } = {}) {
   const topic = { name, partitions: width, replicationFactor, assignments: [], configs: [] };
   const request = { principal, topics: [topic], validateOnly: false, timeoutMs: 60_000 };
@@ -60,7 +60,7 @@ async function create(channel, { name = newName(), width = 1, replicationFactor 
   return result?.ok === true ? 'NONE' : result?.error.code;
 }
 
-/** Creates one topic, asking again every millisecond until it is there. */
+/** Creates one topic, retrying every millisecond until it exists. */
 async function createAtLast(options) {
   const [name, started] = [newName(), performance.now()];
   for (let refusals = 0; refusals < 5_000; refusals += 1) {
@@ -75,7 +75,7 @@ let isCalling = false;
 /** @type {(index: number) => void} */
 let onCommitted = () => {};
 
-/** Creates topics at one controller: at once the next after one that is committed, after a millisecond when not. */
+/** Creates topics at one controller in a loop, pausing 1 ms after each failure. */
 async function callWithoutPause(index) {
   while (isCalling) {
     if ((await create(channels[index])) === 'NONE') onCommitted(index);
@@ -89,7 +89,7 @@ async function until(isSo) {
   return performance.now() - started;
 }
 
-/** What happens to a controller: a signal, or `cut`. Gives the way back where there is one. */
+/** Injects a fault into a controller: a signal, or `cut`. Returns a function that undoes it, if it can be undone. */
 function disturb(pid, how) {
   if (how === 'cut') return cutOff(portsOf(pid));
   process.kill(pid, how);
@@ -112,14 +112,16 @@ const commands = {
   },
   /** Waits until the observer has seen that many partitions. */
   seen: async ({ partitions }) => ({ ms: await until(() => requireObserver().partitions >= partitions) }),
-  /** A broker stops in an orderly way. */
+  /** Performs a controlled shutdown of a broker. */
   async shutDown({ brokerId }) {
     const leaderships = requireObserver().ledBy(brokerId);
     const mayStop = brokers.shutDown(brokerId);
     const movedMs = await until(() => requireObserver().ledBy(brokerId) === 0);
     return { leaderships, movedMs, mayStopMs: movedMs + (await until(mayStop)) };
   },
-  /** A broker falls silent; told from the first leadership that moves, because before that only the session timeout counts. */
+  /**
+   * Crashes a broker. `movedMs` counts from the first leader change, because the time before it is the session timeout.
+   */
   async crash({ brokerId }) {
     const leaderships = requireObserver().ledBy(brokerId);
     brokers.crash(brokerId);
@@ -127,8 +129,8 @@ const commands = {
     return { leaderships, noticedMs, movedMs: await until(() => requireObserver().ledBy(brokerId) === 0) };
   },
   /**
-   * Sends the process of controller `index` a signal, or cuts it off, while calls go on; the time until another controller
-   * has committed one. Who was stopped or cut off comes back, and must not have done what it was asked meanwhile.
+   * Signals or partitions controller `index` while calls continue, and measures the time until another controller
+   * commits one. A paused or partitioned controller then resumes, and must not have applied requests it got meanwhile.
    */
   async fail({ pid, how, index, withinMs }) {
     isCalling = true;
@@ -149,7 +151,7 @@ const commands = {
     }
     comeBack();
     await Promise.all(loops);
-    // What it was asked while it was away must not have come to anything: the name is free.
+    // The request sent during the fault must have had no effect, so the topic name must still be free.
     const isRefused = (await late) !== 'NONE';
     return {
       ...outcome,
@@ -160,7 +162,7 @@ const commands = {
 };
 
 for (const signal of ['SIGTERM', 'SIGINT']) process.once(signal, () => process.exit(1));
-// Whoever asked is gone, maybe in the middle of a cut.
+// The parent process has exited, possibly during a network cut.
 process.stdin.once('end', () => process.exit(0));
 
 for await (const line of createInterface({ input: process.stdin })) {

@@ -39,7 +39,7 @@ async function bundle() {
   return outfile;
 }
 
-/** Everybody outside of a quorum: `ask` has it carry out one of program.mjs's commands. */
+/** Starts program.mjs, which simulates the quorum's clients. `ask` runs one of its commands. */
 export async function startOutside(clusterId, controllers, { observes = false } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-outside-'));
   const program = await bundle();

@@ -1,4 +1,4 @@
-// One process of bench/simulation: runs the first seeds of a profile again and again and prints how fast time went.
+// Child process of bench/simulation: runs the first seeds of a profile repeatedly and prints the simulation speed.
 import { createRequire } from 'node:module';
 import { performance } from 'node:perf_hooks';
 

@@ -1,8 +1,8 @@
-// The attacks, each as the command line of a process that says at SIGTERM how often it has tried.
+// The attacks, each as the command line of a process that prints its number of attempts on SIGTERM.
 import { join } from 'node:path';
 
 const sized = (text) => `\0\0\0${String.fromCharCode(text.length)}${text}`;
-/** Version 1, without a client id. */
+/** Encodes a version 1 request without a client ID. */
 const request = (key, body) => sized(`\0${String.fromCharCode(key)}\0\x01\0\0\0\0\0\0${body}`);
 const wrongLogin = request(17, '\0\x05PLAIN') + request(36, sized('\0admin\0wrong'));
 
@@ -16,7 +16,7 @@ const bomber = (...args) => ({
   argv: (login) => [process.execPath, join(import.meta.dirname, 'bomber.mjs'), JSON.stringify(login), ...args],
 });
 
-/** `argv` is given the login of a user; `requestPercentage` is that user's quota. */
+/** The attacks by name. `argv` receives a user's credentials; `requestPercentage` is that user's quota. */
 export const attacks = {
   nobody: crowd('plainly', '', {}),
   'silent connections': crowd('plainly', '', { atOnce: 450 }),
@@ -27,6 +27,6 @@ export const attacks = {
   'lengths that lie': crowd('securely', '\x05\0\0\0', { atOnce: 450 }),
   'a decompression bomb of a user each second': bomber('1000'),
   'decompression bombs without a pause': bomber('1'),
-  'bombs by new connections': bomber('1', 'anew'),
-  'bombs by new connections, with a quota': { ...bomber('1', 'anew'), requestPercentage: 1 },
+  'bombs by new connections': bomber('1', 'reconnect'),
+  'bombs by new connections, with a quota': { ...bomber('1', 'reconnect'), requestPercentage: 1 },
 };

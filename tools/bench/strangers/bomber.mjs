@@ -1,12 +1,13 @@
-// A user whose batches hold half a GiB:  bomber.mjs <its login, as JSON> <ms after each refusal> [anew]
-// With `anew` each bomb comes by a new connection. At SIGTERM it says how many were refused.
+// Produces decompression bombs of 512 MiB, and prints the number of rejected batches on SIGTERM.
+// bomber.mjs <credentials as JSON> <pause after each rejection in ms> [reconnect]
+// With `reconnect`, each batch uses a new connection.
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import kafkajs from 'kafkajs';
 import { kafkajsClient } from '../../conformance/harness/secured/kafka-clients.mjs';
 
 const { CompressionCodecs, CompressionTypes, Partitioners } = kafkajs;
-const [login, apartMs, anew] = [JSON.parse(process.argv[2]), Number(process.argv[3]), process.argv[4]];
+const [login, apartMs, reconnect] = [JSON.parse(process.argv[2]), Number(process.argv[3]), process.argv[4]];
 const bomb = Buffer.concat(Array(512).fill(gzipSync(Buffer.alloc(1 << 20))));
 CompressionCodecs[CompressionTypes.GZIP] = () => ({ compress: async () => bomb });
 const batch = { topic: login.topic, compression: CompressionTypes.GZIP, messages: [{ value: '' }] };
@@ -19,6 +20,6 @@ for (;;) {
   do {
     await producer.send(batch).catch(({ type }) => (count += type === 'INVALID_RECORD' ? 1 : 0));
     await delay(apartMs);
-  } while (anew === undefined);
+  } while (reconnect === undefined);
   await producer.disconnect();
 }

@@ -1,4 +1,4 @@
-"""Strangers at a port of this machine:  crowd.py PORT plainly|securely HEX AT_ONCE PER_SECOND
+"""Unauthenticated clients of a local port:  crowd.py PORT plainly|securely HEX AT_ONCE PER_SECOND
 
 Each says the bytes HEX and waits to be thrown out. AT_ONCE of them come again then; PER_SECOND come whatever became of the
 others. At SIGTERM it says how many have come. Not in Node, whose sockets would take one of the two processors from the broker.
@@ -24,7 +24,7 @@ context.set_ecdh_curve("X25519")  # As Kafka's clients, whatever this machine's 
 poll, present, silent, count = select.epoll(), {}, collections.deque(), 0
 
 
-class Stranger:
+class Attacker:
     def __init__(self):
         self.socket, self.unsaid = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK), b""
         self.socket.setsockopt(socket.IPPROTO_IP, 24, 1)  # IP_BIND_ADDRESS_NO_PORT: no search among all ports
@@ -65,12 +65,12 @@ began = time.monotonic()
 while True:
     now = time.monotonic()
     for _ in range(min(BURST_MAX, max(at_once - len(present), int(per_second * (now - began)) - count))):
-        Stranger()
+        Attacker()
         count += 1
     time.sleep(0.001)
     for descriptor, _ in poll.poll(0):
         present[descriptor].attempt(present[descriptor].go_on)
     while silent and silent[0].speaks_at <= now:
-        stranger = silent.popleft()
-        if present.get(stranger.descriptor) is stranger:
-            stranger.attempt(stranger.speak)
+        attacker = silent.popleft()
+        if present.get(attacker.descriptor) is attacker:
+            attacker.attempt(attacker.speak)

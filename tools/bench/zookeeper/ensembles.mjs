@@ -1,15 +1,15 @@
-// Both sides of the bench, three nodes each on this machine: what clients connect to, its processes, and its leader's end.
+// Starts the two three-node ensembles, each with its client addresses, its processes and a way to kill its leader.
 import { startApacheZookeeper } from '../../conformance/harness/apache-zookeeper.mjs';
 import { startCombinedNodes } from '../../conformance/harness/combined-nodes.mjs';
 
 const nodes = 3;
 const readyWithinMs = 60_000;
-/** What ZooKeeper's own script gives a server. */
+/** The heap option of ZooKeeper's start script. */
 const asShipped = ['-Xmx1000m'];
 
 /**
- * Apache ZooKeeper: every server answers clients and votes. `processes` gives pids by kind; `killLeader` kills the leader and
- * gives what starts it again and waits until the ensemble is whole.
+ * Starts Apache ZooKeeper; every server serves clients and votes. `processes` returns pids by kind. `killLeader`
+ * returns a function that restarts the killed server and waits until it has rejoined.
  */
 export async function startZookeeperEnsemble() {
   const ensemble = await startApacheZookeeper({ servers: nodes, javaOptions: asShipped });
@@ -31,7 +31,7 @@ export async function startZookeeperEnsemble() {
   };
 }
 
-/** Milena: every node answers clients and votes, too. */
+/** Starts Milena; every node serves ZooKeeper clients and votes. */
 export async function startMilenaEnsemble() {
   const cluster = await startCombinedNodes({ count: nodes, roles: ['controller', 'zookeeper'] });
   const ids = cluster.ids('controller');

@@ -1,15 +1,15 @@
-// Clients that always have requests under way: how many a server answers when nobody waits.
+// Measures maximum throughput with clients that always have requests in flight.
 import { writeRequest } from '../../conformance/harness/clients/zookeeper/operations.mjs';
 import { ZookeeperSession } from '../../conformance/harness/clients/zookeeper/session.mjs';
 import { expect } from '../../conformance/harness/process.mjs';
 
 const sessionsEach = 4;
-const underWay = 16;
+const inFlight = 16;
 const data = Buffer.alloc(256, 'x');
 const errorAt = 12;
 
 const pathOf = (server, each) => `/load-${server}-${each}`;
-/** A znode that is there once a load has started. */
+/** A znode that exists once a workload has started. */
 export const firstPath = pathOf(0, 0);
 
 const readError = (packet) => ({ error: packet.readInt32BE(errorAt) });
@@ -32,14 +32,14 @@ export class Load {
     return load;
   }
 
-  /** Requests answered a second: `setData` or `getData` of 256 bytes. */
+  /** Measures responses per second for `setData` or `getData` of 256 bytes. */
   async perSecond(operation, seconds) {
     const started = performance.now();
     const until = started + 1_000 * seconds;
     const counts = this.#clients.flatMap(({ session, path }) => {
       const body = operation === 'setData' ? { path, data } : { path };
       const request = writeRequest(operation, body, 1);
-      return Array.from({ length: underWay }, () => askUntil(until, session, request));
+      return Array.from({ length: inFlight }, () => askUntil(until, session, request));
     });
     const answered = (await Promise.all(counts)).reduce((sum, each) => sum + each, 0);
     return (1_000 * answered) / (performance.now() - started);

@@ -2,15 +2,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ZookeeperSession } from '../../conformance/harness/clients/zookeeper/session.mjs';
 import { expect } from '../../conformance/harness/process.mjs';
 
-/** A server that is not there, or has no leader, is not asked without pause. */
+/** Backoff before retrying a server that is down or has no leader. */
 const pauseMs = 5;
 
-/** Writes without pause in one session, which goes on at the next server whenever its connection ends. */
+/** Writes continuously in one session, and reconnects to the next server when the connection closes. */
 export class Writer {
   /** Milliseconds of the longest time without a write that succeeded. */
   longestMs = 0;
   written = 0;
-  /** Settles when it has stopped, or failed. */
+  /** Settles when the writer has stopped or failed. */
   ended;
   #path;
   #addresses;
@@ -20,7 +20,7 @@ export class Writer {
   #identity = {};
   #isStopped = false;
 
-  /** Writes to a znode that is there; begins with the server at the place `first`. */
+  /** Writes to an existing znode, starting at the server with index `first`. */
   constructor(path, { addresses, first }) {
     this.#path = path;
     this.#addresses = addresses;

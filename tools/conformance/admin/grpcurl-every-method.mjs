@@ -15,7 +15,7 @@ const visibleWithinMs = 1_000;
 const timestamp = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$/;
 const records = 50;
 
-/** A caller that remembers the methods it was used for. */
+/** Wraps `call` so that it records the called methods in `called`. */
 function remembering(call, called) {
   return (method, request = {}) => {
     called.add(method);
@@ -158,7 +158,7 @@ async function topicConfigs(call, name) {
   );
 }
 
-/** A partition's replicas change places, and the one that is preferred now leads. */
+/** Reorders a partition's replicas and checks that the new preferred replica becomes leader. */
 async function placement(call, name) {
   const first = async () => {
     const { partitions } = await call('TopicService/ListPartitions', { parent: name });
@@ -184,7 +184,7 @@ async function placement(call, name) {
   expect((await first()).leaderId === before[1], `ElectLeaders: ${JSON.stringify(await first())}`);
 }
 
-/** Changes of the cluster itself, as far as they can be asked for without doing harm. */
+/** Calls the methods that change the cluster, as far as that is harmless. */
 async function clusterChanges(call, cluster) {
   const name = 'features/eligible.leader.replicas.version';
   const { feature } = await call('ClusterService/GetFeature', { name });
@@ -243,7 +243,7 @@ async function topics(call, name) {
   await refused(call('TopicService/GetTopic', { name }), 'NOT_FOUND', 'UNKNOWN_TOPIC_OR_PARTITION');
 }
 
-/** A live group of one kcat member: listed, described, not to be deleted; empty, it is. */
+/** A group with one kcat member can be listed and described, but deleted only once it is empty. */
 async function groups(call, cluster, topic, group) {
   const name = `groups/${group}`;
   const member = startMember('kcat', { bootstrap: cluster.bootstrap, topic, group });
@@ -298,7 +298,7 @@ async function groups(call, cluster, topic, group) {
   }
 }
 
-/** What reflection tells: services and methods by both tools and both versions, every type described. */
+/** Checks reflection: both tools and both versions list the services and methods, and every type can be described. */
 async function listAndDescribe(address) {
   const lines = (text) =>
     text

@@ -49,7 +49,7 @@ async function reassign(cluster, action, plan, ...args) {
   );
 }
 
-const underWay = (cluster) => kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--list');
+const listReassignments = (cluster) => kafkaTool('kafka-reassign-partitions', cluster.bootstrap, '--list');
 
 async function create(cluster, name, replicas, ...args) {
   const assignment = replicas.map((ids) => ids.join(':')).join(',');
@@ -57,13 +57,13 @@ async function create(cluster, name, replicas, ...args) {
   await kafkaTool('kafka-topics', bootstrap, '--create', '--topic', name, '--replica-assignment', assignment, ...args);
 }
 
-/** Moves all, adds and removes replicas at once, and waits until it is done. */
+/** Moves all replicas of one partition, removes and adds replicas of others, and waits for completion. */
 async function moves(cluster, [a, b, c, d]) {
   const plan = { 0: [d, b, c], 1: [b, c], 2: [a, b, c, d] };
   const executed = await reassign(cluster, 'execute', plan);
   expect(executed.includes('Successfully started partition reassignments'), `execute said:\n${executed}`);
   await until('the reassignments to complete', boundMs, async () =>
-    (await underWay(cluster)).includes('No partition reassignments found'),
+    (await listReassignments(cluster)).includes('No partition reassignments found'),
   );
   const verified = await reassign(cluster, 'verify', plan);
   for (const partition of Object.keys(plan)) {
@@ -77,7 +77,7 @@ async function moves(cluster, [a, b, c, d]) {
   }
 }
 
-/** A target that is away keeps the reassignment under way, and it can be taken back. */
+/** A reassignment to an offline broker stays in progress and can be cancelled. */
 async function cancels(cluster, [a, b, c]) {
   const before = await partitionsOf(cluster, topic);
   await cluster.kill9('broker', a);
@@ -85,23 +85,26 @@ async function cancels(cluster, [a, b, c]) {
     const { brokers } = await metadataOf(cluster.bootstrap);
     return brokers.every(({ id }) => id !== a);
   });
-  // Kafka's tool takes a fenced broker for one that does not exist.
+  // Kafka's tool treats a fenced broker as nonexistent.
   const placement = `1=${[a, b, c]}`;
   const begun = await milenaJson('topic', 'reassign', topic, placement, '--bootstrap-server', cluster.bootstrap);
   expect(begun[0]?.adding.join() === `${a}`, `milena topic reassign said ${JSON.stringify(begun)}`);
-  const listed = await underWay(cluster);
+  const listed = await listReassignments(cluster);
   expect(listed.includes(`${topic}-1: replicas: ${a},${b},${c}. adding: ${a}.`), `list said:\n${listed}`);
-  // Without this the tool goes on to clear throttles of the broker that is away, and waits for it.
+  // Without --preserve-throttles the tool tries to clear the offline broker's throttles, and hangs.
   const cancelled = await reassign(cluster, 'cancel', { 1: [a, b, c] }, '--preserve-throttles');
   expect(cancelled.includes('Successfully cancelled partition reassignment'), `cancel said:\n${cancelled}`);
   const [, after] = await partitionsOf(cluster, topic);
   expect(after.replicas.join() === before[1].replicas.join(), `after the cancel replicas are ${after.replicas}`);
-  expect((await underWay(cluster)).includes('No partition reassignments found'), 'something is still under way');
+  expect(
+    (await listReassignments(cluster)).includes('No partition reassignments found'),
+    'a reassignment is still in progress',
+  );
   cluster.restart('broker', a);
   await cluster.inEveryIsr(topic, a, boundMs);
 }
 
-/** The preferred leader comes back; a partition whose only in-sync replica is gone gets a leader because somebody says so. */
+/** Checks preferred leader election, and a requested unclean election for a partition whose only ISR member is down. */
 async function elections(cluster, [a, , , d]) {
   const elect = (...args) => kafkaTool('kafka-leader-election', cluster.bootstrap, '--election-type', ...args);
   await create(cluster, 'fragile', [[d, a]], '--config', 'min.insync.replicas=1');

@@ -17,7 +17,7 @@ const settleWithinMs = 15_000;
 /** Time for a second round. */
 const agreeWithinMs = 40_000;
 const sorted = (ids) => [...ids].sort((left, right) => left - right);
-/** One partition as every tool can tell it. */
+/** Formats a partition with the fields that every tool reports. */
 const line = (topic, partition, leader, isr) => `${topic}-${partition}: leader ${leader}, ISR ${sorted(isr)}`;
 
 async function byKcat(cluster) {
@@ -94,7 +94,7 @@ async function byZkCli(cli) {
 
 const view = (brokers, partitions) => [`brokers ${sorted(brokers)}`, ...partitions.sort()];
 
-/** Asks all four until they say the same and `settled` accepts it. */
+/** Polls all four tools until they agree and `settled` accepts the result. */
 async function agree(cluster, cli, settled) {
   // One round with all four tools takes many seconds, so it starts only when the cluster has settled.
   await until('the cluster to settle', settleWithinMs, async () => settled(await byKcat(cluster)));

@@ -21,7 +21,7 @@ const backWithinMs = 60_000;
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
 
-/** All clients at once; each does one thing after the other. */
+/** Runs a group of behaviours: the clients in parallel, the behaviours of each client in sequence. */
 async function perform(matrix, running, group, context) {
   const all = running.map(async (client) => {
     for (const [name, behaviour] of Object.entries(group))
@@ -37,7 +37,7 @@ async function kcatReads(bootstrap, written) {
   }
 }
 
-/** Every client writes when a broker is killed, and goes on until it is back in every ISR. */
+/** Kills a broker while every client is producing. The clients continue until the broker is back in every ISR. */
 async function whileOneDies(cluster, matrix, running) {
   /** @type {PromiseWithResolvers<void>} */
   const back = Promise.withResolvers();

@@ -19,13 +19,13 @@ export const covers = [
 /** A controlled shutdown hands over its work, so no write waits for a session or a request to time out. */
 const responseWithinMs = 5_000;
 
-/** The quorum as its leader describes it, asked through the gateway. */
+/** Describes the quorum through the admin gateway. */
 function quorumOf(cluster) {
   const [gateway] = cluster.ids('gateway');
   return adminCallers['JSON over HTTP']({ http: cluster.monitor('gateway', gateway) })('QuorumService/GetQuorum', {});
 }
 
-/** Waits until `accepts` likes the quorum. */
+/** Waits until `accepts` returns true for the quorum description. */
 function untilQuorum(what, cluster, accepts) {
   return until(what, 60_000, async () => {
     const quorum = (await quorumOf(cluster).catch(() => undefined))?.quorum;
@@ -33,7 +33,7 @@ function untilQuorum(what, cluster, accepts) {
   });
 }
 
-/** Waits until these are the voters, and none is far behind. */
+/** Waits until exactly `ids` are the voters and all have caught up. */
 function untilLevel(cluster, ids) {
   const isLevel = ({ nodeId, lag }) => ids.includes(nodeId) && lag !== undefined && Number(lag) < 50;
   return untilQuorum(
@@ -70,7 +70,7 @@ async function restartBrokers(cluster) {
   }
 }
 
-/** Adds a controller with an id and a disk of its own, then removes an old one; gives the voters. */
+/** Adds a controller with a new ID and disk, then removes an old one. Returns the new voters. */
 async function replace(cluster, { old, id, voters, note }) {
   const steps = [];
   const step = async (name, work) => {

@@ -18,7 +18,10 @@ export const covers = ['libs/process/', 'libs/adapter/config/', 'tools/build/'];
 const aloneForMs = 5_000;
 const stopWithinMs = 10_000;
 
-/** A controller (one of three, so that it has no quorum), and a broker, a gateway and a shim whose controllers are nowhere. */
+/**
+ * Configures one controller of three (so without a quorum), and a broker, gateway and shim with unreachable
+ * controllers.
+ */
 async function services(folder) {
   const address = async () => `127.0.0.1:${await reservePort()}`;
   const controller = await address();
@@ -77,7 +80,7 @@ async function services(folder) {
   ];
 }
 
-/** Status of one of the monitor's pages. */
+/** HTTP status of a monitoring endpoint. */
 async function page(monitor, path) {
   const response = await fetch(`http://${monitor}${path}`, { signal: AbortSignal.timeout(2_000) });
   await response.arrayBuffer();
@@ -90,7 +93,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
   mkdirSync(join(folder, app));
   const config = join(folder, app, 'server.properties');
   writeProperties(config, properties);
-  // gateways and shims ask the quorum which cluster they belong to
+  // gateways and shims get the cluster ID from the quorum
   if (app === 'controller-quorum' || app === 'broker') {
     const { stdout } = await runCommand(process.execPath, [milena, 'storage', 'random-uuid']);
     await runCommand(process.execPath, [
@@ -135,7 +138,7 @@ async function aloneAndStopped({ app, grpc, monitor, properties }, folder, note)
   return config;
 }
 
-/** A wrong, a missing and a misspelt key: exit code 2 and one line that names it. */
+/** An invalid, a missing and a misspelt config key each cause exit code 2 and one line that names the key. */
 async function badKeys({ app, properties }, folder, note) {
   const { 'node.id': _nodeId, ...withoutId } = properties;
   const bad = [

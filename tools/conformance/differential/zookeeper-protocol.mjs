@@ -14,7 +14,7 @@ export const covers = [
   'tools/conformance/harness/same-znodes/',
 ];
 
-/** What ZooKeeper does only when told to; containers are looked at often, so that nobody waits for them. */
+/** Enables ZooKeeper's optional features, and checks containers often so that the case does not wait long. */
 const javaOptions = [
   '-XX:TieredStopAtLevel=1',
   '-Dzookeeper.extendedTypesEnabled=true',

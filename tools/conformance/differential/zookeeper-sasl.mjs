@@ -20,7 +20,7 @@ const module = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 const userOptions = Object.entries(users).map(([name, password]) => `user_${name}="${password}"`);
 const serverModule = `${module} ${userOptions.join(' ')};`;
 
-/** Options of `java` for a file with this section. */
+/** Writes a JAAS file with one section and returns the JVM options that use it. */
 function jaas(folder, section, text) {
   const file = join(folder, `${section}.conf`);
   writeFileSync(file, `${section} { ${text} };`);
@@ -79,7 +79,7 @@ async function compare(folder, isRequired) {
     expect(differing.length === 0, differing.map(both).join('\n'));
     for (const each of [reference.address, address]) await checkZkCli(folder, each);
     const dump = await fourLetters(address, 'dump');
-    expect(dump.includes('not in the whitelist') === isRequired, `a stranger's dump: ${dump}`);
+    expect(dump.includes('not in the whitelist') === isRequired, `dump without authentication: ${dump}`);
     return `${Object.keys(theirs).length} stories alike, and zkCli`;
   } finally {
     for (const each of started) await each.stop();

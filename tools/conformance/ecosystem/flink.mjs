@@ -14,8 +14,8 @@ const linesPerRound = 5_000;
 const copiedWithinMs = 90_000;
 
 /**
- * Lines come in rounds; in the second the job is killed and started again, in the third a broker. `strategy` is how Flink finds the
- * transactions that a killed job left open: by trying their names, or by asking the brokers to list them.
+ * Copies lines in rounds. The second round kills and restarts the job, the third a broker. `strategy` is how Flink
+ * finds the open transactions of a killed job: by probing their IDs or by listing them.
  */
 async function copyThrough({ cluster, strategy }) {
   const { bootstrap, data } = cluster;

@@ -27,7 +27,7 @@ const connector = (kind, more) => ({
 
 const linesOf = (file) => (existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : []);
 
-/** Every task of a connector runs, wherever. */
+/** Waits until every task of a connector is running on some worker. */
 function runs(worker, name) {
   return until(`${name} to run`, copiedWithinMs, async () => {
     const status = await worker.request(`/connectors/${name}/status`).catch(() => undefined);

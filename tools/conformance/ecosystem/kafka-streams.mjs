@@ -45,7 +45,7 @@ async function createTopics(bootstrap, application) {
   }
 }
 
-/** Each word has the numbers 1 to `count` in a topic, once each. */
+/** Checks that the topic has the counts 1 to `count` exactly once for each word. */
 function judgeCounts(topic, rows, count) {
   const seen = new Set(rows);
   expect(seen.size === rows.length, `${topic}: ${rows.length - seen.size} of ${rows.length} numbers stand twice`);
@@ -55,7 +55,7 @@ function judgeCounts(topic, rows, count) {
   expect(seen.size === expected.length, `${topic}: ${seen.size - expected.length} numbers were never counted`);
 }
 
-/** Two instances come and go, orderly and not, and a broker with them; after each change more lines are counted. */
+/** Starts, stops and kills two instances and a broker, and counts more lines after each change. */
 async function countThrough(cluster, protocol) {
   const { bootstrap, data } = cluster;
   const application = `${protocol}-words`;
@@ -112,7 +112,7 @@ async function countThrough(cluster, protocol) {
   return `${protocol}: ${count * words.length} words counted in two stores and joined with two tables`;
 }
 
-/** What kafka-streams-groups says of the group of the new protocol when nobody is there any more; then it deletes it. */
+/** Describes the empty streams group with kafka-streams-groups, then deletes it. */
 async function tellAndDelete({ bootstrap }) {
   const group = ['--group', 'streams-words'];
   const described = await kafkaTool('kafka-streams-groups', bootstrap, '--describe', ...group, '--state');

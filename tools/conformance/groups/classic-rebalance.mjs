@@ -44,7 +44,7 @@ async function startGroup(cluster, client) {
   return { client, topic, group, load, watched, everybody, join, members: [] };
 }
 
-/** Every partition has a commit past where it stood when this was called. */
+/** Waits until the committed offset of every partition has advanced. */
 async function movesOn({ client, load, watched, members }, timeoutMs) {
   const before = await watched.fresh();
   const started = performance.now();
@@ -65,7 +65,7 @@ async function movesOn({ client, load, watched, members }, timeoutMs) {
   return performance.now() - started;
 }
 
-/** Two members share, one leaves and the other has all, another joins and they share again. */
+/** Checks rebalances: two members split the partitions, one leaves and the other gets all, then a new member joins. */
 async function shareAndRebalance(each) {
   each.members = [each.join(), each.join()];
   await shared(each.members, partitions, settleMs);
@@ -99,7 +99,7 @@ async function killCoordinators(cluster, groups, note) {
     note(`${client}: every partition committed again after kill -9 of a coordinator: ${spread(each)}`);
 }
 
-/** Members leave, every process restarts, new members begin exactly where the old ones had committed. */
+/** After all members leave and every process restarts, new members resume exactly at the committed offsets. */
 async function restartAndResume(cluster, groups, note) {
   await Promise.all(groups.flatMap(({ members }) => members.map((member) => member.stop())));
   const left = new Map();
@@ -122,7 +122,7 @@ async function restartAndResume(cluster, groups, note) {
   }
 }
 
-/** End offset of each partition, as librdkafka asks for it. */
+/** End offset of each partition, queried with kcat. */
 async function endOffsets(bootstrap, topic) {
   const asked = Array.from({ length: partitions }, (_, partition) => ['-t', `${topic}:${partition}:-1`]).flat();
   const { stdout } = await runCommand('kcat', ['-b', bootstrap, '-Q', ...asked]);
@@ -130,8 +130,8 @@ async function endOffsets(bootstrap, topic) {
 }
 
 /**
- * kcat 1.7.1 throws away a record that it polled after it was told to end, when librdkafka has already taken it as consumed
- * (kcat.c, consume_cb): of each member that left, the one record after its last may never be printed.
+ * kcat 1.7.1 discards a record polled after SIGTERM although librdkafka counts it as consumed (kcat.c, consume_cb). So
+ * the record after the last one of a member that left may never be printed.
  */
 function droppedInLeaving({ client, everybody }, { partition, offset }) {
   if (client !== 'kcat') return false;
@@ -139,7 +139,7 @@ function droppedInLeaving({ client, everybody }, { partition, offset }) {
   return everybody.some((member) => member.hasLeft && last(member) === offset - 1);
 }
 
-/** Who was given the records next to one that nobody was given. */
+/** For a failure message: which members received the records around a record that no member received. */
 function around({ everybody }, { partition, offset, value }) {
   const near = (row) => row.partition === partition && Math.abs(row.offset - offset) <= 3;
   const given = everybody.map(({ records, assigned }, index) => {
@@ -150,8 +150,8 @@ function around({ everybody }, { partition, offset, value }) {
 }
 
 /**
- * No answer went back to an offset committed earlier, unless a member committed it again: @platformatic/kafka repeats a commit
- * that failed once it has joined again, in the new generation, though another member may have gone on meanwhile.
+ * Checks that a committed offset moved backwards only because a member committed it again. @platformatic/kafka retries
+ * a failed commit after rejoining, even if another member has advanced the offset meanwhile.
  */
 async function backwardsOnlyByCommits(cluster, { client, group, topic, watched }) {
   const { backwards } = watched;
@@ -183,7 +183,7 @@ async function drain(cluster, each, note) {
   return ends;
 }
 
-/** What kafka-consumer-groups says of all the groups at once. */
+/** Checks the output of kafka-consumer-groups for all groups. */
 async function toolsOfGroups({ bootstrap }, groups, ends) {
   const all = groups.flatMap(({ group }) => ['--group', group]);
   const tool = (...args) => kafkaTool('kafka-consumer-groups', bootstrap, '--describe', ...all, ...args);

@@ -24,13 +24,13 @@ const [topic, group] = ['shared', 'consumers'];
 const times = ['session.timeout.ms=10000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.consumer.${each}`, `group.consumer.min.${each}`]);
 
-/** What kafka-consumer-groups says of each member. */
+/** The number of partitions of each member, according to kafka-consumer-groups. */
 async function membersOf({ bootstrap }) {
   const described = await kafkaTool('kafka-consumer-groups', bootstrap, '--describe', '--group', group, '--members');
   return table(described, '#PARTITIONS').map((row) => Number(row['#PARTITIONS']));
 }
 
-/** The group has that many members, and they share all partitions evenly. */
+/** Waits until the group has `count` members and the partitions are evenly assigned. */
 async function sharedBy(cluster, count) {
   let counts = [];
   await until(`${count} members to share ${partitions} partitions`, settleMs, async () => {
@@ -43,7 +43,7 @@ async function sharedBy(cluster, count) {
   });
 }
 
-/** Every partition has a commit past where it stood when this was called. */
+/** Waits until the committed offset of every partition has advanced. */
 async function movesOn(watched) {
   const before = await watched.fresh();
   const started = performance.now();
@@ -60,7 +60,7 @@ async function state({ bootstrap }) {
   return listed.split('\n').find((line) => line.startsWith(group)) ?? '';
 }
 
-/** Members of both clients come, go and are killed; each time the others share what is left. */
+/** Members of both clients join, leave and are killed; the group must rebalance each time. */
 async function comeAndGo(cluster, join, watched) {
   const first = join('librdkafka');
   const java = join('java');
@@ -87,7 +87,7 @@ async function killCoordinator(cluster, watched) {
   return tookMs;
 }
 
-/** A classic member joins them, the others leave: the group becomes a classic one, and goes on. */
+/** A classic member joins and the others leave: the group is downgraded to classic and continues to consume. */
 async function upgradeAndBack(cluster, { join, everybody, watched }) {
   const classic = join('kafkajs');
   await sharedBy(cluster, 3);
@@ -102,8 +102,8 @@ async function upgradeAndBack(cluster, { join, everybody, watched }) {
 }
 
 /**
- * No answer went back to an offset committed earlier, unless a member committed it again: librdkafka repeats a commit whose answer it
- * did not get, though it may have committed more meanwhile. Kafka's own tool reads the log that tells so.
+ * Checks that a committed offset moved backwards only because a member committed it again, according to kafka-dump-log.
+ * librdkafka retries a commit whose response was lost, even if it has committed a higher offset meanwhile.
  */
 async function backwardsOnlyByCommits(cluster, { backwards }) {
   const commits = await commitsInLog(cluster, { group, topic });
@@ -115,7 +115,7 @@ async function backwardsOnlyByCommits(cluster, { backwards }) {
   }
 }
 
-/** Everything acknowledged has reached a member, and Kafka's own tool reads the log that tells of it. */
+/** Checks that every acknowledged record has reached a member, and that Kafka's tool can read the group's log. */
 async function drain(cluster, { load, watched, everybody }) {
   const rows = (await load.stop()).filter(({ error }) => error === undefined);
   const delivered = () => new Set(everybody.flatMap(({ records }) => records.map(({ value }) => value)));

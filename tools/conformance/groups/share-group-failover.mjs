@@ -21,7 +21,7 @@ const [topic, group] = ['shared', 'sharers'];
 const times = ['record.lock.duration.ms=5000', 'heartbeat.interval.ms=1000'];
 const settings = times.flatMap((each) => [`group.share.${each}`, `group.share.min.${each}`]);
 
-/** Values that members accepted and were told so, each with the time of the answer; none may be accepted a second time. */
+/** The values whose acknowledgement succeeded, each with the time of the response. Fails if one is accepted twice. */
 function acceptedBy(members) {
   const accepted = new Map();
   for (const { what, atMs, value } of members.flatMap(({ events }) => events)) {
@@ -32,7 +32,7 @@ function acceptedBy(members) {
   return accepted;
 }
 
-/** Nobody is given a record after its acknowledgement was answered. */
+/** Checks that no record is delivered after its acknowledgement succeeded. */
 function judge(members) {
   const accepted = acceptedBy(members);
   const given = members.flatMap(({ events }) => events).filter(({ what }) => what === 'given');
@@ -49,7 +49,9 @@ async function leaderOf({ bootstrap }, partition) {
   return Number(capture(new RegExp(`Partition: ${partition}\\s+Leader: (\\d+)`), described));
 }
 
-/** Every record was accepted by somebody; of some the answer was lost with the leader, and then nobody is given them again. */
+/**
+ * Waits until every record is accepted. If the response was lost with the leader, the record is just not redelivered.
+ */
 async function everythingAccepted(members, rows) {
   const stored = rows.filter(({ error }) => error === undefined).map(({ value }) => value);
   const events = () => members.flatMap((member) => member.events);
@@ -65,7 +67,7 @@ async function everythingAccepted(members, rows) {
   });
 }
 
-/** Kafka's own tool says that nothing is left to do. */
+/** Waits until kafka-share-groups reports no lag. */
 async function nothingLeft({ bootstrap }) {
   let described = '';
   await until('no lag to be left', settleMs, async () => {

@@ -1,4 +1,4 @@
-// Apache Kafka itself, nodes with both roles on fresh data, from its published jars: the reference our answers are held to.
+// Starts Apache Kafka from its published jars, as combined nodes with fresh data. It is the reference for responses.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,16 +10,16 @@ import { amended, reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
 const readyWithinMs = 60_000;
-/** What is kept of its log for a failure's report. */
+/** Characters of its log that are retained for a failure report. */
 const logChars = 4_000;
-/** Compiling for a long life costs a short one more than it gives. */
+/** Full JIT optimization costs a short-lived JVM more than it gains. */
 const briefly = ['-XX:TieredStopAtLevel=1'];
 
 const clusterId = 'MkU3OEVBNTcwNTJENDM2Qg';
 
 /**
- * Starts nodes and resolves when they take connections. `set` adds to their configuration, and `javaOptions` are for whoever
- * measures them; `stop` removes their data too.
+ * Starts the nodes and resolves when they accept connections. `set` adds to their configuration, `javaOptions` are for
+ * benchmarks. `stop` also deletes their data.
  */
 export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions = briefly } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'apache-kafka-'));
@@ -41,7 +41,7 @@ export async function startApacheKafka({ set = {}, nodes: count = 1, javaOptions
   }
   return {
     address: nodes.map(({ port }) => `${host}:${port}`).join(','),
-    /** Process id and log directory of each. */
+    /** Process ID and log directory of each node. */
     nodes: nodes.map(({ id }, index) => ({ pid: started[index].pid, data: join(folder, `data-${id}`) })),
     stop,
   };
@@ -74,7 +74,7 @@ async function startNode({ id, port, controllerPort }, { folder, voters, set, ja
   return {
     pid: server.pid,
     kill() {
-      server.kill('SIGKILL'); // nobody reads its data again
+      server.kill('SIGKILL'); // its data is discarded
       return until('Apache Kafka to end', 10_000, hasEnded);
     },
     isReady: () =>

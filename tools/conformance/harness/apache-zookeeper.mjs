@@ -1,4 +1,4 @@
-// Apache ZooKeeper itself, on fresh data, from its published jars: the reference the shim's answers are held to.
+// Starts Apache ZooKeeper from its published jars, with fresh data. It is the reference for the shim's responses.
 import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,12 +10,12 @@ import { reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
 const readyWithinMs = 60_000;
-/** Compiling for a long life costs a short one more than it gives. */
+/** Full JIT optimization costs a short-lived JVM more than it gains. */
 const briefly = ['-XX:TieredStopAtLevel=1'];
 
 /**
- * Starts servers, an ensemble when they are several, and resolves when they serve. `set` adds to their configuration, and
- * `javaOptions` are for whoever measures them; `stop` removes their data too.
+ * Starts one server or an ensemble, and resolves when they serve. `set` adds to their configuration, `javaOptions` are
+ * for benchmarks. `stop` also deletes their data.
  */
 export async function startApacheZookeeper({ set = {}, servers: count = 1, javaOptions = briefly } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'apache-zookeeper-'));
@@ -65,7 +65,7 @@ class ApacheZookeeper {
     this.start();
   }
 
-  /** Starts it, again too, on the data it has. */
+  /** Starts or restarts the server on its existing data. */
   start() {
     this.#process = spawn('java', this.#command, { stdio: ['ignore', 'ignore', 'pipe'] });
     this.#process.stderr.on('data', (chunk) => (this.#log = `${this.#log}${chunk}`.slice(-4_000)));
@@ -75,7 +75,7 @@ class ApacheZookeeper {
     return this.#process.pid;
   }
 
-  /** What it is in its ensemble: leader, follower, standalone; undefined while it does not serve. */
+  /** The server's mode: leader, follower or standalone. Undefined while it is not serving. */
   async mode() {
     const answer = await fourLetters(this.address, 'srvr').catch(() => '');
     return /^Mode: (\w+)$/m.exec(answer)?.[1];

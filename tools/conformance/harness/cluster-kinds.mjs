@@ -8,7 +8,7 @@ export const clusterKinds = {
   'milena-zookeeper': (options) => startZookeeperMode({ ...options, startZookeeper: startShims }),
 };
 
-/** What the kinds need beside what a case needs. */
+/** The additional prerequisites of each kind of cluster. */
 export const needsOfKind = { quorum: [], 'apache-zookeeper': ['zookeeperTools'], 'milena-zookeeper': [] };
 
 /** `clusterKinds` of a case that runs on every kind. The gate runs the first, or the case's `gateClusterKinds`. */

@@ -1,4 +1,4 @@
-// A cluster of real processes, started as a user starts it (`milena dev --json`), and torn at as an operator fears it.
+// A cluster of real processes, started with `milena dev --json`, with helpers to kill and restart them.
 import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '.
 /** The command line's bundle. */
 export const milena = join(root, 'dist', 'apps', 'milena', 'main.js');
 
-/** `milena dev` has defaults for development; what is judged here is what is deployed. */
+/** Overrides the development defaults of `milena dev` with the production defaults. */
 const asServices = ['group.initial.rebalance.delay.ms=3000', 'group.disconnected.member.timeout.ms=-1'];
 
 /** Runs the `milena` command line and gives its standard output parsed as JSON. */
@@ -35,8 +35,8 @@ export async function milenaJson(...args) {
  */
 
 /**
- * Starts that many processes of each kind on free ports and resolves when the ready line has come. `env` is added to what
- * every process sees; `log` is given all they write to stderr.
+ * Starts the given number of processes of each kind on free ports, and resolves on the ready line. `env` is added to
+ * the environment of every process; `log` receives their stderr.
  * @param {ClusterOptions} [options]
  */
 export async function startCluster({
@@ -77,7 +77,7 @@ export async function startCluster({
   });
 }
 
-/** Of one message in a log; more would push out the rare one that tells what happened. */
+/** How many repeats of one log message a report shows, so that they do not push out rare messages. */
 const repeatsTold = 6;
 
 function keep(errors, chunk) {
@@ -97,8 +97,8 @@ function firstLine(child, timeoutMs) {
 }
 
 /**
- * Handles on the processes of a cluster. `ready` is what the ready line says; whoever made the processes by other means than
- * `milena dev` gives the same shape, and no `dev`.
+ * Handles to the processes of a cluster. `ready` is the parsed ready line. A caller that starts the processes without
+ * `milena dev` passes the same shape and omits `dev`.
  */
 export class Cluster {
   #restarted = new Map();
@@ -124,7 +124,7 @@ export class Cluster {
     this.bootstrap = ready.bootstrap;
   }
 
-  /** Whether the metadata are in a quorum: ZooKeeper knows neither levels of features nor brokers that are away. */
+  /** Whether the cluster runs in KRaft mode. ZooKeeper mode has no feature levels and does not list offline brokers. */
   get hasQuorum() {
     return true;
   }
@@ -191,7 +191,7 @@ export class Cluster {
     return child;
   }
 
-  /** Ends every process with `signal`, those who ask before those who are asked, and starts them all again. */
+  /** Stops every process with `signal`, gateways and shims first and controllers last, then restarts all of them. */
   async restartAll(signal) {
     const { processes } = this.ready;
     for (const roles of [['gateway', 'zookeeper'], ['broker'], ['controller']]) {
@@ -204,7 +204,7 @@ export class Cluster {
     await this.seesBrokers(this.ids('broker').length, 60_000);
   }
 
-  /** Waits until clients are told of `count` brokers. */
+  /** Waits until Metadata responses list `count` brokers. */
   seesBrokers(count, timeoutMs) {
     return until(`${count} brokers in metadata`, timeoutMs, async () => {
       const metadata = await metadataOf(this.bootstrap).catch(() => undefined);
@@ -217,14 +217,14 @@ export class Cluster {
     return this.listener(role, id, role === 'gateway' ? 'HTTP' : 'monitor');
   }
 
-  /** Waits until a process says that it serves. */
+  /** Waits until a process's /readyz succeeds. */
   isReady(role, id, timeoutMs) {
     return until(`${role} ${id} to be ready`, timeoutMs, async () => {
       return (await fetch(`http://${this.monitor(role, id)}/readyz`).catch(() => undefined))?.ok === true;
     });
   }
 
-  /** Id of the active controller, asked of every live controller until one leads. */
+  /** ID of the active controller. Polls the live controllers until there is one. */
   async activeController(timeoutMs = 15_000) {
     return until('an active controller', timeoutMs, async () => {
       for (const id of this.ids('controller').filter((each) => this.isAlive('controller', each))) {
@@ -257,7 +257,7 @@ export class Cluster {
     return performance.now() - started;
   }
 
-  /** Kills the active controller and starts it again; gives its id. */
+  /** Kills and restarts the active controller, and returns its ID. */
   async killController() {
     const id = await this.activeController();
     await this.kill9('controller', id);

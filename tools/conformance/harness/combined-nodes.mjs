@@ -13,7 +13,7 @@ const listenersOf = {
   zookeeper: ['ZOOKEEPER', 'GRPC'],
 };
 
-/** What a broker says of itself beyond its listeners. */
+/** A broker's listener settings other than `listeners`. */
 const brokerKeys = (advertised) => ({
   'advertised.listeners': advertised,
   'inter.broker.listener.name': 'INTERNAL',
@@ -21,8 +21,8 @@ const brokerKeys = (advertised) => ({
 });
 
 /**
- * Formats and starts `count` nodes with the same roles, one of them controller, ids from 1, and resolves when clients see all of
- * them as brokers, or each says that it is ready. `startedBy` is a command that ends by running the one behind it.
+ * Formats and starts `count` nodes with IDs from 1 and the same roles, which must include controller. Resolves when
+ * clients see all brokers, or every node is ready. `startedBy` is a wrapper command that executes its arguments.
  */
 export async function startCombinedNodes({
   count = 3,

@@ -1,8 +1,8 @@
-// What a process holds of the machine, as the kernel counts it.
+// The memory and file descriptors that a process uses, from /proc.
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { capture } from './process.mjs';
 
-/** Files of partitions, which a process keeps open while it may: whoever reads one that was closed leaves it open. */
+/** Segment and index files. They are cached open after any read, so they do not indicate a leak. */
 const partitionFile = /-\d+\/\d{20}\.(log|index|timeindex)$/;
 
 /** Resident memory in MiB and number of open descriptors of a process, files of partitions left out. */
@@ -13,13 +13,13 @@ export function footprint(pid) {
   return { rssMib: kib / 1024, descriptors: descriptors.length };
 }
 
-/** MiB of memory that a process takes of the machine: of pages that several have, the program's own code above all, its share. */
+/** Proportional set size (PSS) of a process in MiB: shared pages, mostly program code, count in part. */
 export function shareOfMemory(pid) {
   const kib = Number(capture(/^Pss:\s+(\d+) kB/m, readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')));
   return kib / 1024;
 }
 
-/** What a descriptor stands for; nothing when it was closed just now. */
+/** The target of a file descriptor; empty if it was just closed. */
 function target(link) {
   try {
     return readlinkSync(link);

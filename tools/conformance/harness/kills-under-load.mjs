@@ -1,5 +1,5 @@
-// Line 4 of the main job: rounds of kill -9 under continuous idempotent load, and the judgement of what the log then holds.
-// Separate services and combined nodes go through the same.
+// Rounds of kill -9 under continuous idempotent load, followed by a check of the log. Used for separate services and
+// for combined nodes.
 import { milenaJson } from './cluster.mjs';
 import { metadataOf, readAll } from './clients/kcat.mjs';
 import { judge, startLoad } from './clients/load.mjs';
@@ -30,7 +30,7 @@ export async function killsUnderLoad(cluster, rounds, note) {
       cluster.restart('broker', broker);
       rejoined.push(await cluster.inEveryIsr(topic, broker, rejoinWithinMs));
       const controller = await cluster.killController();
-      // a combined node is a broker too: the next kill must not meet it on its way back
+      // a combined node is also a broker, and must rejoin the ISR before the next kill
       if (cluster.ids('broker').includes(controller))
         rejoined.push(await cluster.inEveryIsr(topic, controller, rejoinWithinMs));
     }

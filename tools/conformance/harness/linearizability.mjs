@@ -1,4 +1,4 @@
-// The checker of the simulation for histories of real processes: bundled from its sources, so that there is one.
+// Bundles the simulation's linearizability checker, for use on histories of real processes.
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { root } from './cluster.mjs';

@@ -21,10 +21,10 @@ export const pythonClients = [
 ];
 const grpcurlVersion = 'v1.9.4';
 const slowBuildMs = 1_200_000;
-/** The same for all, so that what they share is compiled once; not optimised, because they only judge. */
+/** Flags shared by all Go builds, so that common packages compile once. Unoptimized, because speed does not matter. */
 const goFlags = ['-trimpath', '-gcflags', 'all=-N -l -dwarf=false', '-ldflags', '-s -w'];
 
-/** Folder in the cache whose name changes with what its content is made of. */
+/** A cache directory whose name includes a hash of its inputs. */
 const cached = (name, ...ingredients) =>
   join(cache, `${name}-${createHash('sha256').update(ingredients.join('\n')).digest('hex').slice(0, 12)}`);
 const ours = (...path) => join(import.meta.dirname, ...path);
@@ -54,17 +54,19 @@ export const connectClassPath = () => join(jars('connect'), '*');
 /** Class path of Apache ZooKeeper's own command line. */
 export const zookeeperClassPath = () => join(jars('zookeeper-tools'), '*');
 export const grpcurl = () => join(cached('grpcurl', grpcurlVersion), 'grpcurl');
-/** A whole Jaeger: v1, all in one. */
+/** Path of the Jaeger v1 all-in-one binary. */
 export const jaeger = () => goProgram('jaeger');
-/** Reads Prometheus' text format on stdin with Prometheus' own parser and linter; one complaint a line. */
+/**
+ * Path of a program that checks metrics on stdin with Prometheus' parser and linter, and prints one problem per line.
+ */
 export const metricsJudge = () => goProgram('metrics-judge');
-/** Asks a broker single requests, given as JSON, in any version. */
+/** Path of a program that sends single Kafka requests, given as JSON, in any version. */
 export const rawClient = () => goProgram('raw-client');
 
 /** Program around a Go client in client-matrix/. */
 export const goClient = (name) => join(goClients(), name);
 
-/** The C library's calls that write and sync, which fail when told to: for LD_PRELOAD. */
+/** Path of the LD_PRELOAD library that makes write and sync calls fail on demand. */
 export const failingDisk = () => join(cached('failing-disk', ...fingerprint('failing-disk')), 'failing-disk.so');
 
 /** Writes and reads records by librdkafka and measures it: for benchmarks. */
@@ -72,11 +74,11 @@ export const recordClient = () => join(cached('record-client', readFileSync(clie
 
 const olderVersions = ['20.20.2', '22.24.0'];
 const olderFolder = cached('older-nodes', ...olderVersions);
-/** The versions of Node before ours that milena-kafka runs on. */
+/** Paths of the older Node versions that milena-kafka supports. */
 export const olderNodes = () =>
   olderVersions.map((version) => join(olderFolder, 'node_modules', `v${version}`, 'bin', 'node'));
 
-/** Makes `folder` by `make(temporary)`, whole or not at all. */
+/** Creates `folder` atomically with `make(temporary)`, unless it exists. */
 async function once(folder, make) {
   if (existsSync(folder)) return;
   const temporary = `${folder}.making-${process.pid}`;
@@ -177,7 +179,7 @@ export const PREREQUISITES = Object.keys(providers);
 
 const under = new Map();
 
-/** Meets a need, once. Nothing is built while a case runs: a busy machine would be measured, not the cluster. */
+/** Installs a prerequisite once. This must not happen while a case runs, because the load would distort its timings. */
 function prepare(need) {
   if (!under.has(need)) {
     const outcome = providers[need]().then(
@@ -189,7 +191,7 @@ function prepare(need) {
   return under.get(need);
 }
 
-/** Undefined when every need is met, else why not. */
+/** Installs the prerequisites. Returns undefined on success, or else the reason for the failure. */
 export async function unmet(needs) {
   for (const need of needs) {
     const problem = await prepare(need);

@@ -31,7 +31,7 @@ export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExi
     child.stderr?.on('data', (chunk) => err.push(chunk));
     const timer = setTimeout(() => child.kill('SIGKILL'), timeoutMs);
     if (input !== undefined && child.stdin !== null) {
-      child.stdin.on('error', () => {}); // a client that gives up early closes its input; its exit code tells
+      child.stdin.on('error', () => {}); // a client that exits early closes its input; its exit code reports that
       if (typeof input === 'string') child.stdin.end(input);
       else input(child.stdin);
     }
@@ -50,7 +50,7 @@ export function run(command, args, { timeoutMs = 60_000, input, cwd, env, anyExi
   });
 }
 
-/** Asks `condition` again and again until it gives something other than false or undefined, which is returned. */
+/** Polls `condition` until it returns something other than false or undefined, and returns that value. */
 export async function until(what, timeoutMs, condition) {
   const deadline = performance.now() + timeoutMs;
   for (;;) {
@@ -89,5 +89,5 @@ export function spread(values) {
   return `median ${at(0.5)} ms, p99 ${at(0.99)} ms, worst ${Math.round(sorted.at(-1))} ms, n=${sorted.length}`;
 }
 
-/** The middle one, the greater of two. */
+/** The median; the upper one for an even number of values. */
 export const median = (values) => values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)];

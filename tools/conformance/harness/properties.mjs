@@ -1,4 +1,4 @@
-// Small hand on `server.properties` files and free ports, for cases that start services by themselves.
+// Helpers for `server.properties` files and free ports, for cases that start services themselves.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { loadSource } from '../../generate/load-source.mjs';
 
@@ -21,10 +21,10 @@ export function writeProperties(path, properties) {
   );
 }
 
-/** As `milena dev --any-port` does, so that no two clusters that run side by side are given the same. */
+/** Reserves a port as `milena dev --any-port` does, so that concurrent clusters never get the same one. */
 export const { reservePort } = await loadSource('libs/adapter/platform-node/src/reserve-port.ts');
 
-/** `properties` with what `set` says, which is more of them or a function that is given them. */
+/** Returns `properties` with the overrides in `set`, which is an object or a function of `properties`. */
 export const amended = (properties, set) => ({ ...properties, ...(typeof set === 'function' ? set(properties) : set) });
 
 /** The keys that give a broker with these properties one more listener. */

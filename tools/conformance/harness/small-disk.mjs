@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { run } from './process.mjs';
 
-/** Mounts an empty disk of so many MiB at `folder`; `resize` changes its size under whoever uses it. */
+/**
+ * Mounts an empty tmpfs of `sizeMiB`. Returns its `folder`, and `resize`, which changes its size while it is in use.
+ */
 export async function mountSmallDisk(sizeMiB) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-small-disk-'));
   await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'milena', folder]).catch((error) => {

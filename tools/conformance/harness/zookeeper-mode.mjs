@@ -11,7 +11,9 @@ import { reservePort, writeProperties } from './properties.mjs';
 
 const host = '127.0.0.1';
 
-/** Two shims, of a cluster that is there for them alone, as a ZooKeeper: `address` and `stop`, as of Apache's. */
+/**
+ * Starts a Milena cluster with two shims to serve as a ZooKeeper ensemble. Returns `address` and `stop`, like Apache's.
+ */
 export async function startShims() {
   const cluster = await startCluster({ controllers: 1, brokers: 1, shims: 2 });
   const servers = cluster.ids('zookeeper').map((id) => cluster.listener('zookeeper', id, 'ZOOKEEPER'));
@@ -42,8 +44,8 @@ class ZookeeperModeCluster extends Cluster {
     return ok ? JSON.parse(value.data) : undefined;
   }
 
-  /** Who is the controller and alive, and how many controllers there have been. */
-  reign(timeoutMs = 30_000) {
+  /** Waits for a live controller in ZooKeeper, and returns its ID and the controller epoch. */
+  controllerAndEpoch(timeoutMs = 30_000) {
     return until('a live controller in ZooKeeper', timeoutMs, async () => {
       const [controller, epoch] = await Promise.all([this.#read('/controller'), this.#read('/controller_epoch')]);
       if (controller === undefined || !this.isAlive('controller', controller.brokerid)) return undefined;
@@ -53,11 +55,11 @@ class ZookeeperModeCluster extends Cluster {
 
   /** @override */
   async activeController(timeoutMs) {
-    return (await this.reign(timeoutMs)).id;
+    return (await this.controllerAndEpoch(timeoutMs)).id;
   }
 
-  /** Brokers that take themselves for the controller. */
-  async #reigning() {
+  /** The brokers whose metrics report them as the active controller. */
+  async #selfReportedControllers() {
     const alive = this.ids('broker').filter((id) => this.isAlive('broker', id));
     const says = async (id) => {
       const page = await fetch(`http://${this.monitor('broker', id)}/metrics`).then((answer) => answer.text());
@@ -72,12 +74,16 @@ class ZookeeperModeCluster extends Cluster {
    * @override
    */
   async killController() {
-    const { id, epoch } = await this.reign();
+    const { id, epoch } = await this.controllerAndEpoch();
     await this.kill9('controller', id);
-    const successor = await this.reign();
-    await until('the successor to reign', 30_000, async () => (await this.#reigning()).join() === `${successor.id}`);
+    const successor = await this.controllerAndEpoch();
+    await until(
+      'the successor to be the only active controller',
+      30_000,
+      async () => (await this.#selfReportedControllers()).join() === `${successor.id}`,
+    );
     this.restart('controller', id);
-    const now = await this.reign();
+    const now = await this.controllerAndEpoch();
     expect(
       successor.id !== id && now.epoch === epoch + 1,
       `${id} was controller in epoch ${epoch}, ${successor.id} in ${successor.epoch}, now ${now.id} is in ${now.epoch}`,
@@ -86,7 +92,7 @@ class ZookeeperModeCluster extends Cluster {
   }
 
   /**
-   * Until the session of its former life has ended, a broker that was killed is shown as if it lived.
+   * Waits for readiness first, because a killed broker stays listed until its previous ZooKeeper session expires.
    * @override
    */
   async inEveryIsr(topic, id, timeoutMs) {

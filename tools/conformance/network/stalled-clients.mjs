@@ -26,7 +26,7 @@ const aboveIdleMib = 300;
 /** A broker that served the producer only after the stalled clients had gone would take 20 s. */
 const produceWithinMs = 3_000;
 const backWithinMs = 10_000;
-/** Of what the stalled clients may leave behind; a process never shrinks to where it was. */
+/** Memory growth allowed after the stalled clients have gone, because a process never shrinks back completely. */
 const leftMib = 150;
 
 /** 64 MB in lines of 64 KB. */
@@ -36,7 +36,7 @@ function fill(stdin) {
   stdin.end();
 }
 
-/** Milliseconds that each of the records took which were produced one after the other for a while. */
+/** Produces records one at a time for `durationMs`, and returns the latency of each in ms. */
 async function produceFor(producer, durationMs) {
   const took = [];
   for (const end = performance.now() + durationMs; performance.now() < end; await delay(20)) {

@@ -16,7 +16,7 @@ export const timeoutMs = 120_000;
 export const covers = ['libs/adapter/telemetry/', 'docs/reference/metrics.md'];
 
 const [topic, group, partitions, records] = ['measured', 'measurers', 12, 100];
-/** Which processes a heading of docs/reference/metrics.md speaks of. */
+/** The process roles that each heading of docs/reference/metrics.md applies to. */
 const rolesOf = {
   Broker: ['broker'],
   Groups: ['broker'],
@@ -25,7 +25,7 @@ const rolesOf = {
   'ZooKeeper shim': ['zookeeper'],
 };
 const everyProcess = 'Every process';
-/** There is a quorum here. */
+/** The section that does not apply, because this cluster runs in KRaft mode. */
 const notHere = 'Broker in ZooKeeper mode';
 /** Shown once a client pushes its own metrics, which none does here. */
 const pushed = 'milena_client_metric';
@@ -45,8 +45,8 @@ function documented() {
 }
 
 /**
- * Something of everything that is measured: a topic, records, a group that has read them, ZooKeeper, admin and gRPC calls.
- * Who was started for it goes into `open`.
+ * Generates traffic for every metric: a topic, records, a consumer group, and ZooKeeper, admin and gRPC calls. Clients
+ * that the caller must close are added to `open`.
  */
 async function traffic(cluster, open) {
   const [gateway] = cluster.ids('gateway');
@@ -68,7 +68,7 @@ async function traffic(cluster, open) {
     const kazoo = await startKazoo(cluster.listener('zookeeper', id, 'ZOOKEEPER'));
     open.push(kazoo);
     await kazoo.result('children', '/brokers/ids', { watch: true });
-    // For this a shim asks a controller; the log comes to it on a stream that may never have ended.
+    // `sync` makes the shim complete a call to a controller. Its metadata log stream may never have completed one.
     await kazoo.result('sync', '/');
   }
 }
@@ -105,7 +105,7 @@ function namesExist(pages) {
   expect(missing.length === 0, `documented, and nobody shows it: ${missing.join(', ')}`);
 }
 
-/** Nothing of ours is shown that the document does not have. */
+/** Checks that every exported Milena metric is documented. */
 function namesAreDocumented(pages) {
   const known = new Set([...documented().values()].flat());
   const shown = new Set(pages.flatMap(({ families }) => [...families.keys()]));

@@ -23,7 +23,7 @@ const [gatewayService, controllerService, brokerService, shimService] = [
 const described = (spans) =>
   spans.map(({ service, instance, operation }) => `${service} ${instance}: ${operation}`).join('\n');
 
-/** Polls until `missing(spans)` is empty; every span must then hang on the trace's beginning. */
+/** Polls until `missing(spans)` is empty, then checks that every span descends from the root span. */
 async function complete(what, ask, missing) {
   let spans = [];
   await until(what, exportedWithinMs, async () => {
@@ -36,7 +36,7 @@ async function complete(what, ask, missing) {
   return spans;
 }
 
-/** What the trace of an admin write must have, and has not. */
+/** The required spans that the trace of an admin write lacks. */
 function missingOfCreate(cluster, active) {
   const has = (spans, service, id, pattern) =>
     spans.some((span) => span.service === service && span.instance === `${id}` && pattern.test(span.operation));

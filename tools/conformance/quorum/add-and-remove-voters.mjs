@@ -30,7 +30,7 @@ async function restartOneByOne(cluster, ids) {
   await untilQuorum('all voters to be level', cluster, ids, level(ids));
 }
 
-/** The three ways into the quorum: Kafka's tool through a broker, our command, and the controller by itself. */
+/** The three ways to add a voter: Kafka's tool through a broker, Milena's CLI, and auto-join. */
 const ways = ['kafka-metadata-quorum', 'milena quorum', 'auto join'];
 
 /** Replaces one voter by another and gives the new voters. */

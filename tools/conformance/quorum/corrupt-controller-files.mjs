@@ -14,7 +14,7 @@ export const covers = ['libs/server/raft-driver/', 'libs/process/controller-proc
 export const isQuiet = true;
 
 const bootstrapCheckpoint = `${'0'.repeat(20)}-${'0'.repeat(10)}.checkpoint`;
-/** Longer than a controller's record of what is committed is behind. */
+/** Longer than the delay with which a controller persists its committed offset. */
 const settledMs = 1_000;
 
 const logOf = (cluster, id) => join(cluster.data, `controller-${id}`, '__cluster_metadata-0');
@@ -35,7 +35,7 @@ function flip(path, ...positions) {
 }
 const half = (path) => Math.floor(statSync(path).size / 2);
 
-/** What is done to which file of a stopped controller, and what must come of it. */
+/** The corruptions to apply to the files of a stopped controller, each with its expected outcome. */
 const cells = [
   {
     what: 'a bit of a record in the log',
@@ -89,7 +89,7 @@ const createTopic = ({ bootstrap }) => {
   return milenaJson('topic', 'create', `topic-${serial++}`, ...counts, '--bootstrap-server', bootstrap);
 };
 
-/** Starts a controller and collects what it says. */
+/** Starts a controller and collects its stderr. */
 function start(cluster, id) {
   const child = cluster.restart('controller', id);
   const said = [];

@@ -20,7 +20,7 @@ const clientsPerKey = 4;
 const quietMs = 2_500;
 const stoppedMs = 4_500;
 const resumesWithinMs = 15_000;
-/** What happens one after the other: about a minute. */
+/** The sequence of faults, which takes about a minute. */
 const faults = ['stop', 'kill', 'stop', 'gateway', 'kill', 'stop', 'kill'];
 const knownPerKeyMin = 60;
 
@@ -46,7 +46,7 @@ async function strike(cluster, fault) {
   }
 }
 
-/** Lets clients loose on a cluster that is torn at; their histories, key by key. */
+/** Runs the clients while faults are injected, and returns their histories by key. */
 export async function historiesUnderFaults(cluster, { readConsistency }) {
   const gateways = cluster.ids('gateway').map((id) => cluster.listener('gateway', id, 'HTTP'));
   const address = ['--bootstrap-server', cluster.bootstrap];

@@ -20,7 +20,7 @@ async function isReady(cluster, id) {
   return response?.status === 200;
 }
 
-/** Asks `/readyz` of a controller again and again, and keeps every time at which it said yes. */
+/** Polls a controller's `/readyz` and records every time at which it was ready. */
 function watchReadiness(cluster, id) {
   const yes = [];
   let [asked, isWatching] = [0, true];

@@ -29,7 +29,7 @@ const upgrade = (cluster) => features(cluster, 'upgrade', '--feature', `${featur
 const allVote = (ids) => (quorum) =>
   quorum.voters.length === ids.length && quorum.voters.every(({ id, lag }) => ids.includes(id) && lag >= 0 && lag < 50);
 
-/** While a voter is away, it has not told the leader which directory it has: the operator hears its number. */
+/** The upgrade is rejected while a voter is down, because its directory ID is unknown. The error names that voter. */
 async function refusesWithout(cluster, ids) {
   const [away, ...others] = ids;
   for (const id of [away, ...others]) await cluster.kill9('broker', id);
@@ -44,7 +44,7 @@ async function refusesWithout(cluster, ids) {
   await cluster.seesBrokers(others.length + 1, boundMs);
 }
 
-/** The setting of static voters gives way to bootstrap servers, one node after the other. */
+/** Replaces controller.quorum.voters with bootstrap servers in a rolling restart. */
 async function forgetsTheSetting(cluster, ids, servers) {
   for (const id of ids) {
     const { argv } = cluster.process('broker', id);

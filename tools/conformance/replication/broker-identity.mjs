@@ -17,7 +17,9 @@ const records = 50_000;
 /** The properties file of a process, as its argv names it. */
 const configOf = (process_) => process_.argv[process_.argv.indexOf('--config') + 1];
 
-/** Starts a second broker 1 on data of its own: it must end, naming the id and the address that holds it. */
+/**
+ * Starts a second broker 1 with its own data. It must exit with an error that names the ID and its holder's address.
+ */
 async function impostor(cluster, clusterId, note) {
   const original = cluster.process('broker', 1);
   const properties = readProperties(configOf(original));
@@ -51,7 +53,7 @@ async function format(clusterId, config) {
   await runCommand(process.execPath, [milena, 'storage', 'format', '--cluster-id', clusterId, '--config', config]);
 }
 
-/** Empties the log directory of a stopped broker and formats it anew. */
+/** Empties the log directory of a stopped broker and formats it again. */
 async function wipe(cluster, clusterId, id) {
   const config = configOf(cluster.process('broker', id));
   const folder = readProperties(config)['log.dirs'];

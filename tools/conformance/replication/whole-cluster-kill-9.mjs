@@ -18,12 +18,12 @@ export const covers = [
 
 const topic = 'outages';
 const partitions = 12;
-/** How long the missing broker stays away: briefly unless the number of rounds is asked for. */
+/** How long the missing broker stays down; `long` applies with --rounds. */
 const awayMs = { brief: 8_000, long: 60_000 };
 const briefRounds = 4;
 const leadersWithinMs = 5_000;
 
-/** Time until every partition has a leader that is there. */
+/** Time until every partition has a live leader. */
 async function untilLed(cluster, awayId) {
   const started = performance.now();
   await until('a leader for every partition', leadersWithinMs, async () => {
@@ -39,7 +39,7 @@ async function isReady(cluster, id) {
   return answer?.status === 200;
 }
 
-/** One outage: the controllers die too, or live on. */
+/** Runs one outage of all brokers and, if `killsControllers`, of all controllers. */
 async function outage(cluster, { awayId, killsControllers, staysAwayMs }) {
   const roles = killsControllers ? ['controller', 'broker'] : ['broker'];
   const victims = roles.flatMap((role) => cluster.ids(role).map((id) => ({ role, id })));

@@ -18,7 +18,7 @@ export const covers = ['tools/check/audit.mjs', 'tools/check/sbom.mjs', 'package
 /** Comes with @grpc/grpc-js; nothing of ours names it. */
 const indirect = 'lodash.camelcase';
 
-/** Runs the gate against a registry that answers `advisories`, or 405 when there are none to be had. */
+/** Runs the audit against a fake registry that returns `advisories`, or 405 if there are none to serve. */
 async function audit(advisories, ...args) {
   let asked = [];
   async function serve(request, response) {
@@ -28,7 +28,7 @@ async function audit(advisories, ...args) {
   }
   const registry = createServer((request, response) => void serve(request, response));
   await once(registry.listen(0, '127.0.0.1'), 'listening');
-  // npm remembers advisories.
+  // npm caches advisories.
   const cache = mkdtempSync(join(tmpdir(), 'milena-audit-'));
   const env = {
     npm_config_cache: cache,

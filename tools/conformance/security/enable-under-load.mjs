@@ -27,7 +27,7 @@ const command = async (words, options) =>
   (await runCommand(process.execPath, [milena, ...words.split(' ')], options)).stdout.trim();
 const withoutPlaintext = (listeners) => listeners.replace(/PLAINTEXT:[^,]*,/, '');
 
-/** One node after the other, each back in every ISR before the next. */
+/** Rolling restart with new settings. Each node is back in every ISR before the next one stops. */
 async function roll({ cluster, folder, addresses }, set) {
   for (const id of cluster.ids('broker')) {
     const config = cluster.process('broker', id).argv.at(-1);

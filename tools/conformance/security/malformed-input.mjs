@@ -28,10 +28,10 @@ const topic = 'unbothered';
 const connections = 10_000;
 const calmWithinMs = 30_000;
 const rssGrowthMib = 32;
-/** An acknowledgement may wait for a processor that is busy refusing nonsense, not for anything else. */
+/** An acknowledgement may be delayed by CPU spent on rejecting malformed input, but by nothing else. */
 const ackWithinMs = 5_000;
 
-/** Every port of the cluster, by what is spoken on it. */
+/** Every port of the cluster, with its protocol. */
 function targets(cluster) {
   const kinds = { PLAINTEXT: 'kafka', ZOOKEEPER: 'zookeeper', HTTP: 'http', monitor: 'http' };
   return cluster.ready.processes.flatMap(({ listeners }) =>
@@ -46,8 +46,8 @@ const footprints = (cluster) =>
   cluster.ready.processes.map(({ role, id }) => ({ name: `${role} ${id}`, ...footprint(cluster.pid(role, id)) }));
 
 /**
- * What is above what it was, as sentences. Busy processors may make the controllers elect another leader, and processes then
- * connect to peers they had no business with before: as many descriptors are no leak.
+ * Describes resource usage above the baseline. Under load the controllers may elect a new leader, and processes then
+ * connect to new peers, so one extra descriptor per peer is not a leak.
  */
 function above(baseline, now) {
   const peers = baseline.length - 1;
@@ -63,7 +63,7 @@ function above(baseline, now) {
   });
 }
 
-/** Admin calls, one after the other, until stopped; the worst duration. */
+/** Makes admin calls in sequence until stopped. `stop` returns the longest duration. */
 function keepCalling(call) {
   let isStopped = false;
   let worstMs = 0;
@@ -77,13 +77,13 @@ function keepCalling(call) {
       await delay(100);
     }
   })();
-  calling.catch(() => {}); // told by stop()
+  calling.catch(() => {}); // stop() rethrows it
   return { stop: async () => ((isStopped = true), await calling, worstMs) };
 }
 
 /**
- * Has the topic of groups made before anything is counted: now and then a hostile request happens to be a good one and asks
- * for a coordinator, and fifty partitions that came to stay are no leak.
+ * Creates __consumer_offsets before the baseline is taken. A random request can be a valid FindCoordinator, and the 50
+ * partitions that it creates would look like a leak.
  */
 async function makeOffsetsTopic(cluster) {
   const watched = watchCommitted({ bootstrap: cluster.bootstrap, topic, group: 'nobody' });
@@ -121,7 +121,7 @@ export async function run(note) {
     }
     const http = cluster.listener('gateway', cluster.ids('gateway')[0], 'HTTP');
     const call = adminCallers['JSON over HTTP']({ http });
-    // so does a gateway's first question to each broker, and now and then a hostile request is one
+    // a gateway's first request to each broker also opens a lasting connection, and a random request may cause one
     await call('GroupService/ListGroups', {});
     const calls = keepCalling(call);
     await until('the load to run', 15_000, () => load.rows().length > 1_000);

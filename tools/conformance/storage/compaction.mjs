@@ -35,7 +35,7 @@ function sizeOf(folder) {
   return logs.reduce((sum, name) => sum + (statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0), 0);
 }
 
-/** Every key once has its last value, or none if it was deleted; offsets rise. */
+/** Checks that every key has its last value, or none if it was deleted, and that offsets increase. */
 function judgeTable(rows, keys, rounds) {
   const table = new Map();
   let previous = -1;
@@ -51,7 +51,7 @@ function judgeTable(rows, keys, rounds) {
   }
 }
 
-/** Java's consumer and kafkajs find their way over the gaps too. */
+/** Checks that the Java consumer and kafkajs also read past the offset gaps. */
 async function judgeOtherReaders(bootstrap, rows) {
   const java = await kafkaTool(
     'kafka-console-consumer',
@@ -105,7 +105,7 @@ export async function run(note, /** @type {{ rounds?: number }} */ { rounds } = 
     }
     await written;
     const folders = cluster.ids('broker').map((id) => join(cluster.data, `broker-${id}`, `${topic}-0`));
-    // All but the segment that is written to, less than half of the rest dirty.
+    // The active segment is not compacted, and less than half of the rest may be dirty.
     const compactedBytes = 2 * keys * 100 + 2 * segmentBytes;
     await until('every replica to be compacted', isLarge ? 600_000 : 60_000, () =>
       folders.every((each) => sizeOf(each) < compactedBytes),

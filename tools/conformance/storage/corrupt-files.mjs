@@ -16,7 +16,7 @@ export const isQuiet = true;
 const partitions = 1;
 const rounds = 3;
 const startWithinMs = 60_000;
-/** A partition that is offline is waited for. */
+/** Read timeout, because a consumer waits indefinitely for an offline partition. */
 const readWithinMs = 8_000;
 
 const damages = {
@@ -31,13 +31,13 @@ const filesBelow = (folder) =>
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name));
 
-/** Every damage to every file when rounds are asked for; else one to each, a different one from file to file. */
+/** The corruptions for a file: all of them with --rounds, otherwise one that varies from file to file. */
 function damagesTo(file, index, isThorough) {
   const possible = Object.entries(damages).filter(([what]) => what === 'removed' || statSync(file).size > 0);
   return isThorough ? possible : [possible[index % possible.length]];
 }
 
-/** The node starts again: what is read then, `undefined` when it ends instead, and what it says meanwhile. */
+/** Restarts the node. Returns the records read (`undefined` if the node exits) and its log output. */
 async function startAgain(cluster, records) {
   const said = [];
   const child = cluster.restart('broker', 1);

@@ -32,7 +32,7 @@ const comesBackWithinMs = 40_000;
 const folderOf = (cluster, { role, id }) => join(cluster.data, `${role}-${id}`);
 const metadataLog = (cluster, node) => join(folderOf(cluster, node), '__cluster_metadata-0');
 
-/** The active controller, with every voter level behind it. */
+/** Waits until every voter has caught up, and returns the active controller. */
 async function activeController(cluster) {
   const ids = cluster.ids('controller');
   const level = ({ voters, leaderId }) =>
@@ -67,8 +67,8 @@ const quorumState = (cluster, node) => `${metadataLog(cluster, node)}/quorum-sta
 const partitionFiles = (cluster, node) => `${folderOf(cluster, node)}/${topic}-0/`;
 
 /**
- * Whose disk fails, which of its files, how, and what else is done. Controllers and brokers by turns: one comes back while the
- * next of the other kind fails.
+ * The fault matrix: which node, which files, which fault and any extra action. Controllers and brokers alternate, so
+ * one recovers while the next of the other kind fails.
  */
 const cells = [
   { what: 'full: a controller that follows', role: 'controller', leads: false, fault: 'full', files: everything },
@@ -105,7 +105,7 @@ async function isReady(cluster, { role, id }) {
   return (await fetch(page, { signal: AbortSignal.timeout(2_000) }).catch(() => undefined))?.status === 200;
 }
 
-/** Writes of every kind are acknowledged that were not sent before now; milliseconds until then. */
+/** Waits until new writes of every kind are acknowledged, and returns the ms that took. */
 async function goesOn(load) {
   const started = performance.now();
   const before = load.acknowledged();
@@ -117,14 +117,14 @@ async function goesOn(load) {
   return performance.now() - started;
 }
 
-/** Waits for the line in which a process says why it ends; its output may come after its end. */
+/** Waits for the log line that gives a process's exit reason. It may arrive after the exit. */
 function lastWords(what, said, accepts) {
   return until(what, 5_000, () => said().trim().split('\n').findLast(accepts)).catch((error) => {
     throw new Error(`${error.message}:\n${said().slice(-3000)}`);
   });
 }
 
-/** On a disk that is full, for whatever it wants to write, a start ends in the same way. */
+/** Checks that a start on a completely full disk also exits with the disk error. */
 async function refusesToStart(cluster, { role, id }, disk) {
   const folder = folderOf(cluster, { role, id });
   disk.fail('full', `${folder}/`);
@@ -137,7 +137,7 @@ async function refusesToStart(cluster, { role, id }, disk) {
   await lastWords('a path and ENOSPC', () => Buffer.concat(said).toString(), names);
 }
 
-/** Waits until the process ends because of its disk: code 1, and a last line that names path and error. Gives that line. */
+/** Waits until the process exits with code 1 and a last line that names the path and the error. Returns that line. */
 async function endsByItsDisk(cluster, { node: { role, id }, kind, disk, saidSince }) {
   const pid = cluster.pid(role, id);
   const facts = () => JSON.stringify(disk.calls().slice(0, 5));
@@ -166,7 +166,9 @@ async function comesBack(cluster, node) {
 
 const seconds = (ms) => `${(ms / 1000).toFixed(1)} s`;
 
-/** Lets a disk fail, and heals it once the process has ended and the others have gone on; `back` settles later. */
+/**
+ * Injects a disk fault, and clears it once the process has exited and writes have resumed. `back` settles on recovery.
+ */
 async function oneCell(cluster, { cell, disk, load, said }) {
   const node = await victimOf(cluster, cell);
   const before = said.length;
@@ -182,13 +184,13 @@ async function oneCell(cluster, { cell, disk, load, said }) {
   disk.heal();
   const lost = cell.fault === 'sync' ? failed.map(forget).reduce((sum, bytes) => sum + bytes, 0) : 0;
   const back = comesBack(cluster, node);
-  back.catch(() => {}); // whoever waits for it next is told
+  back.catch(() => {}); // the error surfaces where `back` is awaited
   const forgotten = cell.fault === 'sync' ? `, ${lost} bytes forgotten` : '';
   const told = `${words.trim()} (after ${seconds(ended)}${forgotten}); then writes of each kind within ${seconds(wentOn)}`;
   return { back, told };
 }
 
-/** Every cell in turn, each when the last process of its kind is back. */
+/** Runs the faults in turn, each once the previous victim of the same role has recovered. */
 async function everyCell(cluster, { note, disk, load, said }) {
   const backs = new Map();
   for (const cell of cells) {

@@ -24,7 +24,7 @@ const fullWithinMs = 60_000;
 const writesAgainWithinMs = 15_000;
 const readWithinMs = 10_000;
 
-/** Reads the first record again and again; `stop` gives how long each read took, and throws when one failed. */
+/** Reads the first record repeatedly. `stop` returns the duration of each read, and throws if one failed. */
 function keepReading(bootstrap) {
   const args = ['-b', bootstrap, '-C', '-t', topic, '-p', '0', '-o', 'beginning', '-c', '1', '-q', '-f', '%s'];
   const took = [];
@@ -38,7 +38,7 @@ function keepReading(bootstrap) {
       await delay(100);
     }
   })();
-  reading.catch(() => {}); // whoever stops it is told
+  reading.catch(() => {}); // `stop` rethrows it
   return {
     async stop() {
       isStopped = true;
@@ -59,7 +59,7 @@ async function untilFull(cluster, load) {
   expect(countOf(load) === before, `records are acknowledged on a full disk: ${load.describe()}`);
 }
 
-/** Makes room; milliseconds until a record is acknowledged. */
+/** Frees disk space and returns the ms until a record is acknowledged. */
 async function writesAgain(load, makeRoom) {
   const before = countOf(load);
   const started = performance.now();
@@ -68,7 +68,7 @@ async function writesAgain(load, makeRoom) {
   return Math.round(performance.now() - started);
 }
 
-/** What must work without room for producers: a group reads and commits, a topic is made and deleted. */
+/** Checks what must work on a full disk: a group consumes and commits, and a topic is created and deleted. */
 async function othersGoOn(cluster, group) {
   const at = ['--bootstrap-server', cluster.bootstrap];
   const member = ['-b', cluster.bootstrap, '-G', group, '-q', '-c', '100', '-X', 'auto.offset.reset=earliest', topic];

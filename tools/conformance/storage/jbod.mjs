@@ -34,7 +34,7 @@ async function addDirectories(cluster) {
   for (const id of ids) await cluster.isReady('broker', id, boundMs);
 }
 
-/** What `kafka-log-dirs` says: by broker and path the replicas there, and the error. */
+/** The replicas and the error of each log directory by broker, according to `kafka-log-dirs`. */
 async function describe(cluster) {
   const said = await kafkaTool('kafka-log-dirs', cluster.bootstrap, '--describe', '--topic-list', topic);
   const { brokers } = JSON.parse(said.slice(said.indexOf('{')));
@@ -43,7 +43,7 @@ async function describe(cluster) {
   );
 }
 
-/** Partition 0 is moved to the last directory of each broker; one of them is killed on the way. */
+/** Moves partition 0 to the last log directory of each broker, and kills one broker during the move. */
 async function moves(cluster) {
   const ids = cluster.ids('broker');
   const plan = {
@@ -70,7 +70,7 @@ async function moves(cluster) {
   });
 }
 
-/** A directory fails that its broker can do without. */
+/** Fails a log directory whose loss the broker must survive. */
 async function fails(cluster, disk) {
   const [, id] = cluster.ids('broker');
   const [, failing] = directoriesOf(cluster, id);

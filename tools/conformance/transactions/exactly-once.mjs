@@ -19,7 +19,7 @@ const recordsPerLongRound = 20_000;
 const backWithinMs = 30_000;
 const throughWithinMs = 300_000;
 
-/** Every value of the input stands in the output once, and nothing that was aborted. */
+/** Checks that the output has every input value exactly once, and no aborted record. */
 function judge(output, count) {
   const seen = new Map();
   for (const [partition, offset, value] of output) {
@@ -65,7 +65,7 @@ async function killsUnderPipelines(cluster, rounds, perRound) {
   }
 }
 
-/** Brokers die one after the other, each when the last one is back, until `isOver` or `most` are dead; how many. */
+/** Kills brokers in turn, each after the previous one is back, until `isOver` or `most` kills. Returns the count. */
 async function killInTurn(cluster, topic, { most, isOver }) {
   const brokers = cluster.ids('broker');
   let kills = 0;
@@ -79,7 +79,7 @@ async function killInTurn(cluster, topic, { most, isOver }) {
   return kills;
 }
 
-/** Java's client ends each transaction with an epoch of its own; a process copies each partition while brokers die. */
+/** Copies each partition with a Java client, which bumps the epoch with every transaction, while brokers are killed. */
 async function javaCopies(cluster, rounds) {
   const { bootstrap } = cluster;
   const records = await readAll(bootstrap, 'input');
@@ -89,11 +89,11 @@ async function javaCopies(cluster, rounds) {
     return messageCopier(bootstrap, { input: 'input', partition, output: 'copy', count, id: `java-${partition}` });
   });
   const copying = Promise.all(copiers).finally(() => (isOver = true));
-  copying.catch(() => {}); // told below
+  copying.catch(() => {}); // awaited below
   await delay(2_000);
   const kills = await killInTurn(cluster, 'copy', { most: rounds, isOver: () => isOver });
   await copying;
-  // A commit is answered before its markers are written.
+  // EndTxn returns before the markers are written.
   await until(
     'the last transactions to be read',
     throughWithinMs,

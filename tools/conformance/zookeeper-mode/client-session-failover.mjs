@@ -27,7 +27,7 @@ async function checkRequests({ open, callTo, CREATOR_ACL }, address) {
     callTo.create('/n-', Buffer.from('x'), { acl: CREATOR_ACL, isSequential: true }),
   );
   same('a sequential znode', made.path, '/n-0000000000');
-  same('a stranger reads', await eve.ask(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
+  same('an unauthorized client reads', await eve.ask(callTo.getData(made.path)), { ok: false, error: 'NoAuth' });
   const { value: read } = await ann.ask(callTo.getData(made.path));
   same('its maker reads', read, { data: Buffer.from('x'), stat: made.stat });
   const multi = (version) => callTo.multi([callTo.create('/both'), callTo.setData(made.path, undefined, version)]);
@@ -67,13 +67,13 @@ async function readAll({ open, callTo, answersTo }, address, inFlightMax) {
   return `${seconds.toFixed(1)} s with ${inFlightMax} in flight`;
 }
 
-/** Kills each server in turn; whatever is written meanwhile is told to a session that watches. */
+/** Kills each server in turn, and checks that a watching session is notified of the writes made meanwhile. */
 async function outliveServers({ callTo }, { servers }, [watching, writing]) {
   for (const [index, server] of servers.entries()) {
     const path = `/news-${index}`;
     await watching.ask(callTo.exists(path, { watch: true }));
     await server.kill();
-    // Whether a write was carried out that got no answer, the next one tells.
+    // A write without a response may have been applied, in which case its retry gets NodeExists.
     const isThere = ({ ok, error }) => ok || error === 'NodeExists';
     await until('a write', 60_000, async () => isThere(await writing.ask(callTo.create(path))));
     await until('its event', 60_000, () => watching.told.includes(`NodeCreated ${path}`));

@@ -43,7 +43,7 @@ async function checkTopics({ bootstrap, address }) {
   await until('the topic to go', 30_000, async () => !(await isThere()));
 }
 
-/** A controller whose process stood still for longer than its session wakes up under load, and has nothing to say any more. */
+/** Pauses the controller for longer than its session under load. After it resumes, it must be fenced. */
 async function checkSleeper(cluster) {
   const { bootstrap, data: folder } = cluster;
   const name = 'sleeper';

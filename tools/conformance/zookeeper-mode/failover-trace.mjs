@@ -32,7 +32,7 @@ async function checkReflection(cluster) {
   }
 }
 
-/** What the trace of a failover must have, as `broker operation`, and has not. */
+/** The required spans that the trace of a failover lacks, as `broker operation`. */
 function missingIn(spans, successor, others) {
   const has = (id, pattern) => spans.some(({ instance, operation }) => instance === `${id}` && pattern.test(operation));
   const wanted = [

@@ -14,10 +14,10 @@ export const tier = 'rotation';
 export const timeoutMs = 120_000;
 export const covers = ['libs/server/zookeeper-driver/', 'libs/adapter/zookeeper-client/'];
 
-/** Key and certificate of localhost, signed by itself: everybody's here. */
+/** Self-signed key and certificate for localhost, used by all parties. */
 const pem = join(root, 'libs', 'adapter', 'zookeeper-client', 'testdata', 'localhost.pem');
 
-/** Apache ZooKeeper that serves TLS on `securePort`, to clients with a certificate, and anybody on its other port. */
+/** Apache ZooKeeper with mutual TLS on `securePort`, and no authentication on its other port. */
 const startSecured = (securePort) => () =>
   startApacheZookeeper({
     set: {
@@ -46,22 +46,22 @@ const idsOf = async ({ bootstrap }) =>
     .sort()
     .join();
 
-/** What somebody without a certificate may do. */
-async function checkStranger({ address }) {
+/** Checks what a client without a certificate may do. */
+async function checkUnauthenticated({ address }) {
   const told = async (...command) => (await zkCli(address, ...command)).text;
   const read = await told('get', '/controller');
-  expect(/"brokerid":100[12]/.test(read), `a stranger reads of the controller: ${read}`);
+  expect(/"brokerid":100[12]/.test(read), `unauthenticated read of /controller: ${read}`);
   for (const command of [
     ['delete', '/controller'],
     ['create', '/brokers/topics/mine'],
     ['get', '/config/brokers'],
   ]) {
     const answer = await told(...command);
-    expect(/Insufficient permission|NoAuth/.test(answer), `a stranger's ${command.join(' ')} is answered: ${answer}`);
+    expect(/Insufficient permission|NoAuth/.test(answer), `unauthenticated ${command.join(' ')} returned: ${answer}`);
   }
 }
 
-/** A folder of one cluster is refused by another, as Kafka refuses it. */
+/** A broker rejects a log directory of another cluster, as Kafka does. */
 async function checkOtherCluster(cluster, connect) {
   const { argv, cwd } = cluster.process('broker', 1);
   const config = argv[argv.indexOf('--config') + 1];
@@ -85,7 +85,7 @@ export async function run(note) {
     await milenaJson('topic', 'create', 'safe', '--partitions', '2', '--replication-factor', '2', ...at);
     await produceLines(cluster.bootstrap, 'safe', (stdin) => stdin.end('record\n'.repeat(10)));
     expect((await readAll(cluster.bootstrap, 'safe')).length === 10, 'not all records are there');
-    await checkStranger(cluster);
+    await checkUnauthenticated(cluster);
     await cluster.restartAll('SIGTERM');
     expect((await idsOf(cluster)) === '1001,1002', `after a restart the brokers have ids ${await idsOf(cluster)}`);
     note('ids 1001 and 1002, also after a restart');

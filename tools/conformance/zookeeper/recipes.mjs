@@ -11,13 +11,13 @@ export const timeoutMs = 360_000;
 export const covers = ['libs/core/zookeeper/', 'libs/server/zookeeper-server/', 'libs/adapter/zookeeper-listener/'];
 
 const minuteMs = 60_000;
-/** How long a killed process stays away, and how long all are there again. */
+/** How long a killed process stays down. `togetherMs` is how long all run before the next kill. */
 const awayMs = 1_500;
 const togetherMs = 4_000;
-/** Longest that anybody may wait for a step: others wait too, and every wait outlives several kills. */
+/** The longest allowed wait for one step. Participants queue behind each other, so a wait can span several kills. */
 const stepWithinMs = 30_000;
 
-/** Kills in turn each shim and whichever controller is active, one at a time, until the time is over; how many it killed. */
+/** Kills each shim and the active controller in turn until the time is over. Returns the number of kills. */
 async function tearAt(cluster, minutes) {
   const endsAt = performance.now() + minutes * minuteMs;
   const shims = cluster.ids('zookeeper');

@@ -106,18 +106,18 @@ async function controllerFailover(cluster, kazoos, cli, note) {
   note(`controller ${active} epoch ${before.epoch}, then ${successor.id} epoch ${successor.epoch}`);
 }
 
-/** Addresses of the clients that a shim says it has. */
+/** The client addresses that a shim lists in `stat`. */
 async function clientsOf(shim) {
   const answer = await fourLetters(shim, 'stat');
   return [...answer.matchAll(/^ *\/(\S+?)\[/gm)].map(([, client]) => client);
 }
 
-/** Starts a zkCli with both shims to choose from, and tells which one it chose. */
+/** Starts a zkCli with both shims in its connect string, and reports which one it connected to. */
 async function zkCliSomewhere(cluster) {
   const addresses = shims(cluster);
   const before = new Set((await Promise.all(addresses.map(clientsOf))).flat());
   const cli = await startZkCli(addresses.join(','));
-  // the words' own connections are listed too, and gone when asked again
+  // `stat` also lists its own connection, which is gone in the second call
   const at = await until('a shim to list a client that stays', 5_000, async () => {
     const [first, second] = [await Promise.all(addresses.map(clientsOf)), await Promise.all(addresses.map(clientsOf))];
     const stays = (each) => second[each].some((client) => first[each].includes(client) && !before.has(client));
@@ -163,7 +163,7 @@ async function shimDies(cluster, note) {
   }
 }
 
-/** What Kafka keeps cannot be changed; everything else can, from every shim. */
+/** Checks on every shim that Kafka's znodes are read-only and all others are writable. */
 async function writes(cluster, kazoos) {
   const refused = [
     ['create', '/brokers/ids/9'],

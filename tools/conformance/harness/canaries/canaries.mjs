@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Gives the variables by which Node's processes are watched, and report to a folder of their own. */
+/** Returns the environment variables that make Node processes load watch.cjs and report leaks to a new directory. */
 export function watchedEnvironment() {
   const folder = mkdtempSync(join(tmpdir(), 'milena-canaries-'));
   process.on('exit', () => rmSync(folder, { recursive: true, force: true }));

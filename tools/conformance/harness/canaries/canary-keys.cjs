@@ -1,4 +1,4 @@
-/** What every canary begins with. */
+/** The prefix of every canary secret. */
 const MARK = 'canary-7f3e9a';
 
 const ofStores = ['ssl.key.password', 'ssl.keystore.password', 'ssl.truststore.password', 'ssl.keystore.key'];
@@ -18,7 +18,7 @@ function inForm(key, secret) {
   return key.endsWith('digest.credentials') ? `broker:${secret}` : secret;
 }
 
-/** Every key with a secret that a server starts with, and a canary in the form it wants. */
+/** Every secret config key that a server accepts at startup, with a canary value in the required format. */
 const canaryKeys = new Map(keys.map((key, index) => [key, inForm(key, `${MARK}-${index}`)]));
 
 module.exports = { canaryKeys, MARK };

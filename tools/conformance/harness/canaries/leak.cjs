@@ -1,4 +1,4 @@
-// Planted: tells a canary in every way that a program could.
+// Leaks a canary secret on purpose through every channel, to test the leak detector.
 const { writeSync, openSync } = require('node:fs');
 const http2 = require('node:http2');
 const { connect } = require('node:net');

@@ -1,5 +1,5 @@
-// Loaded by NODE_OPTIONS into every Node process of a conformance run. A program of Milena is given canaries for the secrets that
-// its configuration leaves open, and all that any program of Milena writes is searched for them, before TLS hides it.
+// Loaded by NODE_OPTIONS into every Node process of a conformance run. Sets canary values for the secrets that a Milena
+// process has not configured, and searches everything that the process writes for them, before TLS encryption.
 const fs = require('node:fs');
 const { join } = require('node:path');
 const { canaryKeys, MARK } = require('./canary-keys.cjs');
@@ -14,13 +14,13 @@ function search(way, written) {
   const at = bytes.indexOf(mark);
   if (at < 0) return;
   const around = bytes.toString('latin1', Math.max(0, at - 100), at + 60);
-  // To show it to ZooKeeper is what zookeeper.digest.credentials is for.
+  // zookeeper.digest.credentials is meant to be sent to ZooKeeper.
   if (way === 'sockets' && /digest.{4}broker:/s.test(around)) return;
   const leak = { way, program: process.argv.slice(1).join(' '), around: around.replaceAll(MARK, '<canary>') };
   fs.appendFileSync(join(folder, 'found'), `${JSON.stringify(leak)}\n`);
 }
 
-/** Has `pieces` say what a call of `owner[name]` writes, and searches that. */
+/** Wraps `owner[name]` and searches the data that `pieces` extracts from the arguments of each call. */
 function watch(owner, name, wayOf, pieces) {
   const original = owner[name];
   owner[name] = function (...args) {
@@ -60,9 +60,9 @@ function plant() {
     ...process.argv,
     file !== undefined && fs.existsSync(file) && fs.readFileSync(file, 'utf8'),
   ].join();
-  // Stores that are in use have passwords of their own: case `security/authentication` plants those.
+  // Keystores in use need their real passwords. Case `security/authentication` plants canaries there.
   if (/ssl\.|sasl\.|digest|--secure/.test(configured)) return;
-  // One broker stays nobody at its ZooKeeper, as most are.
+  // One broker does not authenticate to ZooKeeper, as in most deployments.
   if (/^(broker|node)\.id=1$/m.test(configured)) canaryKeys.delete('zookeeper.digest.credentials');
   for (const [key, secret] of canaryKeys) process.env[`KAFKA_${key.toUpperCase().replaceAll('.', '_')}`] ??= secret;
 }

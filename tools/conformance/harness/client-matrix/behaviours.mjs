@@ -1,4 +1,4 @@
-// What every client has to be able to do, told once for all of them. Each behaviour gives what is worth reading in the matrix.
+// The behaviours that every client is tested for. Each returns the text of its cell in the matrix.
 import { setTimeout as delay } from 'node:timers/promises';
 import { expect, until } from '../process.mjs';
 import { Missing } from './conversation.mjs';
@@ -9,7 +9,7 @@ const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 
 const numbered = (prefix, count) => Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
 
-/** The values are those that were written, each once. */
+/** Checks that `found` has exactly the written values, each once. */
 function sameValues(found, wanted, what) {
   const missing = wanted.filter((value) => !found.includes(value));
   const strange = found.filter((value) => !wanted.includes(value));
@@ -54,7 +54,7 @@ async function othersRecords(client, { written }) {
   return '';
 }
 
-/** Two members share a topic, one leaves, and whoever comes later begins where they had committed. */
+/** Two members split a topic, one leaves, and a later member resumes at the committed offsets. */
 async function groupOf(client, protocol) {
   const topic = `${client.name}.${protocol}`;
   const group = `${client.name}.${protocol}.group`;
@@ -128,7 +128,7 @@ async function transactions(client) {
   expect(committed === 5, `committed is offset ${committed}, not 5, after an abort`);
   await transact('second', true, 9);
   const wanted = [...numbered('first', 10), ...numbered('second', 10)];
-  // A commit is answered before its markers are written, by Apache Kafka too.
+  // EndTxn returns before the markers are written, in Apache Kafka too.
   const read = await until('the second transaction to be read', settleMs, async () => {
     const values = await client.call('read', { topic, committed: true });
     return values.length >= wanted.length && values;
@@ -144,7 +144,7 @@ async function transactions(client) {
   return '';
 }
 
-/** What administrators do; a client may have a part of it. */
+/** Admin operations. A client may support only some of them. */
 async function administration(client) {
   const topic = `${client.name}.administered`;
   await client.call('createTopic', { topic, partitions: 1, replicas: 3 });
@@ -181,7 +181,7 @@ async function administration(client) {
   return absent.length === 0 ? '' : `without ${absent.join(', ')}`;
 }
 
-/** Writes one record after the other while a broker dies and comes back: nothing acknowledged is lost, nothing stands twice. */
+/** Produces records one by one while a broker is killed and restarted. No acknowledged record is lost or duplicated. */
 async function brokerKilled(client, { brokerIsBack, atTheKill }) {
   const topic = `${client.name}.killed`;
   await client.call('createTopic', { topic, partitions, replicas: 3 });
@@ -208,7 +208,7 @@ async function brokerKilled(client, { brokerIsBack, atTheKill }) {
   return idempotent ? '' : 'at least once';
 }
 
-/** In the order in which they are shown. Those that need every client to have come so far are apart. */
+/** The behaviours in display order, grouped into phases that all clients must finish before the next begins. */
 export const behaviours = {
   alone: {
     'create topic': createTopic,

@@ -1,15 +1,15 @@
-// A client under test: a program around it that is told on stdin what to do and answers on stdout, JSON a line (README.md).
+// Drives a client under test through a wrapper program, with JSON lines on stdin and stdout (README.md).
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 
 const callTimeoutMs = 60_000;
-/** What is kept of what it wrote to stderr, for a failure's report. */
+/** Characters of the client's stderr that are retained for a failure report. */
 const complaintChars = 3_000;
 
-/** The client has no such thing: a fact about it, not a failure. */
+/** The client lacks the feature. This is not a test failure. */
 export class Missing extends Error {}
 
-/** Starts a client's program; `call` has it do one thing after the other. */
+/** Starts a client's wrapper program. `call` runs one action at a time. */
 export function startClient({ name, command, args }, bootstrap) {
   const child = spawn(command, [...args, bootstrap], { stdio: ['pipe', 'pipe', 'pipe'] });
   let said = '';
@@ -18,7 +18,7 @@ export function startClient({ name, command, args }, bootstrap) {
     waiting?.(answer);
     waiting = undefined;
   };
-  child.stdin.on('error', () => {}); // it has ended, which is told below
+  child.stdin.on('error', () => {}); // the process exited, which is reported below
   child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-complaintChars)));
   createInterface({ input: child.stdout }).on('line', (line) => settle(JSON.parse(line)));
   /** @type {Promise<void>} */
@@ -31,7 +31,7 @@ export function startClient({ name, command, args }, bootstrap) {
   const answerTo = (request) =>
     new Promise((resolve) => {
       const timer = setTimeout(() => {
-        child.kill('SIGKILL'); // whatever it answers later would be taken for the answer to the next call
+        child.kill('SIGKILL'); // a late response would be mistaken for that of the next call
         settle({ error: `no answer within ${callTimeoutMs} ms` });
       }, callTimeoutMs);
       waiting = (answer) => (clearTimeout(timer), resolve(answer));

@@ -1,4 +1,4 @@
-// What came of every behaviour with every client, and the page that shows it.
+// Collects the outcome of every behaviour for every client, and renders the matrix page.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../cluster.mjs';
@@ -14,7 +14,7 @@ const marks = [
 ];
 const names = Object.values(behaviours).flatMap((group) => Object.keys(group));
 
-/** Collects outcomes: a failure is kept, so that one run tells of all. */
+/** Collects outcomes. Failures are recorded instead of thrown, so that one run reports all of them. */
 export function startMatrix() {
   const outcomes = new Map(clients.map(({ name }) => [name, new Map()]));
   const failures = [];
@@ -54,7 +54,7 @@ function tableOf(outcomes) {
   return `${lines.join('\n')}\n`;
 }
 
-/** The page says what was seen just now; REWRITE=1 makes it do so. */
+/** Checks that the page matches the outcomes. With REWRITE=1, updates the page instead. */
 export function comparePage(outcomes) {
   const text = readFileSync(page, 'utf8');
   const [start, end] = [text.indexOf(marks[0]) + marks[0].length, text.indexOf(marks[1])];

@@ -1,10 +1,10 @@
-// Has a Node client do what it is told on stdin, JSON a line, and answers on stdout (README.md).
+// Runs the actions of a Node client wrapper: JSON requests on stdin, responses on stdout (README.md).
 import { createInterface } from 'node:readline';
 import { performance } from 'node:perf_hooks';
 import { until } from '../process.mjs';
 import { Missing } from './conversation.mjs';
 
-/** A partition whose last records are invisible, such as the marks of transactions, ends with silence. */
+/** A read ends after this long without records, because a partition may end with invisible transaction markers. */
 const silenceMs = 2_000;
 const readWithinMs = 40_000;
 
@@ -23,7 +23,7 @@ export async function serve(actions) {
   }
 }
 
-/** Collects what a client is given until it has all before `ends`, the end offset by partition. */
+/** Collects consumed values until every partition has reached its end offset in `ends`. */
 export function startReading(ends) {
   const left = new Set([...ends].filter(([, end]) => end > 0).map(([partition]) => partition));
   const values = [];

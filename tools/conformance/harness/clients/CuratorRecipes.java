@@ -25,7 +25,7 @@ import org.apache.zookeeper.CreateMode;
 public class CuratorRecipes {
     private static final int SESSION_TIMEOUT_MS = 10_000;
     private static final int WORKERS = 3;
-    private static final int PATIENCE_MS = 30_000;
+    private static final int WAIT_TIMEOUT_MS = 30_000;
 
     private interface Recipe {
         void use(CuratorFramework client) throws Exception;
@@ -55,7 +55,7 @@ public class CuratorRecipes {
         }
         System.in.readAllBytes();
         stopped = true;
-        long deadline = System.currentTimeMillis() + PATIENCE_MS;
+        long deadline = System.currentTimeMillis() + WAIT_TIMEOUT_MS;
         for (Thread worker : workers) worker.join(Math.max(1, deadline - System.currentTimeMillis()));
         long stuck = workers.stream().filter(Thread::isAlive).count();
         if (stuck > 0) complaints.add(stuck + " of " + workers.size() + " are stuck");
@@ -151,7 +151,7 @@ public class CuratorRecipes {
     }
 
     private static CuratorFramework connect(String hosts) {
-        CuratorFramework client = CuratorFrameworkFactory.newClient(hosts, SESSION_TIMEOUT_MS, PATIENCE_MS, new RetryForever(50));
+        CuratorFramework client = CuratorFrameworkFactory.newClient(hosts, SESSION_TIMEOUT_MS, WAIT_TIMEOUT_MS, new RetryForever(50));
         client.getConnectionStateListenable().addListener((same, state) -> {
             if (state == ConnectionState.LOST && !stopped) complaints.add("a session was lost");
         });

@@ -1,5 +1,5 @@
-// The admin API as people call it: real grpcurl, real `buf curl`, and JSON over plain HTTP. Each caller takes a method
-// (`TopicService/GetTopic`) and a request as JSON, and gives the answer as JSON; an AdminError tells code and reason.
+// Calls the admin API with grpcurl, `buf curl` or JSON over HTTP. Each caller takes a method (`TopicService/GetTopic`)
+// and a JSON request, and returns the JSON response or throws an AdminError with code and reason.
 import { join } from 'node:path';
 import { root } from '../cluster.mjs';
 import { grpcurl } from '../prerequisites.mjs';
@@ -8,7 +8,7 @@ import { run } from '../process.mjs';
 export const adminPackage = 'milena.admin.v1';
 const buf = join(root, 'node_modules', '.bin', 'buf');
 
-/** A call that was refused. `said` is everything the tool printed. */
+/** A failed admin call. `said` is the tool's complete output. */
 export class AdminError extends Error {
   constructor(method, code, said) {
     super(`${method}: ${code}: ${said}`);
@@ -17,10 +17,12 @@ export class AdminError extends Error {
   }
 }
 
-/** `NotFound`, `not_found` and NOT_FOUND alike as NOT_FOUND. */
+/** Normalizes `NotFound` and `not_found` to NOT_FOUND. */
 const codeName = (text) => text.replace(/([a-z])([A-Z])/g, '$1_$2').toUpperCase();
 
-/** An error of the Connect protocol with its details, which are base64 of protobuf messages: strings stand in them as they are. */
+/**
+ * Formats a Connect protocol error with its details. They are base64 protobuf, whose strings are readable once decoded.
+ */
 function said(failure) {
   const details = (failure.details ?? []).map(({ type, value }) => `${type} ${Buffer.from(value, 'base64')}`);
   return [JSON.stringify(failure), ...details].join('\n');

@@ -1,12 +1,12 @@
-// An administrator who creates topics one after the other, again when told to, and remembers what was promised.
+// An admin client that creates topics in sequence, retries retriable errors and records the acknowledged topics.
 import { setTimeout as delay } from 'node:timers/promises';
 import { milena } from '../cluster.mjs';
 import { run } from '../process.mjs';
 
-/** What a caller may be told while controllers come and go, and asks again. */
+/** Errors that are expected during controller failover and are retried. */
 const retriable = /NOT_CONTROLLER|REQUEST_TIMED_OUT|LEADER_NOT_AVAILABLE|COORDINATOR|no response|timed out/i;
 
-/** Starts it; `stop()` ends it and gives the topics that were created, how often it asked again, and what was never to be. */
+/** Starts the load. `stop()` ends it and returns the created topics, the number of retries and the failures. */
 export function startAdminLoad(bootstrap) {
   const created = [];
   const failures = [];
@@ -31,7 +31,7 @@ export function startAdminLoad(bootstrap) {
       const name = `load-${serial}`;
       for (let tries = 0; ; tries += 1) {
         const { code, stderr } = await attempt(name);
-        // asked again, a topic that is there may be what the attempt before was not told of
+        // on a retry, the topic may exist because an earlier attempt succeeded without a response
         if (code === 0 || (tries > 0 && stderr.includes('TOPIC_ALREADY_EXISTS'))) {
           created.push(name);
           break;

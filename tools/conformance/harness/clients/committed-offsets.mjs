@@ -6,7 +6,7 @@ import { until } from '../process.mjs';
 const { Kafka, logLevel } = kafkajs;
 const pollMs = 200;
 
-/** Starts to watch `group`'s offsets of `topic`. An answer that cannot be had at the moment is asked for again. */
+/** Starts polling the committed offsets of `group` for `topic`. Failed requests are retried. */
 export function watchCommitted({ bootstrap, topic, group }) {
   const kafka = new Kafka({
     clientId: 'watcher',
@@ -47,11 +47,11 @@ export function watchCommitted({ bootstrap, topic, group }) {
   })();
 
   return {
-    /** `{ partition, from, to }` of every answer that was lower than the one before. */
+    /** `{ partition, from, to }` for every offset that was lower than in the previous response. */
     backwards,
     /** The offset of each partition of which one was ever seen. */
     now: () => new Map([...latest].filter(([, offset]) => offset >= 0)),
-    /** Waits for an answer that was asked for after this call. */
+    /** Waits for a response to a request that was sent after this call. */
     async fresh() {
       const asked = answers + 2;
       await until(`committed offsets of ${group}`, 30_000, () => answers >= asked).catch((error) => {
@@ -60,7 +60,7 @@ export function watchCommitted({ bootstrap, topic, group }) {
       });
       return this.now();
     },
-    /** Where it stands, for messages of failed expectations. */
+    /** The current state, for failure messages. */
     describe: () => `${answers} answers; latest problem: ${problem?.message}`,
     async stop() {
       isStopped = true;

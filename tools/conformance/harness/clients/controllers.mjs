@@ -1,4 +1,4 @@
-// Controllers as an operator adds and removes them: their files, Kafka's own tool, and ours.
+// Helpers to add and remove controllers as an operator does, with Kafka's tool and with Milena's.
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { milena, milenaJson, root } from '../cluster.mjs';
@@ -27,13 +27,13 @@ export const configOf = (cluster, id) => {
   return argv[argv.indexOf('--config') + 1];
 };
 
-/** The quorum as its leader sees it, asked of `ids`. */
+/** Describes the quorum, using the controllers `ids` as bootstrap servers. */
 export function describeQuorum(cluster, ids) {
   const addresses = ids.map((id) => cluster.listener('controller', id, 'CONTROLLER'));
   return milenaJson('quorum', 'describe', '--bootstrap-controller', addresses.join());
 }
 
-/** Waits until `accepts` likes what the leader says; what it said then. */
+/** Waits until `accepts` returns true for the quorum description, and returns that description. */
 export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
   return until(what, timeoutMs, async () => {
     const quorum = await describeQuorum(cluster, ids).catch(() => undefined);
@@ -41,7 +41,9 @@ export function untilQuorum(what, cluster, ids, accepts, timeoutMs = 60_000) {
   });
 }
 
-/** Files, format and start of a controller that joins the quorum of `model`'s cluster; it votes only once it is added. */
+/**
+ * Configures, formats and starts a new controller modelled on controller `model`. It is an observer until it is added.
+ */
 export async function startJoiner(cluster, { id, model, bootstrap, set = {} }) {
   const folder = join(cluster.data, `controller-${id}`);
   const config = join(folder, 'server.properties');

@@ -1,4 +1,4 @@
-// What Apache Kafka's dump-log says of a partition's folder.
+// Checks a partition directory with Apache Kafka's kafka-dump-log.
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from '../process.mjs';
@@ -15,7 +15,7 @@ export async function judgeFolder(folder) {
   );
   const count = (logs.match(/\| offset: \d+/g) ?? []).length;
   for (const file of [...pick('.index'), ...pick('.timeindex')]) {
-    if (statSync(file).size === 0) continue; // of a segment that is shorter than the way to the first entry
+    if (statSync(file).size === 0) continue; // the segment is too short for an index entry
     const indexes = await dumpLog([file], '--deep-iteration');
     expect(
       !/mismatch|could not|error|exception|out of order|corrupt/i.test(indexes),

@@ -1,4 +1,4 @@
-// The disk that failing-disk.c makes of a folder for the processes it was preloaded into: told when to fail, asked what failed.
+// Controls failing-disk.c, which is preloaded into processes: injects disk faults and reads which calls failed.
 import {
   closeSync,
   existsSync,
@@ -14,14 +14,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { failingDisk } from '../prerequisites.mjs';
 
-/** What each kind of failure is called by the system. */
+/** The errno name of each kind of fault. */
 export const codeOf = { full: 'ENOSPC', sync: 'EIO' };
 
 export class FailingDisk {
   #control = join(tmpdir(), `milena-failing-disk-${process.pid}`);
   #report = `${this.#control}.report`;
 
-  /** What processes must have in their environment. */
+  /** Environment variables that the affected processes need. */
   get environment() {
     return { LD_PRELOAD: failingDisk(), FAILING_DISK: this.#control };
   }
@@ -55,7 +55,7 @@ export class FailingDisk {
   }
 }
 
-/** What a failed sync did not bring to the disk is zeros once the pages have left memory; how many bytes that are. */
+/** Simulates page cache eviction after a failed fsync by zeroing the unsynced bytes. Returns their number. */
 export function forget({ path, from }) {
   if (from < 0 || !existsSync(path) || !statSync(path).isFile()) return 0;
   const bytes = Math.max(0, statSync(path).size - from);

@@ -8,7 +8,7 @@ const shownChars = 6_000;
 /** Flink looks into classes of the runtime that modules hide. */
 const opened = ['lang', 'util', 'net'].flatMap((name) => ['--add-opens', `java.base/java.${name}=ALL-UNNAMED`]);
 
-/** Copies `input` to `output` until it is killed; whoever starts with the same `folder` goes on where it was. */
+/** Copies `input` to `output` until killed. A job started with the same `folder` resumes where this one stopped. */
 export function startFlinkCopier({ bootstrap, input, output, folder, strategy }) {
   const java = ['-Xmx512m', '-XX:TieredStopAtLevel=1', ...opened, '-cp', flinkClassPath(), program];
   const child = spawn('java', [...java, bootstrap, input, output, folder, strategy], {

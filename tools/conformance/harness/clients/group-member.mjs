@@ -1,4 +1,4 @@
-// One member of a consumer group in a process of its own, by whichever client: what it was assigned, what it was given.
+// Runs one consumer group member in its own process, with any client, and records its assignment and its records.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -36,7 +36,9 @@ export const memberClients = {
   kcat,
 };
 
-/** librdkafka as a member of the KIP-848 protocol: kcat's is too old for it. Neither it nor Java says what it was assigned. */
+/**
+ * librdkafka as a KIP-848 member; kcat's version is too old. Like the Java member, it does not report its assignment.
+ */
 function librdkafka(bootstrap, topic, group) {
   return [python(), [join(import.meta.dirname, 'consumer.py'), bootstrap, topic, group]];
 }
@@ -51,7 +53,7 @@ function java(bootstrap, topic, group) {
   return ['java', [...jvm, 'org.apache.kafka.tools.consumer.ConsoleConsumer', ...args, ...printed, ...properties]];
 }
 
-/** It also prints advice on its options. */
+/** Parses a record line of the console consumer, which also prints advice about its options. */
 function rowOfJava(line) {
   const row = /^Partition:(\d+)\tOffset:(\d+)\t(.*)$/.exec(line);
   return row === null ? undefined : { partition: Number(row[1]), offset: Number(row[2]), value: row[3] };
@@ -61,10 +63,10 @@ function rowOfJava(line) {
 const consumerClients = { librdkafka, java };
 const rowsOf = { kcat: rowOfKcat, java: rowOfJava };
 
-/** kcat takes a moment without any connection for the end of the world; whoever depends on it starts it again. */
+/** kcat exits when it briefly has no broker connection at all, and must then be restarted. */
 const gaveUp = /brokers are down: terminating/;
 
-/** Starts a member; `records` grows with every record it is given, `assigned` is its latest assignment. */
+/** Starts a member. `records` collects the records it receives, and `assigned` is its latest assignment. */
 export function startMember(client, { bootstrap, topic, group }) {
   const [command, args] = { ...memberClients, ...consumerClients }[client](bootstrap, topic, group);
   const member = {
@@ -105,12 +107,12 @@ export function startMember(client, { bootstrap, topic, group }) {
     member.assigned = rebalanced[1] === 'assigned' ? partitions : [];
   }
 
-  /** Asks it to leave the group and waits until it has ended. */
+  /** Sends SIGTERM, so that the member leaves the group, and waits for its exit. */
   async function stop() {
     isWanted = false;
     child.kill('SIGTERM');
     await until(`a member by ${client} to leave`, 30_000, () => child.exitCode !== null || child.signalCode !== null);
-    // Java leaves the group when it is told to end, and then ends as one that was told.
+    // On SIGTERM the Java consumer leaves the group and exits with 143.
     expect(
       [0, 143].includes(child.exitCode),
       `a member by ${client} ended with ${child.exitCode ?? child.signalCode}:\n${said}`,
@@ -131,7 +133,7 @@ export function startMember(client, { bootstrap, topic, group }) {
   return member;
 }
 
-/** Waits until the members have shared all partitions among them, each with at least one. */
+/** Waits until all partitions are assigned and every member has at least one. */
 export async function shared(members, partitions, timeoutMs) {
   const describe = () => members.map(({ assigned, ended }) => ended ?? `[${assigned}]`).join(' and ');
   await until(`${members[0].client}: ${members.length} members to share ${partitions} partitions`, timeoutMs, () => {

@@ -1,7 +1,7 @@
-// What a hostile client sends, by kind of port: noise, truncated requests, lengths that lie, floods. Everything comes from
-// one seeded source, so that a run can be had again.
+// Malformed input for each kind of port: random bytes, truncated requests, wrong lengths and floods. All of it comes
+// from one seeded generator, so a run can be reproduced.
 
-/** A source of numbers (mulberry32). */
+/** A seeded pseudo-random number generator (mulberry32). */
 export function seededRandom(seed) {
   let state = seed >>> 0;
   const next = () => {
@@ -44,7 +44,7 @@ function kafkaRequest(random, body) {
 
 const sized = (bytes) => Buffer.concat([int32(bytes.length), bytes]);
 
-/** A body whose counts and lengths lie: mostly numbers that some decoder takes for the size of something. */
+/** A body with wrong counts and lengths: mostly numbers that a decoder may read as a size. */
 function lyingBody(random) {
   const parts = Array.from({ length: 1 + random.below(12) }, () =>
     random.pick([
@@ -119,7 +119,7 @@ function call(random, stream) {
   ])); // prettier-ignore
 }
 
-/** A gRPC message whose length lies, or whose protobuf is noise. */
+/** A gRPC message with a wrong length or with random bytes as protobuf. */
 function message(random) {
   const bytes = random.bytes(random.below(200));
   const length = random.chance(0.5) ? bytes.length : random.pick(LIES);
@@ -192,10 +192,7 @@ const BY_KIND = { kafka: KAFKA, grpc: GRPC, http: HTTP, zookeeper: ZOOKEEPER };
 /** The kinds of port there are attacks for. */
 export const KINDS = Object.keys(BY_KIND);
 
-/**
- * One connection's worth of hostility: what is sent piece by piece, how long the connection is held open afterwards, and
- * whether it ends with a reset or decently.
- */
+/** Plans the attack of one connection: the chunks to send, how long to stay open, and whether to end with a reset. */
 export function attackOn(kind, random) {
   const pieces = random.pick(BY_KIND[kind])(random);
   return {

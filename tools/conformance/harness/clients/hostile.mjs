@@ -1,7 +1,7 @@
-// Many connections of hostile bytes, a bounded number at a time:
-//   node tools/conformance/harness/clients/hostile.mjs --seed 7 --connections 10000 kafka=127.0.0.1:9092 grpc=127.0.0.1:9094 ...
-// Prints one line of JSON: how many connections there were, how they ended, how long it took. It judges nothing: whether
-// the processes live, what they hold and what other clients notice is for the caller to find out.
+// Opens many connections that send malformed input, a bounded number at a time:
+// node tools/conformance/harness/clients/hostile.mjs --seed 7 --connections 10000 kafka=127.0.0.1:9092 ...
+// Prints one JSON line with the number of connections, how they ended and the duration. The caller must check the
+// health and resource usage of the servers and the effect on other clients.
 import { connect } from 'node:net';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -42,7 +42,7 @@ function once(target, { pieces, pauseMs, holdMs, ending, reads }) {
     });
     socket.once('close', () => resolve(outcome));
     if (reads) socket.resume();
-    // A server may close its side, or not: this side goes after its time, whatever happened.
+    // The client closes after its hold time, whether or not the server has closed its side.
     const close = () => (ending === 'reset' ? socket.resetAndDestroy() : socket.destroy());
     async function send() {
       outcome = 'connected';

@@ -1,10 +1,10 @@
-// A whole Jaeger with its store in memory, on free loopback ports, asked through its query API as its web page asks.
+// Runs Jaeger all-in-one with in-memory storage on free loopback ports, and queries its HTTP API.
 import { spawn } from 'node:child_process';
 import { jaeger } from '../prerequisites.mjs';
 import { until } from '../process.mjs';
 import { reservePort } from '../properties.mjs';
 
-/** Every listener it has: none may stay at its default, where another Jaeger may run. */
+/** All of Jaeger's listeners. None may use its default port, which another Jaeger may have taken. */
 const listeners = {
   query: 'query.http-server.host-port',
   otlp: 'collector.otlp.http.host-port',
@@ -15,7 +15,7 @@ const listeners = {
   collectorHttp: 'collector.http-server.host-port',
   sampling: 'http-server.host-port',
 };
-/** Those of UDP, which nobody sends to: the system chooses their ports. */
+/** Jaeger's UDP processors. They are unused, so the operating system chooses their ports. */
 const processors = ['jaeger-binary', 'jaeger-compact', 'zipkin-compact'];
 
 /** Starts it; `endpoint` is what OTEL_EXPORTER_OTLP_ENDPOINT takes. */

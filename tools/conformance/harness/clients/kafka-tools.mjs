@@ -34,7 +34,7 @@ export const mainClasses = {
   'kafka-verifiable-producer': 'org.apache.kafka.tools.VerifiableProducer',
 };
 
-/** Runs a tool against `bootstrap` and gives what it printed; rejects when it exits non-zero. */
+/** Runs a tool against `bootstrap` and returns its output. Rejects on a non-zero exit code. */
 export async function kafkaTool(name, bootstrap, ...args) {
   const java = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-cp', kafkaClassPath(), mainClasses[name]];
   const { stdout } = await run('java', [...java, '--bootstrap-server', bootstrap, ...args], { timeoutMs: 60_000 });

@@ -7,7 +7,7 @@ import lz4 from 'lz4-napi';
 import snappy from 'snappy';
 
 const { CompressionCodecs, CompressionTypes, Kafka, logLevel } = kafkajs;
-// kafkajs leaves all but gzip to whoever uses it.
+// kafkajs has only gzip built in.
 const codec = (compress, decompress) => () => ({ compress: ({ buffer }) => compress(buffer), decompress });
 CompressionCodecs[CompressionTypes.Snappy] = codec(snappy.compress, (bytes) => snappy.uncompress(bytes));
 CompressionCodecs[CompressionTypes.LZ4] = codec(lz4.compressFrame, (bytes) => lz4.decompressFrame(bytes));

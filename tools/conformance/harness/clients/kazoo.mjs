@@ -1,4 +1,4 @@
-// A kazoo session in a process of its own: what was answered, what its watches fired, how its connection fared.
+// Runs a kazoo session in its own process and records responses, watch events and connection states.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
@@ -23,7 +23,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
   let said = '';
   let next = 0;
 
-  child.stdin.on('error', () => {}); // it ended; the answers that never come tell
+  child.stdin.on('error', () => {}); // the process exited, so requests will time out
   child.stderr.on('data', (chunk) => (said = (said + chunk).slice(-3_000)));
   createInterface({ input: child.stdout }).on('line', (text) => {
     const line = JSON.parse(text);
@@ -33,7 +33,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
     else session.connections.push(line.connection);
   });
 
-  /** The whole answer: `{result, stat}` or `{error, message}`. */
+  /** Sends a request and returns the response: `{result, stat}` or `{error, message}`. */
   function ask(op, path, { watch = false } = {}) {
     const id = (next += 1);
     child.stdin.write(`${JSON.stringify({ id, op, path, watch })}\n`);
@@ -44,7 +44,7 @@ export async function startKazoo(hosts, { timeoutMs = 6_000 } = {}) {
     });
   }
 
-  /** The answer's result; an error is thrown. */
+  /** Sends a request and returns its result, or throws its error. */
   async function result(op, path, options) {
     const answer = await ask(op, path, options);
     if (answer.error !== undefined) throw new Error(`kazoo ${op} ${path}: ${answer.error} ${answer.message}`);

@@ -55,7 +55,7 @@ def perform(command):
         return client.delete(path), None
     if op == "sync":
         return client.sync(path), None
-    if op == "follow":  # the recipe that arms itself anew after every event and every reconnection
+    if op == "follow":  # the recipe that sets its watch again after every event and every reconnection
         client.ChildrenWatch(path, lambda children: say(followed=sorted(children), path=path))
         return None, None
     if op == "session":

@@ -1,4 +1,4 @@
-// kcat (librdkafka), unmodified: the judge of metadata, produce and consume.
+// Metadata, produce and consume through unmodified kcat (librdkafka).
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';

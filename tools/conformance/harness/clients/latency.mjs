@@ -1,4 +1,4 @@
-// Runs latency.py: what a producer with acks=all and linger.ms=0 waits for its acknowledgements.
+// Runs latency.py, which measures the acknowledgement latency of a producer with acks=all and linger.ms=0.
 import { join } from 'node:path';
 import { python } from '../prerequisites.mjs';
 import { run } from '../process.mjs';

@@ -1,5 +1,5 @@
 """How long librdkafka (confluent-kafka) waits for acknowledgements: acks=all, linger.ms=0, one record after the other at a
-steady rate, as many requests under way as there are. Prints one line of JSON: records sent and failed, and milliseconds from
+steady rate, with no limit on requests in flight. Prints one line of JSON: records sent and failed, and milliseconds from
 produce() to the delivery report as percentiles.
 """
 import argparse

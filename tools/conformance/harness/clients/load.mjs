@@ -1,4 +1,4 @@
-// Starts and stops the continuous load of load.py and judges what it was told against what the log holds.
+// Starts and stops the continuous load of load.py, and checks its acknowledgements against the log.
 import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +48,7 @@ export async function startLoad({
     /** What its client has logged. */
     output: () => output,
     isRunning: () => child.exitCode === null,
-    /** Where it stands, for messages of failed expectations. */
+    /** The current state, for failure messages. */
     describe() {
       const all = rows();
       const acknowledged = all.filter(({ error }) => error === undefined).length;

@@ -1,4 +1,4 @@
-// What the metadata logs on the disks of running nodes say, read by `milena metadata at`.
+// Reads the metadata logs on the disks of running nodes with `milena metadata at`.
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { milena } from '../cluster.mjs';
@@ -7,7 +7,7 @@ import { readProperties } from '../properties.mjs';
 import { describeQuorum } from './controllers.mjs';
 import { brokenPromises } from './metadata-writers.mjs';
 
-/** The folder that holds a node's metadata log. */
+/** The directory of a node's metadata log. */
 function logFolder(cluster, role, id) {
   const { argv } = cluster.process(role, id);
   const settings = readProperties(argv[argv.indexOf('--config') + 1]);
@@ -27,7 +27,8 @@ function imageOf(cluster, { role, id, offset }) {
 }
 
 /**
- * Every node's disk has the same metadata at the same offset, and all that `writers` were promised; how many nodes that are.
+ * Checks that all nodes have equal metadata on disk, with every acknowledged write of `writers`. Returns the node
+ * count.
  */
 export async function disksAgree(cluster, controllers, writers) {
   const { highWatermark } = await describeQuorum(cluster, controllers);

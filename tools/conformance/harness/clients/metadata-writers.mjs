@@ -1,6 +1,6 @@
-// Administrators who create, change and delete topics one after the other, by kafkajs through the brokers and by JSON over
-// HTTP through the gateway. They ask again when they may, and remember what was promised: each topic has one writer, and
-// every value is new, so what must be there in the end is known.
+// Admin clients that create, alter and delete topics in sequence, with kafkajs through the brokers and with JSON over
+// HTTP through the gateway. They retry retriable errors and record what was acknowledged. Each topic has one writer and
+// every value is unique, so the expected final state is known.
 import { setTimeout as delay } from 'node:timers/promises';
 import kafkajs from 'kafkajs';
 import { adminCallers, AdminError } from './admin-callers.mjs';
@@ -13,9 +13,9 @@ const pauseMs = 50;
 const replicas = 3;
 
 /**
- * What a caller may be told while nodes come and go; it asks again. The outcome of a write that timed out or lost its
- * connection is unknown; NOT_CONTROLLER and refused connections mean that nothing was done. LEADER_NOT_AVAILABLE is what
- * kafkajs makes of its own refresh of metadata, which wants a leader for every topic it wrote to.
+ * Errors that are expected while nodes restart, and are retried. After a timeout or a lost connection the outcome of a
+ * write is unknown; NOT_CONTROLLER and refused connections mean that it had no effect. LEADER_NOT_AVAILABLE comes from
+ * kafkajs' own metadata refresh, which requires a leader for every topic it wrote to.
  */
 const retriable =
   /NOT_CONTROLLER|LEADER_NOT_AVAILABLE|REQUEST_TIMED_OUT|BROKER_NOT_AVAILABLE|NETWORK_EXCEPTION|ECONNREFUSED|ECONNRESET|EPIPE|[Cc]onnection (timeout|error)|Closed connection|closed the connection|socket|timed out|Broker not connected|fetch failed|UNAVAILABLE|DEADLINE_EXCEEDED/;
@@ -23,7 +23,7 @@ const exists = /TOPIC_ALREADY_EXISTS|already exists/;
 const unknown = /UNKNOWN_TOPIC_OR_PARTITION|does not host this topic/;
 const invalid = /INVALID_REPLICATION_FACTOR|[Rr]eplication.factor/;
 
-/** Every text of an error and of those it was made from. */
+/** All messages of an error and its causes. */
 function said(error) {
   if (error === undefined || error === null) return '';
   const own = `${error.name} ${error.type ?? ''} ${error.code ?? ''} ${error.message}${error instanceof AdminError ? error.said : ''}`;
@@ -46,7 +46,7 @@ function kafkaAdmin(bootstrap) {
   });
   return {
     async create(topic, value, replicationFactor) {
-      // kafkajs says false where the broker said TOPIC_ALREADY_EXISTS
+      // kafkajs returns false for TOPIC_ALREADY_EXISTS
       if (!(await admin.createTopics(topicEntry(topic, value, replicationFactor))))
         throw new Error('TOPIC_ALREADY_EXISTS');
     },
@@ -88,14 +88,14 @@ function gatewayAdmin(http) {
 class Writer {
   /** Topics that must be there, with their `retention.ms`. */
   present = new Map();
-  /** Topics that must not be there: deleted, or refused. */
+  /** Topics that must not exist, because they were deleted or their creation was rejected. */
   absent = new Set();
-  /** Topics of which the last operation has no known end: there or not, both is right. */
+  /** Topics whose last operation has an unknown outcome, so they may or may not exist. */
   unsure = new Set();
   failures = [];
-  /** What it was told before it asked again, with counts. */
+  /** The errors that caused retries, with counts. */
   retries = new Map();
-  /** The longest it waited for one answer, milliseconds. */
+  /** The longest wait for one response, in milliseconds. */
   slowestMs = 0;
   acknowledged = 0;
   #serial = 0;
@@ -116,7 +116,7 @@ class Writer {
     this.#isRunning = false;
   }
 
-  /** One topic: created, changed, every second one deleted; now and then one that must be refused. */
+  /** Creates and alters one topic, and deletes every second one. Every fifth time, also tries an invalid creation. */
   async #life(serial) {
     const topic = `${this.name}-${serial}`;
     const value = (step) => `${3_600_000 + serial * 10 + step}`;
@@ -130,7 +130,9 @@ class Writer {
     this.absent.add(topic);
   }
 
-  /** Asks until it is done; `done` is what a repetition is told when an attempt before it was carried out unheard. */
+  /**
+   * Retries until the operation succeeds. `done` matches the error of a retry whose earlier attempt had taken effect.
+   */
   async #insist(topic, done, operation) {
     for (let tries = 0; tries < triesMax; tries += 1) {
       const asked = performance.now();
@@ -167,7 +169,7 @@ class Writer {
   }
 }
 
-/** Starts a writer of each kind; `stop` ends them and gives what they did. */
+/** Starts a writer of each kind. `stop` ends them and returns their results. */
 export function startWriters({ bootstrap, gateway }) {
   const writers = [new Writer('kafkajs', kafkaAdmin(bootstrap)), new Writer('http', gatewayAdmin(gateway))];
   const work = Promise.all(writers.map((writer) => writer.run()));
@@ -182,7 +184,7 @@ export function startWriters({ bootstrap, gateway }) {
   };
 }
 
-/** What `records` of an image contradict of what the writers were promised. */
+/** The acknowledged writes that the `records` of a metadata image contradict. */
 export function brokenPromises(writers, records) {
   const topics = new Set(records.filter(({ type }) => type === 'TopicRecord').map(({ name }) => name));
   const retention = new Map(

@@ -8,7 +8,9 @@ export async function monitorPage(address, path) {
   return { status: response.status, type: response.headers.get('content-type'), text: await response.text() };
 }
 
-/** Metric families by name, as `{name, type, help, labels}`; throws what Prometheus would complain of. */
+/**
+ * Scrapes the metric families by name, as `{name, type, help, labels}`. Throws on Prometheus parser or linter errors.
+ */
 export async function scrape(address) {
   const { status, type, text } = await monitorPage(address, '/metrics');
   if (status !== 200 || !/^text\/plain; (charset=utf-8; )?version=0\.0\.4/.test(type ?? ''))

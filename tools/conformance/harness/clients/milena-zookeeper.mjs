@@ -37,7 +37,7 @@ async function bundle() {
   return import(outfile);
 }
 
-/** `callTo`, `CREATOR_ACL`, `answersTo`, and `open`, whose sessions keep what they are told in `told`. */
+/** Loads `callTo`, `CREATOR_ACL`, `answersTo` and `open`, whose sessions record their events in `told`. */
 export async function loadMilenaClient() {
   const { callTo, CREATOR_ACL, answersTo, ...libs } = await loadLibs();
   const platform = {

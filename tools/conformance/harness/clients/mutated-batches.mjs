@@ -1,5 +1,5 @@
-// A producer of damaged record batches, each with a valid CRC, in every codec: what the broker accepts, consumers must be
-// able to read on past. Speaks the protocol itself, because no client would send these.
+// Produces corrupt record batches with valid CRCs in every codec. Consumers must be able to read past whatever the
+// broker accepts. Encodes the requests itself, because no client would send them.
 import { connect } from 'node:net';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import crc32 from '@node-rs/crc32';
@@ -86,7 +86,7 @@ function produceFrame(topic, batch) {
   return Buffer.concat([int32(frame.length), frame]);
 }
 
-/** Sends `batches` of them, one after the other; how many were accepted, and how many records they say they hold. */
+/** Sends `batches` mutated batches in sequence. Returns the number accepted and the record count that they declare. */
 export async function produceMutated({ bootstrap, topic, batches, seed }) {
   const [host, port] = bootstrap.split(',')[0].split(':');
   const socket = connect(Number(port), host);

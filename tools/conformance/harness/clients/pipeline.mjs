@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { python } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
 
-/** Starts a pipeline under a transactional id of its own; `stop()` ends it and gives what it counted. */
+/** Starts a pipeline with its own transactional ID. `stop()` ends it and returns its counters. */
 export async function startPipeline({ bootstrap, input, output, group, id }) {
   const options = Object.entries({ bootstrap, input, output, group, id });
   const args = [join(import.meta.dirname, 'pipeline.py'), ...options.flatMap(([name, value]) => [`--${name}`, value])];

@@ -1,7 +1,7 @@
-// A member of a consumer group by @platformatic/kafka, unmodified. Prints one JSON line per assignment and per record; SIGTERM
-// leaves the group. Its stream ends with an error when the group is lost, and it says so when its heartbeats have stalled,
-// which they do now and then when a coordinator dies; as an application would, it then consumes anew.
-//   node platformatic-member.mjs <bootstrap> <topic> <group>
+// A consumer group member that uses unmodified @platformatic/kafka. Prints one JSON line per assignment and per record,
+// and leaves the group on SIGTERM. The client reports an error when it loses the group or its heartbeats stall, which
+// can happen when a coordinator dies. The member then restarts consumption, as an application would.
+// node platformatic-member.mjs <bootstrap> <topic> <group>
 import { setTimeout as delay } from 'node:timers/promises';
 import { Consumer, stringDeserializers } from '@platformatic/kafka';
 
@@ -42,7 +42,7 @@ async function consume() {
       reject(new Error('heartbeats have stalled', { cause: lastError }));
     });
   });
-  // Nobody waits for it while the group is joined.
+  // Avoids an unhandled rejection while the consumer joins the group.
   stalled.catch(() => undefined);
   const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
   await Promise.race([stalled, printAll(stream)]);
@@ -58,7 +58,7 @@ while (!isLeaving) {
   } catch (error) {
     if (isLeaving) break;
     console.error(error);
-    // Leaving a group whose coordinator is gone may never end; the session does.
+    // LeaveGroup may hang if the coordinator is down. The session then expires instead.
     const closed = consumer?.close(true).catch((failure) => console.error(failure));
     await Promise.race([closed, delay(2_000)]);
     await delay(200);

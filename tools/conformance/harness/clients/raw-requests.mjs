@@ -30,7 +30,7 @@ export function fetchRequest(correlationId, topic, maxWaitMs) {
 /** Metadata v1 about no topic. */
 export const metadataRequest = (correlationId) => framed(Buffer.concat([header(3, 1, correlationId), int32(0)]));
 
-/** Correlation ids of the whole answers in what came back. */
+/** Correlation IDs of the complete responses in `bytes`. */
 export function answeredIds(bytes) {
   const ids = [];
   for (let at = 0; at + 8 <= bytes.length && at + 4 + bytes.readInt32BE(at) <= bytes.length;) {
@@ -40,7 +40,7 @@ export function answeredIds(bytes) {
   return ids;
 }
 
-/** Fetch v11 of partitions 0 to `partitions` - 1 from their beginnings, with at most `bytes` in the answer. */
+/** Fetch v11 of partitions 0 to `partitions` - 1 from offset 0, for a response of at most `bytes`. */
 export function largeFetchRequest(correlationId, topic, partitions, bytes) {
   const limits = Buffer.concat([int32(-1), int32(0), int32(1), int32(bytes), Buffer.from([0]), int32(0), int32(-1)]);
   const wanted = Array.from({ length: partitions }, (_, partition) =>

@@ -1,4 +1,4 @@
-// Clients of the admin API that write and read the same few things at once, and the history of what each was told.
+// Admin API clients that concurrently write and read a few keys, and record their history for a linearizability check.
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
 import { adminPackage } from './admin-callers.mjs';
@@ -6,7 +6,7 @@ import { adminPackage } from './admin-callers.mjs';
 const callTimeoutMs = 12_000;
 /** Pause of a client between two calls; with four of them a minute gives a key about a thousand operations. */
 const pauseMs = { min: 100, max: 300 };
-/** After a call of which nobody knows what came of it, so that few of those are open at a time. */
+/** Pause after a call with an unknown outcome, so that few such calls are pending at a time. */
 const pauseAfterUnknownMs = 1_000;
 
 /** Errors of writes that were certainly not carried out. */
@@ -17,7 +17,7 @@ const refusals = new Set([
   'THROTTLING_QUOTA_EXCEEDED',
 ]);
 
-/** The answer, or Kafka's name of the error and that of its gRPC code; undefined when no answer came. */
+/** Returns the response, or the Kafka error name and the gRPC code name. Undefined if there was no response. */
 async function call(gateway, method, request) {
   try {
     const response = await fetch(`http://${gateway}/${adminPackage}.${method}`, {
@@ -38,7 +38,7 @@ async function call(gateway, method, request) {
 }
 
 /**
- * What a call came to: an output; or none, and whether it certainly did nothing.
+ * The outcome of a call: an output, or else whether the call certainly had no effect.
  * @param {{ answer?: unknown, reason?: string, didNothing?: boolean }} response
  */
 function outcomeOf({ answer, reason, didNothing }, outputs) {
@@ -83,7 +83,7 @@ export function topicKey(name, { readConsistency }) {
   };
 }
 
-/** A config key of a topic that is there: set to values of which each is written once, and read in one of two ways. */
+/** A config key of an existing topic, which is set to unique values and read in one of two ways. */
 export function configKey(topic, key, { initial, readConsistency, read }) {
   let next = Number(initial);
   const name = `topics/${topic}/configs/${key}`;
@@ -112,9 +112,8 @@ export function configKey(topic, key, { initial, readConsistency, read }) {
 }
 
 /**
- * Starts `clientsPerKey` clients for every key; each calls one of the gateways after the other's answer, and is another client
- * after an outcome it does not know. `stop()` gives every key with its history: operations as `checkLinearizable` takes them,
- * those that certainly did nothing left out.
+ * Starts `clientsPerKey` clients per key. Each makes one call at a time, and counts as a new client after an unknown
+ * outcome. `stop()` returns each key's history for `checkLinearizable`, without the calls that certainly had no effect.
  */
 export function startRegisterClients({ gateways, keys, clientsPerKey }) {
   let isRunning = true;

@@ -1,4 +1,4 @@
-// A member of a share group by Java's client, in a process of its own: what it was given, and what it accepted.
+// Runs a Java share consumer in its own process and records the records that it receives and accepts.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';

@@ -1,4 +1,4 @@
-// Clients that leave a connection in the middle of an answer or of a request and stay.
+// Clients that stall in the middle of a response or a request and keep the connection open.
 import { connect } from 'node:net';
 import { largeFetchRequest } from './raw-requests.mjs';
 
@@ -9,11 +9,11 @@ function opened(bootstrap, index) {
   const [host, port] = bootstrap.split(',')[0].split(':');
   const localAddress = `127.0.0.${1 + Math.floor(index / perAddress)}`;
   const socket = connect({ host, port: Number(port), localAddress });
-  socket.on('error', () => {}); // being cut off is one of the answers
+  socket.on('error', () => {}); // the broker may close the connection
   return socket;
 }
 
-/** Readers that ask twice for all there is and take nothing. */
+/** Opens connections that send two large fetches and never read the responses. */
 export function readersThatDoNotRead({ bootstrap, count, first = 0, topic, partitions, bytes }) {
   return Array.from({ length: count }, (_, index) => {
     const socket = opened(bootstrap, first + index).pause();
@@ -22,7 +22,7 @@ export function readersThatDoNotRead({ bootstrap, count, first = 0, topic, parti
   });
 }
 
-/** Senders that announce a request of `announced` bytes, send `sent` of them if they are let, and wait. */
+/** Opens connections that announce a request of `announced` bytes, send up to `sent` of them, and stall. */
 export function unfinishedRequests({ bootstrap, count, first = 0, announced, sent }) {
   const chunk = Buffer.alloc(1024 * 1024);
   return Array.from({ length: count }, (_, index) => {

@@ -14,18 +14,18 @@ export function startWordCounter({ bootstrap, protocol, application, folder }) {
   const child = spawn('java', [...java, bootstrap, protocol, application, folder], { stdio: 'pipe' });
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;
   let [state, said] = ['', ''];
-  child.stdin.on('error', () => {}); // it has ended, and what it said tells why
+  child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   createInterface({ input: child.stdout }).on('line', (line) => (state = line));
   child.stderr.on('data', (chunk) => (said = `${said}${chunk}`.slice(-shownChars)));
   return {
     describe: () => `${state} ${child.exitCode ?? child.signalCode ?? ''}\n${said}`,
-    /** Resolves when it has all the tasks it is to have, restored. */
+    /** Resolves when the instance has restored all its tasks and is RUNNING. */
     isRunning: () =>
       until('Kafka Streams to run', 120_000, () => {
         expect(!hasEnded() && state !== 'ERROR', 'Kafka Streams has ended');
         return state === 'RUNNING';
       }),
-    /** Has it hand over its tasks and end. */
+    /** Shuts the instance down cleanly, so that it hands over its tasks. */
     async stop() {
       child.stdin.end();
       await until('Kafka Streams to end', 30_000, hasEnded);

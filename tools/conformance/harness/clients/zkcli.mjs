@@ -5,7 +5,7 @@ import { zookeeperClassPath } from '../prerequisites.mjs';
 import { run, until } from '../process.mjs';
 
 const mainClass = 'org.apache.zookeeper.ZooKeeperMain';
-/** What `java` is given to run it. */
+/** The `java` arguments that run zkCli. */
 export const zookeeperMain = () => ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-cp', zookeeperClassPath(), mainClass];
 
 /** Runs one command and gives everything printed; `code` is 0 or 1. */
@@ -15,7 +15,7 @@ export async function zkCli(server, ...command) {
   return { code, text: stdout + stderr };
 }
 
-/** A session that stays: `events` are its watch events in order, as `type path`. */
+/** Starts a long-lived zkCli session. `events` are its watch events in order, as `type path`. */
 export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
   const args = [...zookeeperMain(), '-server', servers, '-timeout', `${timeoutMs}`];
   const child = spawn('java', args, { stdio: ['pipe', 'pipe', 'pipe'] });
@@ -57,7 +57,7 @@ export async function startZkCli(servers, { timeoutMs = 6_000 } = {}) {
   return session;
 }
 
-/** Everything a four-letter word answers. */
+/** Sends a four-letter word and returns the complete response. */
 export function fourLetters(address, word) {
   const split = address.lastIndexOf(':');
   return new Promise((resolve, reject) => {

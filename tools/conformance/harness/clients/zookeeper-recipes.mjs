@@ -1,10 +1,10 @@
-// Programs that use recipes of ZooKeeper clients until they are told to stop, and then say what was wrong.
+// Runs programs that exercise ZooKeeper client recipes until stopped, and then report violations.
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { python, zookeeperClassPath } from '../prerequisites.mjs';
 import { until } from '../process.mjs';
 
-/** Waiting for the last step of everybody, and looking at what they have left behind. */
+/** Time for all participants to finish their last step and for the final checks. */
 const endsWithinMs = 90_000;
 const shownChars = 2_000;
 const file = (name) => join(import.meta.dirname, name);
@@ -23,11 +23,13 @@ export const startCuratorRecipes = (hosts) =>
     hosts,
   ]);
 
-/** `finish` gives `{ done, complaints, longestMs }`: by recipe how often, and how long the slowest step took. */
+/**
+ * Starts a recipe program. `finish` returns `{ done, complaints, longestMs }`, with counts and slowest step by recipe.
+ */
 function start(command, args) {
   const child = spawn(command, args, { stdio: ['pipe', 'pipe', 'pipe'] });
   let [said, complaint] = ['', ''];
-  child.stdin.on('error', () => {}); // it has ended, and its complaint tells why
+  child.stdin.on('error', () => {}); // the process exited; its stderr has the reason
   child.stdout.on('data', (chunk) => (said += chunk));
   child.stderr.on('data', (chunk) => (complaint = `${complaint}${chunk}`.slice(-shownChars)));
   const hasEnded = () => child.exitCode !== null || child.signalCode !== null;

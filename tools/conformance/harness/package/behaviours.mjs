@@ -1,5 +1,5 @@
-// What any client has to get of the package, told once for all (../client-matrix/README.md). Each has a topic of one partition and
-// three replicas, and a group of the same name.
+// The behaviours that every client is tested for with milena-kafka (../client-matrix/README.md). Each has a topic with
+// one partition and three replicas, and a group of the same name.
 import assert from 'node:assert/strict';
 import { until } from '../process.mjs';
 
@@ -9,7 +9,7 @@ const same = (found, wanted) =>
   assert.ok(JSON.stringify(found) === JSON.stringify(wanted), `found ${JSON.stringify(found).slice(0, 200)}`);
 const each = (table, make) => Object.fromEntries(Object.entries(table).map(([name, value]) => [name, make(value)]));
 
-/** What actions are told the name of, where that is not the topic alone. */
+/** The options of an action that default to the topic name, for actions where that is not just `topic`. */
 const named = {
   topics: [],
   groups: [],
@@ -20,7 +20,7 @@ const named = {
   committed: ['group', 'topic'],
 };
 
-/** What a behaviour works with. */
+/** The fixture of a behaviour. */
 export function sceneOf(kafka, client, topic) {
   const call = (action, options) =>
     client.call(action, {
@@ -44,7 +44,10 @@ export function sceneOf(kafka, client, topic) {
     reads: async (values, options) => same(await call('read', options), values),
     transact: (values, commit, offset = 1) => call('transact', { values, commit, offset }),
     leader: async () => (await kafka.offsets(topic))[0].leader,
-    /** Joins, does something, and leaves when it has read and committed everything; gives the values, each once. */
+    /**
+     * Joins the group, runs `meanwhile`, and leaves after consuming and committing everything. Returns the distinct
+     * values.
+     */
     async asMember(meanwhile = () => undefined, protocol = 'classic') {
       await call('join', { protocol });
       await caughtUp();
@@ -107,7 +110,7 @@ export const behaviours = {
       same(await kafka.messages(`${topic}.small`), []);
       assert.equal(await call('config', { topic: `${topic}.small`, key: 'max.message.bytes' }), '100');
     },
-    'by an error that no retry mends': async ({ faults, topic, write, has }) => {
+    'by a non-retriable error': async ({ faults, topic, write, has }) => {
       await faults.error('Produce', 'INVALID_RECORD', { topic, times: 1 });
       await assert.rejects(write(['a']));
       await has([]);

@@ -1,4 +1,4 @@
-// The package as a user gets it: packed, and installed in a folder that has nothing else of the project.
+// Packs milena-kafka and installs it in an empty project, as a user would.
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,12 +6,12 @@ import { performance } from 'node:perf_hooks';
 import { root } from '../cluster.mjs';
 import { run } from '../process.mjs';
 
-/** With a level of its own: after `npm run --silent` it would inherit that, and say nothing. */
+/** Sets the log level, because npm would otherwise inherit it from `npm run --silent` and print nothing. */
 const flags = ['--ignore-scripts', '--no-audit', '--no-fund', '--loglevel=warn'];
 
 export const npm = (cwd, ...args) => run('npm', [...args, '--prefix', cwd, ...flags], { cwd, timeoutMs: 300_000 });
 
-/** Runs `use` with a project that has the package and kafkajs, and with what npm said of packing and installing it. */
+/** Runs `use` with a project that has milena-kafka and kafkajs, and with npm's output from packing and installing. */
 export async function withPackage(use) {
   const folder = mkdtempSync(join(tmpdir(), 'milena-package-'));
   try {

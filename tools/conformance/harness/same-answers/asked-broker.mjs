@@ -1,4 +1,4 @@
-// One of the two brokers that are asked the same: sends requests through raw-client and keeps what is to be compared.
+// One of the two brokers under comparison. Sends requests through raw-client and records the responses.
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { rawClient } from '../prerequisites.mjs';
@@ -16,24 +16,24 @@ function readLargeInteger(_key, value, /** @type {{ source?: string }} */ { sour
 }
 
 export class AskedBroker {
-  /** Answers to be compared, by question. */
+  /** The responses to compare, by request name. */
   answers = new Map();
   #client;
   #lines;
   #complaint = '';
   #members = new Map();
 
-  /** `run` tells this run's names from those of earlier ones on the same broker. */
+  /** `run` is a suffix that separates this run's names from those of earlier runs on the same broker. */
   constructor(address, run) {
     this.address = address;
     this.run = run;
     this.#client = spawn(rawClient(), [address], { stdio: ['pipe', 'pipe', 'pipe'] });
-    this.#client.stdin.on('error', () => {}); // it has ended, and its complaint tells why
+    this.#client.stdin.on('error', () => {}); // the process exited; its stderr has the reason
     this.#client.stderr.on('data', (chunk) => (this.#complaint += chunk));
     this.#lines = createInterface({ input: this.#client.stdout })[Symbol.asyncIterator]();
   }
 
-  /** A name for a topic, a group or a member that nobody else uses. */
+  /** A topic, group or member name that is unique to this run. */
   named(name) {
     return `${name}-${this.run}`;
   }
@@ -46,20 +46,20 @@ export class AskedBroker {
     return JSON.parse(value, readLargeInteger);
   }
 
-  /** Asks, and keeps the answer under `question` for the comparison. */
+  /** Sends a request and records the response under the name `question` for the comparison. */
   async compare(question, api, version, body) {
     const answer = await this.ask(api, version, body);
     this.keep(question, answer);
     return answer;
   }
 
-  /** Asks, and keeps nothing but the error of the whole answer. */
+  /** Sends a request and records only the top-level error code. */
   async compareError(question, api, version, body) {
     const { ErrorCode, failure } = await this.ask(api, version, body);
     this.keep(question, failure ?? ErrorCode);
   }
 
-  /** Keeps anything else that both must agree on. */
+  /** Records any other value that both brokers must agree on. */
   keep(question, value) {
     if (this.answers.has(question)) throw new Error(`two questions are called '${question}'`);
     this.answers.set(question, comparable(value, { run: this.run, members: this.#members }));

@@ -1,8 +1,8 @@
-// Takes out of an answer what differs between any two brokers: ids, ports, times.
+// Normalizes the parts of a response that differ between any two brokers: IDs, ports and times.
 
-/** Kafka often explains nothing where Milena does, and a limit on clients is no part of an answer. */
+/** Fields that are not compared. Kafka often has no error message where Milena does, and throttle times vary. */
 const ignored = new Set(['Version', 'UnknownTags', 'ThrottleMillis', 'ErrorMessage']);
-/** Fields of which only counts whether they say something. */
+/** Fields for which only set or unset is compared. */
 const ownToEach = new Set([
   ...['ClusterID', 'Port', 'ProducerID', 'Dir', 'TotalBytes', 'UsableBytes', 'FinalizedFeaturesEpoch'],
   ...['Timestamp', 'MaxTimestamp', 'LastTimestamp', 'LogAppendTime', 'StartTimestamp', 'JoinTimestamp'],
@@ -13,8 +13,8 @@ const idBytes = 16;
 const byProducerId = (left, right) => Number(left.ProducerID) - Number(right.ProducerID);
 
 /**
- * The answer with names in place of ids. `members` remembers member ids, which must be the same in every answer; `run` is cut
- * off names.
+ * Returns the response with placeholders for IDs. `members` maps member IDs consistently across responses, and the
+ * suffix `run` is removed from names.
  */
 export function comparable(value, { run, members }, field = '') {
   if (Array.isArray(value)) {

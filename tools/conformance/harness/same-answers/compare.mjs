@@ -1,5 +1,5 @@
-// `node tools/conformance/harness/same-answers/compare.mjs KAFKA MILENA [AREA...]`: the comparison of case `differential/kafka-protocol` against two brokers that
-// are already running, given as HOST:PORT; for whoever writes questions.
+// `node tools/conformance/harness/same-answers/compare.mjs KAFKA MILENA [AREA...]`: runs the comparison of case
+// `differential/kafka-protocol` against two running brokers, given as HOST:PORT. Useful when adding requests.
 import { unmet } from '../prerequisites.mjs';
 import { compareRunning } from '../side-by-side/comparison.mjs';
 import { comparison } from './comparison.mjs';

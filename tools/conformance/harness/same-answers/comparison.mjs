@@ -1,7 +1,7 @@
 import { Comparison } from '../side-by-side/comparison.mjs';
 import { ReadAfterWriteBroker } from './read-after-write-broker.mjs';
 
-/** The questions of case `differential/kafka-protocol`, for Apache Kafka and Milena. */
+/** The comparison of case `differential/kafka-protocol`, between Apache Kafka and Milena. */
 export const comparison = new Comparison({
   folder: import.meta.dirname,
   reference: 'Kafka',

@@ -1,11 +1,13 @@
-// What the questions about groups have in common.
+// Helpers for the requests about groups.
 import { until } from '../process.mjs';
 
 /** Subscription and assignment as Java's consumer writes them: version 1 to topic `x`, and no partitions. */
 export const subscription = Buffer.from('\0\x01\0\0\0\x01\0\x01x\xff\xff\xff\xff', 'latin1').toString('base64');
 export const noPartitions = Buffer.from('\0\0\0\0\0\0\xff\xff\xff\xff', 'latin1').toString('base64');
 
-/** Waits until somebody coordinates the group and has loaded all others, the one without a name too; gives its name. */
+/**
+ * Waits until the group has a coordinator and all groups are loaded, including the empty group ID. Returns its name.
+ */
 export async function newGroup(broker, name) {
   const group = broker.named(name);
   await until(`a coordinator of ${group}`, 30_000, async () => {

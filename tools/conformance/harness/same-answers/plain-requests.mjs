@@ -1,4 +1,4 @@
-// One question for every API, which any broker can answer.
+// One basic request for every API.
 import { until } from '../process.mjs';
 import { joining, stableGroup } from './groups.mjs';
 import { newProducer, producerIds } from './producer-ids.mjs';
@@ -23,7 +23,7 @@ export async function plainRequests(broker) {
   const member = await stableGroup(broker, 'plain', { SessionTimeoutMillis: 300_000 });
   const asked = requestsAbout({ topic, topicId, member, producer, none });
   const { ApiKeys } = await broker.ask('ApiVersions', 0);
-  // Whatever a broker comes to advertise has to be asked for here.
+  // Every advertised API must have a request here.
   if (ApiKeys.length > Object.keys(asked).length)
     throw new Error(`${ApiKeys.length} APIs are advertised, and questions are there for ${Object.keys(asked).length}`);
   return asked;

@@ -20,7 +20,7 @@ export class ReadAfterWriteBroker extends AskedBroker {
     return response;
   }
 
-  /** Sets or removes a client quota, and waits until the broker reports that. */
+  /** Sets or removes a client quota, and waits until the broker reports the change. */
   async #setMarker(isSet) {
     const name = this.named('metadata-marker');
     const Ops = [{ Key: 'producer_byte_rate', Value: 1, Remove: !isSet }];

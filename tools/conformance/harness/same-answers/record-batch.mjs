@@ -1,4 +1,4 @@
-// Record batches of format 2 byte by byte, also such as no client writes: every field of the header can be told to lie.
+// Builds v2 record batches byte by byte, including invalid ones: every header field can be overridden.
 import { crc32c } from '@node-rs/crc32';
 
 /** A signed number as a zigzag varint, of up to 64 bits. */
@@ -19,8 +19,8 @@ function record({ key = null, value = null, timestampDelta = 0, headers = [] }, 
 }
 
 /**
- * A batch of `records`: values, or `{ key, value, timestampDelta, headers }`. What the header says follows from them unless
- * it is told otherwise; `compress` makes the bytes after the header out of those of the records.
+ * A batch of `records`: values, or `{ key, value, timestampDelta, headers }`. Header fields are derived from them
+ * unless `header` overrides them; `header.compress` transforms the encoded records.
  */
 export function recordBatch(records, /** @type {Record<string, any>} */ header = {}) {
   const told = records.map((each) => (typeof each === 'string' ? { value: each } : each));

@@ -1,4 +1,4 @@
-// What the questions about topics and records have in common.
+// Helpers for the requests about topics and records.
 import { until } from '../process.mjs';
 
 const readyWithinMs = 20_000;
@@ -35,7 +35,7 @@ export function offsetOf(topic, timestamp, partitions = [0], more = {}) {
   return { ReplicaID: -1, Topics: [{ Topic: topic, Partitions: asked }], ...more };
 }
 
-/** Body of a Fetch of one partition of `topic`, which is told by name or id, outside of any session. */
+/** Body of a sessionless Fetch of one partition of `topic`, which is a name or an ID. */
 export function fetching(
   topic,
   offset,
@@ -68,7 +68,7 @@ export function recordsTo(topic, records, { partition = 0, acks = -1 } = {}) {
   return { Acks: acks, TimeoutMillis: 5_000, Topics: [{ Topic: topic, Partitions: [piece] }] };
 }
 
-/** Stores records that a later question is about; an error ends the questions. */
+/** Produces records that a later request needs. Throws on an error. */
 export async function store(broker, topic, records) {
   const { Topics } = await broker.ask('Produce', 9, recordsTo(topic, records));
   const [{ ErrorCode }] = Topics[0].Partitions;

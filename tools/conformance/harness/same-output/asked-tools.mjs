@@ -7,7 +7,7 @@ import { mainClasses } from '../clients/kafka-tools.mjs';
 import { kafkaClassPath } from '../prerequisites.mjs';
 import { expect, until } from '../process.mjs';
 
-/** What is another in every run, how wide a column is, and in which words an error is explained. */
+/** Replacements for output that is not compared: values that vary per run, column widths and error texts. */
 const accidental = [
   [/(errors\.\w+Exception): .*/, '$1'],
   [/(Error while executing \w+ command :) .*/, '$1'],
@@ -21,10 +21,10 @@ const accidental = [
   [/\s+/g, ' '],
 ];
 const isChange = / (--create|--alter|--delete|--execute|upgrade)\b/;
-/** Stack traces, and what the logging library says of itself. */
+/** Whether a line is blank, part of a stack trace or an SLF4J notice. */
 const isNoise = (line) => line.trim() === '' || /^(SLF4J|\s+at |\s+\.\.\. \d+ more)/.test(line);
 
-/** Apache Kafka's tools asking one broker; what they print is kept in `answers`, by question. */
+/** Runs Apache Kafka's tools against one broker and records their output in `answers`, by name. */
 export class AskedTools {
   answers = new Map();
   #child;
@@ -49,8 +49,8 @@ export class AskedTools {
   }
 
   /**
-   * Runs a tool with its arguments as one would type them, `--bootstrap-server` in front. `without` are patterns of what
-   * measures rather than answers, and `only` tells which lines count.
+   * Runs a tool with its command-line arguments, preceded by `--bootstrap-server`. `without` are patterns of measured
+   * values to ignore, and `only` selects the lines to compare.
    * @param {string} question
    * @param {string} command
    * @param {{ input?: string, without?: RegExp[], only?: RegExp, addressed?: boolean }} [options]
@@ -75,7 +75,10 @@ export class AskedTools {
     return JSON.parse(value);
   }
 
-  /** Apache Kafka answers a change before its broker has applied it. It applies them in order: a later one is waited for. */
+  /**
+   * Kafka responds before its broker has applied a change. Changes apply in order, so this waits for a later marker
+   * change.
+   */
   async #untilApplied() {
     const quotas = 'kafka-configs --entity-type clients --entity-name later';
     const quota = `producer_byte_rate=${1000 + this.answers.size}`;

@@ -1,7 +1,9 @@
 import { Comparison } from '../side-by-side/comparison.mjs';
 import { AskedTools } from './asked-tools.mjs';
 
-/** What Apache Kafka's tools print and how they exit, of Apache Kafka and of Milena: case `differential/kafka-cli-tools`. */
+/**
+ * The comparison of case `differential/kafka-cli-tools`: output and exit codes of Kafka's tools against both servers.
+ */
 export const comparison = new Comparison({
   folder: import.meta.dirname,
   reference: 'Kafka',

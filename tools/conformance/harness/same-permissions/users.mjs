@@ -1,4 +1,5 @@
-// Users of a broker. The broker itself is asked as a super user; `broker.stranger()` connects to its listener with SASL.
+// Creates and authenticates users. `broker` sends requests as a super user; `broker.saslClient()` opens an
+// unauthenticated connection to the SASL listener.
 import { createHash, createHmac, pbkdf2Sync } from 'node:crypto';
 import { until } from '../process.mjs';
 
@@ -12,7 +13,7 @@ export const operations =
   );
 export const anyAcl = { ResourceType: 1, ResourcePatternType: 1, Operation: 1, PermissionType: 1 };
 
-/** From `allow READ topic`, `deny ALL group some*`, or `allow READ topic * 10.0.0.1`. */
+/** Parses an ACL such as `allow READ topic`, `deny ALL group some*` or `allow READ topic * 10.0.0.1`. */
 export function aclOf(user, sentence) {
   const [verb, operation, type, name = type === 'cluster' ? 'kafka-cluster' : '*', Host = '*'] = sentence.split(' ');
   const prefix = /^(.+)\*$/.exec(name)?.[1];
@@ -27,7 +28,7 @@ export function aclOf(user, sentence) {
   };
 }
 
-/** SCRAM-SHA-256; whether it has worked. */
+/** Authenticates with SCRAM-SHA-256 and returns whether that succeeded. */
 async function logIn(client, user) {
   const say = (text) => client.ask('SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) });
   if ((await client.ask('SASLHandshake', 1, { Mechanism: 'SCRAM-SHA-256' })).ErrorCode !== 0) return false;
@@ -57,7 +58,7 @@ export async function asUser(broker, name, sentences, use) {
     const { Resources } = await broker.ask('DescribeACLs', 3, { ...anyAcl, Principal: `User:${user}` });
     return (Resources ?? []).flatMap(({ ACLs }) => ACLs).length === sentences.length;
   });
-  const client = broker.stranger();
+  const client = broker.saslClient();
   try {
     const comeIn = () => until(`${user} to log in`, 10_000, () => logIn(client, user));
     await comeIn();

@@ -1,4 +1,4 @@
-// One of the two servers that are asked the same: keeps every answer for the comparison, by what was asked.
+// One of the two ZooKeeper servers under comparison. Records every response under the name of its request.
 import { fourLetters } from '../clients/zkcli.mjs';
 import { ZookeeperSession } from '../clients/zookeeper/session.mjs';
 import { until } from '../process.mjs';
@@ -6,7 +6,7 @@ import { Comparable } from './comparable.mjs';
 import { question } from './question.mjs';
 
 const answerWithinMs = 5_000;
-/** Sessions expire and containers go when their time has come. */
+/** Time allowed for session expiry and container deletion. */
 const eventWithinMs = 30_000;
 
 export class AskedZookeeper {
@@ -16,21 +16,21 @@ export class AskedZookeeper {
   #kept = new Map();
   #sessions = [];
 
-  /** `run` tells this run's znodes from those of earlier ones on the same server. */
+  /** `run` separates this run's znodes from those of earlier runs on the same server. */
   constructor(address, run) {
     this.#address = address;
     this.#branch = `/judged-${run}`;
     this.#comparable = new Comparable(this.#branch);
   }
 
-  /** Answers to be compared, by question. */
+  /** The responses to compare, by request name. */
   get answers() {
     return new Map([...this.#kept].map(([asked, answer]) => [asked, this.#comparable.of(answer)]));
   }
 
   /**
-   * Connects and shakes hands, for a new session unless `handshake` says otherwise. The first session of an area makes the
-   * area's branch of the tree, which `~` stands for in paths.
+   * Connects and performs the handshake, for a new session unless `handshake` overrides that. The first session of an
+   * area creates the area's subtree, which `~` stands for in paths.
    */
   async session(name, handshake = {}) {
     const session = this.connection(name);
@@ -39,19 +39,19 @@ export class AskedZookeeper {
     return Object.assign(session, { sessionId: answer.sessionId, password: answer.password });
   }
 
-  /** A connection that has not shaken hands. */
+  /** Opens a connection without a handshake. */
   connection(name) {
     const session = new AskedSession(name, new ZookeeperSession(this.#address), this);
     this.#sessions.push(session);
     return session;
   }
 
-  /** What a four-letter word is answered, as `shown` shows it. */
+  /** Sends a four-letter word and records the response as transformed by `shown`. */
   async word(word, shown = (answer) => answer) {
     this.keep(`word ${word}`, shown(await fourLetters(this.#address, word)));
   }
 
-  /** Keeps something that both must agree on; a question that comes again gets a number. */
+  /** Records a value that both servers must agree on. A repeated name gets a number. */
   keep(asked, answer) {
     let name = asked;
     for (let copy = 2; this.#kept.has(name); copy += 1) name = `${asked} (${copy})`;
@@ -64,7 +64,7 @@ export class AskedZookeeper {
     this.#comparable.changed(asked, zxid);
   }
 
-  /** Puts the area's branch in the place of `~`, wherever a path is. */
+  /** Replaces `~` with the area's subtree in every path. */
   placed(value) {
     if (typeof value === 'string') return value.replaceAll('~', this.#branch);
     if (Array.isArray(value)) return value.map((each) => this.placed(each));
@@ -72,7 +72,7 @@ export class AskedZookeeper {
     return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, this.placed(each)]));
   }
 
-  /** Gives a session's id the name that both servers' sessions have. */
+  /** Maps a session ID to a name that is the same on both servers. */
   name(session, id) {
     this.#comparable.name(session, id);
   }
@@ -86,7 +86,7 @@ const changes = /^(create|delete|set(Data|ACL)$|multi$|closeSession)/;
 const isChange = (operation, { error, steps }) =>
   changes.test(operation) && error === 0 && !steps?.some((step) => 'error' in step);
 
-/** A session whose every answer is kept, with the events that came before it. */
+/** A session that records every response with the events that preceded it. */
 class AskedSession {
   #name;
   #session;
@@ -107,7 +107,7 @@ class AskedSession {
     return answer;
   }
 
-  /** Asks; most operations have a path: `ask('create', '~/a', { flags: 1 })`. */
+  /** Sends a request and records the response. Most operations have a path: `ask('create', '~/a', { flags: 1 })`. */
   async ask(operation, ...rest) {
     const body = typeof rest[0] === 'string' ? { path: rest[0], ...rest[1] } : (rest[0] ?? {});
     const answer = await this.#within(this.#session.ask(operation, this.#server.placed(body)));
@@ -116,12 +116,12 @@ class AskedSession {
     return answer;
   }
 
-  /** Sends a request whose answer, if there is one, is a matter of luck. */
+  /** Sends a request whose response is nondeterministic and is not recorded. */
   send(operation, path, fields) {
     void this.#session.ask(operation, this.#server.placed({ path, ...fields }));
   }
 
-  /** Waits for an event that no request of this session brings, and keeps what has come. */
+  /** Waits for a watch event without sending a request, and records the events received. */
   async event() {
     await until('an event', eventWithinMs, () => this.#session.events.length > 0);
     this.#keep('event', { events: this.#session.events.splice(0) });

@@ -1,8 +1,8 @@
-// Takes out of an answer what differs between any two servers: ids, times, and the values of zxids.
+// Normalizes the parts of a response that differ between any two servers: IDs, times and zxid values.
 
-/** Times, and what tells sessions apart. */
+/** Fields that are not compared: times and session credentials. */
 const ignored = new Set(['ctime', 'mtime', 'sessionId', 'password']);
-/** Lists in an order that ZooKeeper does not promise. */
+/** Lists whose order ZooKeeper does not guarantee. */
 const unordered = new Set(['children', 'identities']);
 
 const byText = (one, other) => (JSON.stringify(one) < JSON.stringify(other) ? -1 : 1);
@@ -18,17 +18,19 @@ export class Comparable {
     this.#branch = branch;
   }
 
-  /** Remembers whose session it is. */
+  /** Records the name of a session ID. */
   name(session, id) {
     if (!this.#sessions.has(id)) this.#sessions.set(id, session);
   }
 
-  /** Remembers the zxid of a change by what was asked; what changed nothing may be answered with that of the change before. */
+  /**
+   * Records which request produced a zxid. A request that changed nothing may return the zxid of the previous change.
+   */
   changed(asked, zxid) {
     if (!this.#changes.has(zxid)) this.#changes.set(zxid, asked);
   }
 
-  /** The answer as both servers must give it. */
+  /** Returns the normalized response, which must be equal on both servers. */
   of(value, field = '') {
     if (Buffer.isBuffer(value)) return this.of(value.toString());
     if (Array.isArray(value)) {
@@ -38,7 +40,7 @@ export class Comparable {
     if (typeof value === 'bigint') return field === 'ephemeralOwner' ? this.#owner(value) : this.#moment(value);
     if (typeof value === 'string') return value.replaceAll(this.#branch, '~');
     if (typeof value !== 'object' || value === null) return value;
-    // The zxid of an answer is that of the last change its server knows, which may be anybody's.
+    // The zxid in a reply header is the server's latest change, which may come from any client.
     const entries = Object.entries(value).filter(
       ([name]) => !ignored.has(name) && !(name === 'zxid' && 'error' in value),
     );
@@ -49,7 +51,7 @@ export class Comparable {
     return this.#sessions.get(id) ?? 'somebody else';
   }
 
-  /** A zxid told by the change that has it, or by the last one before it. */
+  /** Describes a zxid by the request that produced it, or by the last change before it. */
   #moment(zxid) {
     if (zxid <= 0n) return Number(zxid);
     if (this.#changes.has(zxid)) return `at ${this.#changes.get(zxid)}`;

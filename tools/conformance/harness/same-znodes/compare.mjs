@@ -1,5 +1,5 @@
-// `node tools/conformance/harness/same-znodes/compare.mjs ZOOKEEPER MILENA [AREA...]`: the comparison of case `differential/zookeeper-protocol` against two servers that
-// are already running, given as HOST:PORT; for whoever writes questions.
+// `node tools/conformance/harness/same-znodes/compare.mjs ZOOKEEPER MILENA [AREA...]`: runs the comparison of case
+// `differential/zookeeper-protocol` against two running servers, given as HOST:PORT. Useful when adding requests.
 import { compareRunning } from '../side-by-side/comparison.mjs';
 import { comparison } from './comparison.mjs';
 

@@ -1,7 +1,7 @@
 import { Comparison } from '../side-by-side/comparison.mjs';
 import { AskedZookeeper } from './asked-zookeeper.mjs';
 
-/** The questions of case `differential/zookeeper-protocol`, for Apache ZooKeeper and Milena's shim. */
+/** The comparison of case `differential/zookeeper-protocol`, between Apache ZooKeeper and Milena's shim. */
 export const comparison = new Comparison({
   folder: import.meta.dirname,
   reference: 'ZooKeeper',

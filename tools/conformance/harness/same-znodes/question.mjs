@@ -1,9 +1,9 @@
 const shownChars = 40;
 
-/** What was asked, as it is named in known-differences.txt: `create ~/a flags=1`. */
+/** The name of a request, as used in known-differences.txt: `create ~/a flags=1`. */
 export function question(operation, { path, steps, ...rest }) {
   const inner = steps?.map(([name, body]) => question(name, body));
-  // A zxid that a server gave is its own.
+  // Zxids differ between servers, so they are left out of the name.
   const details = Object.entries(rest).map(([name, value]) =>
     typeof value === 'bigint' ? undefined : `${name}=${shown(value)}`,
   );

@@ -1,4 +1,4 @@
-// An issuer of tokens on loopback: its keys at /keys, and at /token one for whoever gives a client id.
+// An OAuth token issuer on loopback. Serves its JWKS at /keys, and a token for any client ID at /token.
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,5 +1,5 @@
-// Four clients that write a record and read it, or reject with what they tell their user. A login has `address`, `topic` and `ca`,
-// and either `pem` or a `mechanism` with `user` and `password`, or with `token` and `tokenUrl`.
+// Four clients that produce and consume one record, or reject with the client's error. A `login` has `address`, `topic`
+// and `ca`, and either `pem`, or a `mechanism` with `user` and `password` or with `token` and `tokenUrl`.
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Kafka, logLevel, Partitioners } from 'kafkajs';
@@ -30,7 +30,7 @@ async function kcat(login) {
     }),
   };
   const args = ['-b', address, '-t', topic, ...Object.entries(keys).flatMap((each) => ['-X', each.join('=')])];
-  // Debian's librdkafka cannot fetch tokens; the one that its makers ship for Python can.
+  // Debian's librdkafka cannot fetch OAuth tokens; the build in the confluent-kafka Python package can.
   const env = tokenUrl && { LD_PRELOAD: globSync(join(python(), '../../lib/*/*/confluent_kafka.libs/librdkafka*'))[0] };
   await run('kcat', [...args, '-P', '-X', 'message.timeout.ms=8000'], { input: 'kcat\n', env });
   expect(

@@ -1,4 +1,4 @@
-// Who gets in by Kafka's protocol, and who does not. `scene` is that of case `security/authentication`.
+// Authentication checks on the Kafka listeners. `scene` is the fixture of case `security/authentication`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { loadSource } from '../../../generate/load-source.mjs';
@@ -10,7 +10,7 @@ const { issueCertificate, makeAuthority } = await loadSource('libs/adapter/tls/s
 const { kcat, kafkajs } = kafkaClients;
 const wrongPassword = /wrong user name or password/;
 
-/** Alice's five ways. */
+/** The five ways in which user alice can authenticate. */
 export async function waysIn({ node, folder, issuer, password }) {
   const common = { address: node.at.CLIENTS, topic: 'orders', ca: folder.file('ca.crt'), user: 'alice' };
   const withPassword = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'].map((mechanism) => [
@@ -90,7 +90,7 @@ export async function aclsByBothTools(scene) {
   expect((await javaTool(ways.PLAIN, 'kafka-topics', '--list')).trim() === 'orders', 'alice sees other topics');
 }
 
-/** Logins by SCRAM-SHA-256 last `loginMs` here. */
+/** Checks revoked credentials. SCRAM-SHA-256 sessions expire after `loginMs` here. */
 export async function revoked(scene) {
   const { ways, node, loginMs } = scene;
   const client = kafkajsClient(ways['SCRAM-SHA-256'], { reauthenticationThreshold: loginMs / 2 }).admin();

@@ -1,4 +1,5 @@
-// The gateway, the ports between services and ZooKeeper's. `scene` is that of case `security/authentication`.
+// Security checks on the gateway, inter-service and ZooKeeper ports. `scene` is the fixture of
+// `security/authentication`.
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
@@ -18,7 +19,7 @@ const caller =
     return JSON.parse((await run(grpcurl(), [...args, node.at[listener], `milena.${method}`])).stdout);
   };
 
-/** The body of an answer; a POST when there is a `body` to send. */
+/** Sends an HTTPS request, a POST if there is a `body`, and returns the response body. */
 export function https(
   { folder },
   url,
@@ -77,7 +78,7 @@ export async function gateway(scene) {
   const list = (as) => https(scene, `${node.at.HTTP}/milena.admin.v1.TopicService/ListTopics`, { body: '{}', ...as });
   for (const as of [{ auth: `alice:${password}` }, { key: pem, cert: pem }])
     expect(JSON.parse(await list(as)).topics?.length === 1, 'alice does not see her topic alone by HTTP');
-  expect((await list({})).includes('unauthenticated'), 'a stranger is answered by HTTP');
+  expect((await list({})).includes('unauthenticated'), 'HTTP serves an unauthenticated client');
 }
 
 export async function betweenServices(scene) {

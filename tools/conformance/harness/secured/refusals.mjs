@@ -1,6 +1,8 @@
 import { expect, until } from '../process.mjs';
 
-/** `attempt` has to fail with words that match `told`, and the audit log has to get a line that matches `noted`. */
+/**
+ * Expects `attempt` to fail with an error that matches `told`, and the audit log to get a line that matches `noted`.
+ */
 export async function expectRefusal({ audit }, attempt, told, noted = told) {
   const before = audit().length;
   const said = await attempt().then(() => undefined, String);

@@ -1,4 +1,5 @@
-// Secrets wherever one can stand, and the search for them afterwards. `scene` is that of case `security/authentication`.
+// Plants secrets everywhere and searches for leaks afterwards. `scene` is the fixture of case
+// `security/authentication`.
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { milena } from '../cluster.mjs';
@@ -6,7 +7,7 @@ import { capture, expect, run, until } from '../process.mjs';
 import { javaTool } from './kafka-clients.mjs';
 import { https } from './other-ports.mjs';
 
-/** Keys of a server: PKCS#12 stores by Java's keytool for the listener MTLS, an encrypted key in the file for HTTP, and users. */
+/** Server config with secrets: PKCS#12 stores for the MTLS listener, an inline encrypted key for HTTP, and users. */
 export async function secretKeys({ folder, canary }) {
   const [own, trust, passphrase] = [canary(), canary(), canary()];
   const [pem, keystore, truststore] = ['node-1.pem', 'own.p12', 'trust.p12'].map(folder.file);
@@ -46,7 +47,7 @@ export async function secretKeys({ folder, canary }) {
   ]);
 }
 
-/** Whether they are taken or refused, they are not to be said again. */
+/** Sends secrets in requests. Whether accepted or rejected, they must never be echoed. */
 export async function secretsByRequests({ node, folder, ways, canary, seen }) {
   const admin = { ...ways['SCRAM-SHA-512'], user: 'admin', password: folder.admin['sasl.password'] };
   await javaTool(admin, 'kafka-configs', `--alter --user carol --add-config SCRAM-SHA-256=[password=${canary()}]`);

@@ -23,13 +23,15 @@ function configuration({ keys }, at) {
   };
 }
 
-/** `at` has the address of each listener, `log` all that it has said; `admin` runs the command line as the administrator. */
+/**
+ * Starts the node. `at` has each listener's address and `log` the node's output; `admin` runs the CLI as administrator.
+ */
 export async function startSecuredNode(folder, { set = {}, env = {} } = {}) {
   const at = {};
   for (const name of names) at[name] = `127.0.0.1:${await reservePort()}`;
   const [config, data] = [folder.file('server.properties'), folder.file('data')];
   writeProperties(config, { ...configuration(folder, at), ...set });
-  // Its first voter has another port now.
+  // Format again, because the initial voter now has a different port.
   rmSync(data, { recursive: true, force: true });
   const first = `SCRAM-SHA-512=[name=admin,password=${folder.admin['sasl.password']}]`;
   const format = ['--cluster-id', 'MkU3OEVBNTcwNTJENDM2Qg', '--config', config, '--standalone', '--add-scram', first];

@@ -1,4 +1,4 @@
-// What `milena init` makes, in a folder that goes afterwards.
+// Runs `milena init` in a temporary directory.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,11 +14,11 @@ export async function makeSecurityFolder() {
   return {
     file,
     keys,
-    /** The keys that name the node's certificate and whom it trusts. */
+    /** The node's keystore and truststore settings. */
     stores: Object.fromEntries(Object.entries(keys).filter(([key]) => key.startsWith('ssl.'))),
-    /** What librdkafka needs to be the administrator. */
+    /** librdkafka settings that authenticate as the administrator. */
     admin: readProperties(file('admin.kcat.conf')),
-    /** Gives the path of its file. */
+    /** Issues a certificate and returns the path of its file. */
     certificate: async (...args) =>
       (await run(process.execPath, [milena, 'certificate', folder, ...args])).stdout.trim(),
     remove: () => rmSync(folder, { recursive: true, force: true }),

@@ -1,4 +1,4 @@
-// Logins by DIGEST-MD5 (RFC 2831), sound and odd, and what a ZooKeeper answers to them.
+// Valid and invalid DIGEST-MD5 (RFC 2831) authentication exchanges with a ZooKeeper server.
 import { hash } from 'node:crypto';
 import { ZookeeperSession } from '../clients/zookeeper/session.mjs';
 import { capture } from '../process.mjs';
@@ -8,7 +8,7 @@ export const users = { ann: 'pencil', bob: 'two words', jo: 'grün', li: 'клю
 const md5 = (...parts) => hash('md5', Buffer.concat(parts.map((part) => Buffer.from(part))), 'buffer');
 const hex = (...parts) => md5(...parts).toString('hex');
 
-/** The answer to a challenge, and the proof that the server has to give for it. */
+/** The response to a challenge, and the `rspauth` that the server must return for it. */
 function respond(challenge, { password = users.ann, ...changes }) {
   const usual = {
     charset: 'utf-8',
@@ -34,7 +34,7 @@ function respond(challenge, { password = users.ann, ...changes }) {
   return { text: directives.map(([name, text]) => `${name}="${text}"`).join(','), rspauth: `rspauth=${proof('')}` };
 }
 
-/** Logs in with `changes` to the directives, and `spoil` done to their text. */
+/** Authenticates with `changes` applied to the directives and `spoil` applied to their text. */
 async function logIn(session, changes = {}, spoil = (text) => text) {
   const challenge = `${(await session.ask('sasl', { token: Buffer.alloc(0) })).token}`;
   const { text, rspauth } = respond(challenge, changes);
@@ -45,7 +45,7 @@ async function logIn(session, changes = {}, spoil = (text) => text) {
 const only = (scheme, id) => [{ permissions: 31, scheme, id }];
 const trying = (changes, spoil) => async (session) => [await logIn(session, changes, spoil)];
 
-/** Each gives the answers that are compared; what `whoAmI` says afterwards, or that the connection has ended, is added. */
+/** Scenarios that return the responses to compare. The result of a final `whoAmI`, or the disconnect, is appended. */
 const stories = {
   'a login, and znodes for the user alone': async (session) => [
     await logIn(session),
@@ -88,11 +88,11 @@ const stories = {
   nothing: trying({}, () => ''),
 };
 
-/** Positions in the log are each server's own, but for 0. */
+/** Zxids differ between servers, so only whether one is 0 is compared. */
 const comparable = (answer) =>
   answer?.zxid === undefined ? answer : { ...answer, zxid: Number(answer.zxid) === 0, rest: undefined };
 
-/** What the server at `address` answers, by story. */
+/** Runs every scenario against the server at `address` and returns the responses by scenario. */
 export async function loginStories(address) {
   const told = {};
   for (const [name, story] of Object.entries(stories)) {
@@ -105,5 +105,5 @@ export async function loginStories(address) {
   return told;
 }
 
-/** ZooKeeper keeps the identities of a connection in no order. */
+/** Sorts the identities of a connection, whose order ZooKeeper does not guarantee. */
 const inOrder = (key, value) => (key === 'identities' ? value.map((each) => JSON.stringify(each)).sort() : value);

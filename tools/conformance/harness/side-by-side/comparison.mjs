@@ -1,13 +1,13 @@
-// Asks two servers the same and holds the answers against each other.
+// Sends the same requests to two servers and compares the responses.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { differences } from './differences.mjs';
 import { judge } from './known-differences.mjs';
 
 /**
- * A folder with `areas/`, files of questions that export `ask(server)`, and `known-differences.txt`. `open(address, run)` makes
- * the server they are given, which keeps the answers to be compared in `answers`, by question; `reference` is what the first
- * of the two servers is called.
+ * A comparison defined by a directory with `known-differences.txt` and `areas/`, whose files export `ask(server)`.
+ * `open(address, run)` creates the `server`, which records responses by name in `answers`. `reference` is the display
+ * name of the first server.
  */
 export class Comparison {
   #folder;
@@ -18,11 +18,11 @@ export class Comparison {
     this.#folder = folder;
     this.#reference = reference;
     this.#open = open;
-    /** Names of all areas of questions. */
+    /** The names of all areas. */
     this.areas = readdirSync(join(folder, 'areas')).map((file) => file.replace('.mjs', ''));
   }
 
-  /** Asks the questions of some areas, one area after the other; `print` is told what came of each. */
+  /** Runs the given areas in sequence and reports the result of each to `print`. */
   async compare(
     addresses,
     /** @type {{ areas?: string[], print?: (line: string) => void }} */ { areas = this.areas, print = () => {} } = {},

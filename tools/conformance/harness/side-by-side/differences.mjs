@@ -1,4 +1,4 @@
-/** Fields that say which element of a list is meant. */
+/** Fields that identify an element of a list. */
 const identities = [
   'Name',
   'Topic',
@@ -14,7 +14,10 @@ const identities = [
 ];
 const shownChars = 120;
 
-/** Where two comparable answers differ: `{ path, reference, milena }` each. Elements of lists are told by name, not by place. */
+/**
+ * The differences between two normalized responses, as `{ path, reference, milena }`. List elements are matched by
+ * identity, not by position.
+ */
 export function differences(reference, milena, path = '') {
   if (Array.isArray(reference) && Array.isArray(milena)) return inside(byIdentity(reference), byIdentity(milena), path);
   if (isMessage(reference) && isMessage(milena)) {
@@ -37,7 +40,7 @@ function byIdentity(list) {
   for (const [index, element] of list.entries()) {
     const field = identities.find((each) => isMessage(element) && each in element);
     const name = field === undefined ? index : element[field];
-    // One that is there twice is a difference too, when the other has it once.
+    // An element that is duplicated on only one side is a difference too.
     let place = `[${name}]`;
     for (let copy = 2; elements.has(place); copy += 1) place = `[${name}, ${copy}]`;
     elements.set(place, element);

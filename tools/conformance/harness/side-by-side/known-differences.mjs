@@ -13,8 +13,8 @@ function patterns(file) {
 }
 
 /**
- * Holds what was found in some areas against the list in `file`. One complaint a line: differences nobody gave a reason for,
- * and lines of the list that are no longer true.
+ * Compares the differences found in `areas` with the list in `file`. Returns one line for each unlisted difference and
+ * for each listed one that no longer occurs.
  */
 export function judge(found, { areas, file, reference }) {
   const known = patterns(file);

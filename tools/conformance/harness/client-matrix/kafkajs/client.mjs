@@ -1,4 +1,4 @@
-// kafkajs. It reads in groups only, so every reading has one of its own.
+// Wrapper for kafkajs. It consumes only in groups, so every read uses a new group.
 import { randomUUID } from 'node:crypto';
 import kafkajs from 'kafkajs';
 import { Missing } from '../conversation.mjs';
@@ -26,8 +26,8 @@ async function producer(name, options) {
 }
 
 /**
- * Each has a key, for what has none may go to another partition when it is sent again, and the next record there then has
- * the number of one that was written: acknowledged as known, and lost.
+ * Every record gets a key. A keyless record may be retried on another partition, where the next record then reuses a
+ * sequence number, is acknowledged as a duplicate and is lost.
  */
 const messagesOf = (values) => values.map((value) => ({ key: value.slice(0, 64), value }));
 
@@ -109,7 +109,7 @@ await serve({
     }),
   groups: async () => (await admin.listGroups()).groups.map(({ groupId }) => groupId),
   async deleteRecords({ topic, before }) {
-    await admin.fetchTopicOffsets(topic); // else it does not know the leader, and does not ask
+    await admin.fetchTopicOffsets(topic); // otherwise kafkajs does not look up the leader
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: `${before}` }] });
   },
   deleteTopic: ({ topic }) => admin.deleteTopics({ topics: [topic] }),

@@ -1,4 +1,4 @@
-// @platformatic/kafka. It reads in groups only, so every reading has one of its own.
+// Wrapper for @platformatic/kafka. It consumes only in groups, so every read uses a new group.
 import { randomUUID } from 'node:crypto';
 import {
   Admin,
@@ -64,7 +64,9 @@ async function join({ member, group, topic, protocol }) {
   })();
 }
 
-/** Offsets are committed in a transaction by the messages that were read: this is what is asked of such a one. */
+/**
+ * The client commits transactional offsets by consumed message, so this builds a stand-in for the one before `offset`.
+ */
 async function messageBefore(offset, { group, topic }) {
   const reader = consumer({ groupId: group });
   const coordinatorId = await reader.findGroupCoordinator();
@@ -87,7 +89,7 @@ const topicResource = (topic) => ({ resourceType: ConfigResourceTypes.TOPIC, res
 await serve({
   createTopic: ({ topic, partitions, replicas }) => admin.createTopics({ topics: [topic], partitions, replicas }),
   topics: () => admin.listTopics(),
-  // `acks` counts where something is sent only: given to a producer it is ignored, and the leader alone acknowledges
+  // `acks` takes effect only in `send`. As a producer option it is ignored, and only the leader acknowledges.
   write: ({ topic, values, codec: compression = 'none', idempotent = false }) =>
     producer({ idempotent, compression }).send({ acks: ProduceAcks.ALL, messages: messagesOf(topic, values) }),
   read,

@@ -34,7 +34,7 @@ const bigInt = number(8, 'writeBigInt64BE', 'readBigInt64BE');
 export const long = { write: (value) => bigInt.write(BigInt(value)), read: bigInt.read };
 export const flag = number(1, 'writeUInt8', 'readUInt8');
 
-/** Bytes behind their length; null has the length -1. */
+/** A length-prefixed byte array; null has the length -1. */
 export const bytes = {
   write: (value) =>
     value === null ? int.write(-1) : Buffer.concat([int.write(Buffer.byteLength(value)), Buffer.from(value)]),
@@ -55,7 +55,7 @@ export const list = (each) => ({
   },
 });
 
-/** Fields one after the other, by name; a value with a field that is not there is a mistake of ours. */
+/** A record of named fields in order. Writing a value with an unknown field throws. */
 export const record = (fields) => ({
   write(value) {
     const unknown = Object.keys(value).filter((name) => !(name in fields));

@@ -1,4 +1,4 @@
-// What ZooKeeper clients can ask for, and how it is written: `[type, fields of the request, fields of the answer]`.
+// The ZooKeeper operations, each as `[opcode, request fields, response fields]`.
 import { bytes, flag, int, list, long, record, text } from './fields.mjs';
 
 const texts = list(text);
@@ -49,7 +49,9 @@ const lastStep = { type: -1, done: 1, error: -1 };
 const failedStep = -1;
 const nameOf = (type) => Object.keys(single).find((name) => single[name][0] === type);
 
-/** Operations of a multi: `[name, body]` each; in the answer `{ step: name, ...answer }`, or only an error. */
+/**
+ * The operations of a multi: `[name, body]` in the request; `{ step: name, ...response }` or an error in the response.
+ */
 const steps = {
   write: (wanted) =>
     Buffer.concat([
@@ -73,7 +75,7 @@ const steps = {
 const operations = { ...single, multi: [14, { steps }, { steps }], multiRead: [22, { steps }, { steps }] };
 const ownXids = { ping: -2, auth: -4, setWatches: -8, setWatches2: -8 };
 const anyone = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
-/** What a field says when the request does not. */
+/** Default values of request fields. */
 const usual = { data: 'x', acl: anyone, flags: 0, version: -1, watch: 0, type: 0, zxid: 0 };
 
 function writeBody(name, body) {
@@ -88,8 +90,8 @@ const requestHeader = record({ xid: int, type: int });
 export const writeRequest = (name, body, xid) =>
   Buffer.concat([requestHeader.write({ xid, type: operations[name][0] }), writeBody(name, body)]);
 
-/** The xid that every request of this kind has; undefined for those that are counted. */
+/** The fixed xid of an operation; undefined if it uses the session's counter. */
 export const ownXid = (name) => ownXids[name];
 
-/** Reads the body of an answer without an error. */
+/** Reads the body of a successful response. */
 export const readAnswer = (name, input) => record(operations[name][2]).read(input);

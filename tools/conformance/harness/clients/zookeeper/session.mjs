@@ -1,4 +1,4 @@
-// One ZooKeeper connection that hides nothing: packets as they come, events at their place among the replies.
+// A low-level ZooKeeper connection that exposes every packet, and the order of watch events relative to replies.
 import { connect } from 'node:net';
 import { bytes, flag, Input, int, long, record, text } from './fields.mjs';
 import { ownXid, readAnswer, writeRequest } from './operations.mjs';
@@ -32,7 +32,7 @@ export class ZookeeperSession {
     });
   }
 
-  /** Shakes hands; `readOnly` adds the byte of later versions. An id and its password take up a session. */
+  /** Performs the handshake. `readOnly` adds the byte of later versions. A session ID and password resume a session. */
   async begin(/** @type {{ readOnly?: boolean, [field: string]: unknown }} */ { readOnly, ...more } = {}) {
     const fields = readOnly === undefined ? connectRequest : { ...connectRequest, readOnly: flag };
     const request = { ...newSession, ...more, ...(readOnly === undefined ? {} : { readOnly }) };
@@ -43,18 +43,21 @@ export class ZookeeperSession {
     });
   }
 
-  /** Sends a request. Gives the answer with its `error` and `zxid`, and the `events` that came before it. */
+  /** Sends a request. Returns the response with its `error` and `zxid`, and the `events` that preceded it. */
   ask(operation, body = {}) {
     const xid = ownXid(operation) ?? (this.#xid += 1);
     return this.exchange(writeRequest(operation, body, xid), (packet) => readReply(packet, operation, xid));
   }
 
-  /** Sends a packet of any content and gives what `read` makes of the next one that is no event; `closed` when none comes. */
+  /**
+   * Sends an arbitrary packet and parses the next non-event packet with `read`. Returns `closed` if the server
+   * disconnects.
+   */
   exchange(payload, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
     return this.exchangeBytes(Buffer.concat([int.write(payload.length), payload]), read);
   }
 
-  /** The same with bytes that need not be a packet. */
+  /** Sends raw bytes without a length prefix, and parses the next non-event packet with `read`. */
   exchangeBytes(sent, /** @type {(packet: Buffer) => object} */ read = (packet) => readReply(packet)) {
     if (this.isClosed) return Promise.resolve({ events: [], closed: true });
     this.#socket.write(sent);
@@ -92,7 +95,7 @@ export class ZookeeperSession {
   }
 }
 
-/** `xid` and `rest` are there only when they are not as they should be. */
+/** Parses a reply. `xid` and `rest` are set only for an unexpected xid or trailing bytes. */
 function readReply(packet, operation, expected) {
   const input = new Input(packet);
   const { xid, zxid, error } = replyHeader.read(input);

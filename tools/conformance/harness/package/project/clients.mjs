@@ -24,7 +24,7 @@ export async function producerOf(test, kafka, options = {}) {
   });
 }
 
-/** A member of the group `billing`; `seen` are the values it was given. */
+/** Starts a member of the group `billing`. `seen` collects the values that it consumes. */
 export async function consumerOf(
   test,
   kafka,

@@ -1,4 +1,4 @@
-// Each fault with what users fear of it, shown by a real client, and the way back.
+// Each injected fault, its effect on a real client, and the recovery.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { startKafka } from 'milena-kafka';
@@ -20,7 +20,7 @@ test('an error: the producer that gives up has written nothing, the one that tri
   assert.deepEqual(await written(kafka), ['kept']);
 });
 
-test('an error befalls only its client and topic, until it is undone', async (t) => {
+test('an injected error affects only its client and topic, until it is undone', async (t) => {
   const kafka = await start();
   const fault = await kafka.faults.error('Produce', 'MESSAGE_TOO_LARGE', { clientId: 'shop', topic: 'orders' });
   const shop = await producerOf(t, kafka, { clientId: 'shop' });
@@ -42,7 +42,7 @@ test('a commit that fails: the record comes twice', async (t) => {
   assert.deepEqual(seen, ['a', 'a']);
 });
 
-test('a delay: the producer is told of a timeout, and the record is there', async (t) => {
+test('a delay: the producer times out although the record is written', async (t) => {
   const kafka = await start();
   const fault = await kafka.faults.delay('Produce', '1h');
   const hasty = await producerOf(t, kafka, { ...impatient, requestTimeout: 2_000 });
@@ -54,7 +54,7 @@ test('a delay: the producer is told of a timeout, and the record is there', asyn
   assert.deepEqual(await written(kafka), ['a', 'b']);
 });
 
-test('a dropped answer: the record stands twice, unless the producer is idempotent', async (t) => {
+test('a dropped response: the record is duplicated, unless the producer is idempotent', async (t) => {
   const kafka = await start();
   for (const idempotent of [false, true]) {
     await kafka.faults.dropAnswer('Produce', { times: 1 });
@@ -63,7 +63,7 @@ test('a dropped answer: the record stands twice, unless the producer is idempote
   assert.deepEqual(await written(kafka), ['false', 'false', 'true']);
 });
 
-test('closed connections: what was under way fails, what comes next connects again', async (t) => {
+test('closed connections: requests in flight fail, and later requests reconnect', async (t) => {
   const kafka = await start();
   const held = await kafka.faults.delay('Produce', '1h', { times: 1 });
   const producer = await producerOf(t, kafka, impatient);
@@ -92,7 +92,7 @@ test('brokers are restarted in turn: a group reads everything', async (t) => {
   const producer = await producerOf(t, kafka);
   for (const broker of [1, 2, 3]) {
     await Promise.all([kafka.faults.restartBroker(broker), producer.write(`${broker}`)]);
-    // A member at a time: when one of several brokers goes, a fetcher of kafkajs now and then spins without ever yielding.
+    // One member at a time: when one of several brokers stops, a kafkajs fetcher sometimes spins without yielding.
     const consumer = await consumerOf(t, kafka);
     await caughtUp(kafka);
     await consumer.disconnect();
@@ -125,7 +125,7 @@ for (const [what, befall] of disruptions) {
   });
 }
 
-test('a full disk: producers are refused, consumers go on', async (t) => {
+test('a full disk: produce requests are rejected, consumers continue', async (t) => {
   const kafka = await start();
   const producer = await producerOf(t, kafka, impatient);
   await producer.write('a');
@@ -138,7 +138,7 @@ test('a full disk: producers are refused, consumers go on', async (t) => {
   assert.deepEqual(await written(kafka), ['a', 'b']);
 });
 
-test('a week passes: who comes late has missed records', async (t) => {
+test('a week passes: a late consumer has missed the expired records', async (t) => {
   const kafka = await start();
   await (await producerOf(t, kafka)).write('old');
   await kafka.clock.advance('6d');

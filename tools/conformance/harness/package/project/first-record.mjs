@@ -1,5 +1,5 @@
-// Milliseconds from `startKafka` until a group of kafkajs has read the first record, and MB that the process has grown by. With an
-// address: the same without the start.
+// Measures the ms from `startKafka` until a kafkajs group has consumed the first record, and the process's growth in
+// MB. Given an address, measures against that broker without starting one.
 import { shareServer, startKafka } from 'milena-kafka';
 import { consumerOf, producerOf } from './clients.mjs';
 
@@ -12,4 +12,4 @@ const readyMs = performance.now() - began;
 await (await producerOf(never, kafka)).write('a');
 await new Promise((work) => void consumerOf(never, kafka, { work }));
 console.log(JSON.stringify({ readyMs, ms: performance.now() - began, mb: (process.memoryUsage.rss() - bytes) / 1e6 }));
-setTimeout(process.exit, 500); // as long as a short test lasts: compiled code is kept by then
+setTimeout(process.exit, 500); // the length of a short test; the compile cache is written by then

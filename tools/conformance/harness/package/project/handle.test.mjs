@@ -1,4 +1,4 @@
-// What a test asks of its Kafka, and what it is told when it asks for something wrong.
+// Tests the handle that `startKafka` returns, including its errors for invalid arguments.
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { mkdtempSync, writeFileSync } from 'node:fs';
@@ -135,7 +135,7 @@ describe('a Kafka', () => {
     assert.deepEqual(await other.messages('a'), []);
   });
 
-  test('waits for a fault that a plain `using` undoes, and knows afterwards whom it befell', async (t) => {
+  test('waits for a fault that a plain `using` undoes, and still reports its hits afterwards', async (t) => {
     (await kafka.faults.killBroker())[Symbol.for('Symbol.dispose')]();
     await kafka.produce('orders', { value: 'a' });
     const refusal = await kafka.faults.error('Produce', 'NOT_ENOUGH_REPLICAS', { times: 1 });
@@ -144,7 +144,7 @@ describe('a Kafka', () => {
     await refusal.hit();
   });
 
-  test('holds back the answer to a fetch that was waiting already', async (t) => {
+  test('delays the response to a fetch that was already waiting', async (t) => {
     const consumer = clientOf(kafka).consumer({ groupId: 'idle', maxWaitTimeInMs: 2_000 });
     t.after(() => consumer.disconnect());
     const seen = [];

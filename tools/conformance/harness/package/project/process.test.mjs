@@ -1,4 +1,4 @@
-// A Kafka and the process that has started it.
+// Tests how milena-kafka behaves with the process that started it.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -10,7 +10,7 @@ import { consumerOf, patiently } from './clients.mjs';
 
 const starts = Number(process.env.STARTS);
 
-/** Resolves when it has said something; `ended` to its exit code. It leads a process group. */
+/** Starts a process group and resolves on its first output. `ended` resolves to its exit code. */
 async function launch(...args) {
   const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'], detached: true });
   const ended = once(child, 'exit').then(([code]) => code);
@@ -25,7 +25,7 @@ test('a process that forgets to stop it ends', async () => {
   assert.equal(await (await script(starting({}))).ended, 0);
 });
 
-test('compiled code is kept once, made anew when it is damaged, and done without where it cannot be kept', async () => {
+test('the compile cache is written once, rebuilt when corrupt, and skipped when it cannot be written', async () => {
   const folder = 'node_modules/.cache/milena-kafka';
   const kept = `${folder}/${process.versions.v8}-${process.arch}`;
   async function runAWhile() {
@@ -92,7 +92,10 @@ test('the command serves a seed until it is told to stop', async (t) => {
   assert.deepEqual([consumer.seen, await ended], [['{"paid":true}'], 0]);
 });
 
-/** Neither descriptors grow between the first quarter of the starts and the end, nor what `measure` tells by `mbMax`. */
+/**
+ * Checks for leaks after the first quarter of the starts: descriptors do not grow, and `measure` grows less than
+ * `mbMax`.
+ */
 async function startOften(t, { count, start, measure, mbMax }) {
   const seen = [];
   for (let done = 1; done <= count; done += 1) {

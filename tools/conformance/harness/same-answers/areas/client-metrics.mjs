@@ -1,6 +1,6 @@
 const clientMetrics = 16;
 
-/** What is wanted of clients, and what is said to those who push out of turn (KIP-714). */
+/** Client metrics subscriptions, and the errors for pushes at the wrong time (KIP-714). */
 export async function ask(broker) {
   const set = (name, configs) =>
     broker.ask('IncrementalAlterConfigs', 1, {
@@ -14,7 +14,7 @@ export async function ask(broker) {
     });
   const subscribe = async (question, ClientInstanceID) => {
     const answer = await broker.ask('GetTelemetrySubscriptions', 0, { ClientInstanceID });
-    // The number is each one's own.
+    // The subscription ID differs between servers.
     broker.keep(question, { ...answer, SubscriptionID: 'a number', RequestedMetrics: answer.RequestedMetrics?.sort() });
     return answer;
   };
@@ -32,7 +32,7 @@ export async function ask(broker) {
 
   await set('some', { metrics: 'org.apache.kafka.consumer.,org.apache.kafka.producer.', 'interval.ms': '60000' });
   await set('others', { metrics: '*', match: 'client_id=somebody-else' });
-  await new Promise((resolve) => setTimeout(resolve, 1_500)); // until brokers have taken notice
+  await new Promise((resolve) => setTimeout(resolve, 1_500)); // until the brokers have applied the config
   const { ClientInstanceID, SubscriptionID } = await subscribe('some are wanted', nobody);
   await push('of another subscription', { ClientInstanceID, SubscriptionID: SubscriptionID ^ 1 });
   await subscribe('asked again after that', ClientInstanceID);

@@ -18,7 +18,7 @@ export async function ask(broker) {
   const quorum = async (question, topic, ...partitions) => {
     const asked = partitions.map((partition) => ({ Partition: partition }));
     const answer = await broker.ask('DescribeQuorum', 2, { Topics: [{ Topic: topic, Partitions: asked }] });
-    // Where their logs stand is each one's own.
+    // Log offsets differ between servers.
     const errors = answer.Topics?.flatMap(({ Partitions }) => Partitions.map(({ ErrorCode }) => ErrorCode));
     broker.keep(question, { error: answer.ErrorCode, errors });
   };

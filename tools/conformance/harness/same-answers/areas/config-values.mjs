@@ -2,7 +2,7 @@ import { newTopic } from '../topics.mjs';
 
 const [topics, brokers, clientMetrics, groups] = [2, 4, 16, 32];
 
-/** Values at the edges of what Kafka takes, by the kind of resource and the key; nothing of it is kept. */
+/** Boundary values by resource type and config key. None of them is persisted. */
 const values = {
   [topics]: {
     'cleanup.policy': ['', 'delete,delete', 'compact , delete', 'compact,', ','],
@@ -84,7 +84,7 @@ async function kept(broker) {
   }
 }
 
-/** Kafka answers before its broker has taken the change in. */
+/** Waits for a config value, because Kafka responds before its broker has applied the change. */
 async function eventually(broker, described, value) {
   for (let attempt = 0; attempt < 100; attempt++) {
     const { Resources } = await broker.ask('DescribeConfigs', 4, described);

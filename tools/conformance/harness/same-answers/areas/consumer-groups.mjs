@@ -16,8 +16,8 @@ export async function ask(broker) {
   await beat('alive', { MemberEpoch: 2 });
   await beat('an epoch too low', { MemberEpoch: 1 });
   await beat('an epoch too high', { MemberEpoch: 5 });
-  await beat('a stranger', { MemberID: 'x', MemberEpoch: 2 });
-  await beat('a stranger leaves', { MemberID: 'x', MemberEpoch: -1 });
+  await beat('an unknown member', { MemberID: 'x', MemberEpoch: 2 });
+  await beat('an unknown member leaves', { MemberID: 'x', MemberEpoch: -1 });
   await beat('joined again', reads);
   await beat('everything said again', { ...reads, MemberEpoch: 2, Topics: [{ TopicID: topicId, Partitions: [0, 1] }] });
   await described(broker, group);
@@ -67,7 +67,7 @@ async function offsets(broker, { group, topic }) {
   await commit('committed in version 8', {}, 8);
   await commit('committed in an old epoch', { Generation: 1 });
   await commit('committed in a later epoch', { Generation: 3 });
-  await commit('committed by a stranger', { MemberID: 'x' });
+  await commit('committed by an unknown member', { MemberID: 'x' });
   await commit('committed by nobody', { Generation: -1, MemberID: '' });
   const fetch = (question, more) =>
     broker.compare(question, 'OffsetFetch', 9, {
@@ -75,7 +75,7 @@ async function offsets(broker, { group, topic }) {
     });
   await fetch('fetched');
   await fetch('fetched in an old epoch', { MemberEpoch: 1 });
-  await fetch('fetched by a stranger', { MemberID: 'x' });
+  await fetch('fetched by an unknown member', { MemberID: 'x' });
   await fetch('fetched by nobody', { MemberID: null, MemberEpoch: -1 });
   await broker.compare('an offset deleted', 'OffsetDelete', 0, {
     ...{ Group: group, Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }] },
@@ -102,7 +102,7 @@ async function staticMembers(broker, reads) {
   await beat('static: gone', 's2', { MemberEpoch: -1 });
 }
 
-/** A classic group becomes one of this protocol with its first member that speaks it, and a classic one again without. */
+/** A classic group is upgraded when its first KIP-848 member joins, and downgraded when the last one leaves. */
 async function upgrade(broker, reads) {
   const group = await newGroup(broker, 'upgraded');
   const { MemberID: id } = await broker.ask('JoinGroup', 5, joining(group));

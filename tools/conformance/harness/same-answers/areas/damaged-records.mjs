@@ -7,7 +7,7 @@ const control = 0x20;
 const gzip = 1;
 const yearMs = 365 * 24 * 3_600_000;
 
-/** What is wrong with the bytes, by question. Each goes to a topic of its own: what one accepts must not hide the next. */
+/** Corrupt record batches by name. Each goes to its own topic, so that an accepted one cannot affect the next. */
 const damages = {
   'no bytes': Buffer.alloc(0),
   'cut by a byte': good.subarray(0, -1),

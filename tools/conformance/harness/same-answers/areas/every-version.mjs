@@ -5,7 +5,7 @@ import { plainRequests } from '../plain-requests.mjs';
 const firstVersionMax = 4;
 const unsupportedVersion = 35;
 
-/** Their answers tell of the broker itself: only the error is compared. */
+/** APIs whose responses describe the broker itself, so only the error code is compared. */
 const ofItself = ['ApiVersions', 'DescribeQuorum', 'GetTelemetrySubscriptions', 'ListGroups'];
 
 export async function ask(broker) {
@@ -14,7 +14,7 @@ export async function ask(broker) {
 
 const isAnswered = async (broker) => (await broker.ask('ApiVersions', 0)).failure === undefined;
 
-/** Asks in all versions that the broker serves, and in those beside them. */
+/** Sends the request in every supported version and in the unsupported versions next to them. */
 async function everyVersion(broker, api, body) {
   let isServed = false;
   for (let version = 0; ; version += 1) {
@@ -22,7 +22,7 @@ async function everyVersion(broker, api, body) {
     const { failure, ErrorCode } = answer;
     broker.keep(`${api} ${version}`, ofItself.includes(api) ? (failure ?? ErrorCode) : answer);
     const isRefused = failure !== undefined || (api === 'ApiVersions' && ErrorCode === unsupportedVersion);
-    // The next question goes out on a connection that works: Kafka sometimes closes the one after a refusal, too.
+    // Wait for a working connection: after a rejected request Kafka sometimes closes the next connection too.
     if (failure !== undefined) await until('another connection', 10_000, () => isAnswered(broker));
     if (isRefused && (isServed || version >= firstVersionMax)) return;
     isServed ||= !isRefused;

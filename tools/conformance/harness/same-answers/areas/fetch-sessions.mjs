@@ -1,4 +1,4 @@
-// Incremental fetches (KIP-227): sessions as they begin, go on and end.
+// Incremental fetch sessions (KIP-227): creation, continuation and closing.
 import { recordBatch } from '../record-batch.mjs';
 import { fetching, newTopic, store } from '../topics.mjs';
 
@@ -8,7 +8,7 @@ export async function ask(broker) {
   );
   for (const topic of [one, other]) await store(broker, topic, recordBatch(['x']));
   let session = 0;
-  /** `offsets`: by topic, of those that are named. */
+  /** `offsets` has the fetch offset of each topic to include in the request. */
   const fetch = async (
     question,
     SessionEpoch,

@@ -22,7 +22,7 @@ export async function ask(broker) {
   ) => {
     const answer = await broker.ask('Fetch', version, fetching(of, offset, more));
     for (const { Partitions } of answer.Topics ?? [])
-      // Both stored them at different times; how many bytes came is what counts.
+      // The timestamps in the batches differ between servers, so only the size is compared.
       for (const each of Partitions) each.RecordBatches = Buffer.from(each.RecordBatches ?? '', 'base64').length;
     broker.keep(question, answer);
   };

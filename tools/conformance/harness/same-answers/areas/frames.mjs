@@ -3,7 +3,9 @@ import { exchange } from '../exchange.mjs';
 const bytes = (hex) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 const hexOf = (number, digits) => number.toString(16).padStart(digits, '0');
 
-/** A frame of hex digits: api key, version, correlation id 7, and the rest as given; its length can be told to lie. */
+/**
+ * Builds a frame from API key, version, correlation ID 7 and the hex digits `rest`. `length` overrides the size prefix.
+ */
 function frame(key, version, rest, length) {
   const content = bytes(`${hexOf(key & 0xffff, 4)} ${hexOf(version & 0xffff, 4)} 00000007 ${rest}`);
   const size = Buffer.alloc(4);
@@ -13,11 +15,11 @@ function frame(key, version, rest, length) {
 
 const [heartbeat, apiVersions, describeCluster, metadata] = [12, 18, 60, 3];
 const noClient = 'ffff';
-/** Heartbeat of member 'x' in generation 1 of group '': refused by every broker, in every version. */
+/** Heartbeat of member 'x' in generation 1 of group '', which every broker rejects in every version. */
 const plain = '0000 00000001 0001 78';
 const flexible = '01 00000001 02 78 00 00';
 
-/** Every answer but those to ApiVersions is the same byte by byte. */
+/** Frames whose responses must be equal byte for byte. */
 const frames = {
   'no client id': frame(heartbeat, 0, `${noClient} ${plain}`),
   'an empty client id': frame(heartbeat, 0, `0000 ${plain}`),
@@ -52,7 +54,7 @@ const frames = {
   'bytes of TLS': bytes('16030100c8010000c40303'),
 };
 
-/** Only the error is the same: the table that follows it is each one's own. */
+/** ApiVersions frames. Only the error code is compared, because the version tables differ. */
 const versions = {
   'versions, first': frame(apiVersions, 0, noClient),
   'versions, first with a body': frame(apiVersions, 0, `${noClient} 0000`),
@@ -62,7 +64,7 @@ const versions = {
 };
 const errorDigits = 12;
 
-/** Apis that only controllers serve, or that Kafka 4 has taken away. */
+/** APIs that only controllers serve, or that Kafka 4 has removed. */
 const notForClients = [4, 5, 6, 7, 52, 53, 54, 55, 56, 58, 59, 62, 63, 67, 70, 73, 82];
 
 export async function ask(broker) {

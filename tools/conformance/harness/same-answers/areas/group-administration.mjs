@@ -13,7 +13,7 @@ export async function ask(broker) {
 
   const list = async (question, version, filters) => {
     const answer = await broker.ask('ListGroups', version, filters);
-    // Groups of other areas are nobody's business here.
+    // Ignore the groups of other areas.
     answer.Groups = answer.Groups?.filter(({ Group }) => Group === group) ?? null;
     broker.keep(question, answer);
   };

@@ -28,7 +28,7 @@ export async function ask(broker) {
   await join('another protocol', { Protocols: [{ Name: 'other', Metadata: subscription }] });
 
   const leave = (question, version, body) => broker.compare(question, 'LeaveGroup', version, { Group: group, ...body });
-  await leave('left by strangers', 4, { Members: [{ MemberID: 'x' }, { MemberID: '', InstanceID: 'i' }] });
+  await leave('left by unknown members', 4, { Members: [{ MemberID: 'x' }, { MemberID: '', InstanceID: 'i' }] });
   await leave('left by nobody', 4, { Members: [] });
   await leave('left', 4, { Members: [{ MemberID: id }] });
   await leave('left again', 1, { MemberID: id });

@@ -3,7 +3,7 @@ import { recordBatch } from '../record-batch.mjs';
 import { newTopic, offsetOf, recordsTo, store } from '../topics.mjs';
 
 const start = 1_700_000_000_000;
-/** Offsets with names: the end, the start, the greatest timestamp, and those of tiered logs. */
+/** Special ListOffsets timestamps: latest, earliest, max timestamp, and those for tiered storage. */
 const special = [-1, -2, -3, -4, -5, -6, -7];
 const later = [-1, 0, 1, 2, 3, 9, 10, 11, 32, 33, 1e12];
 const outOfOrder = [0, 2, 1].map((timestampDelta) => ({ value: 'a', timestampDelta }));

@@ -43,7 +43,7 @@ async function refused(alter, user, limit) {
 async function described(broker, { alice, app }) {
   const describe = async (whom, Components, Strict = false) => {
     const answer = await broker.ask('DescribeClientQuotas', 1, { Components, Strict });
-    // Maps of Java have an order of their own.
+    // Sorted, because the order of Java's maps is arbitrary.
     const entries = answer.Entries?.map(({ Entity, Values }) => {
       const names = Entity.map(({ Type, Name }) => `${Type}=${Name}`).sort();
       return { Name: names.join(), Values: Object.fromEntries(Values.map(({ Key, Value }) => [Key, Value])) };

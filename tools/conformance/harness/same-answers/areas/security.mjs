@@ -1,7 +1,7 @@
 const [sha256, sha512] = [1, 2];
 const bytes = (text) => Buffer.from(text).toString('base64');
 
-/** Without an authorizer, SASL or tokens; users may be given credentials all the same. */
+/** Security APIs without an authorizer, SASL or tokens. SCRAM credentials can still be managed. */
 export async function ask(broker) {
   const [alice, bob] = [broker.named('alice'), broker.named('bob')];
   const alter = (question, body) => broker.compare(question, 'AlterUserSCRAMCredentials', 0, body);

@@ -3,10 +3,10 @@ import { newGroup } from '../groups.mjs';
 import { recordBatch } from '../record-batch.mjs';
 import { newTopic, store } from '../topics.mjs';
 
-/** Kafka takes ids of members that are uuids. */
+/** Member IDs. Kafka requires UUIDs. */
 const [first, second] = ['AAAAAAAAAAAAAAAAAAAAAQ', 'AAAAAAAAAAAAAAAAAAAAAg'];
 const shared = 2;
-/** An id as Kafka writes it; raw-client has its bytes. */
+/** Formats a UUID as Kafka does; raw-client uses its bytes. */
 const textOf = (id) => Buffer.from(id).toString('base64url');
 const joins = { MemberEpoch: 0, SubscribedTopicNames: ['x'] };
 
@@ -66,8 +66,8 @@ async function members({ broker, group, topic }) {
     await broker.ask('ShareGroupHeartbeat', 1, { GroupID: group, MemberID: first, MemberEpoch: member?.MemberEpoch });
     return false;
   });
-  await beat('a stranger', { MemberID: second, MemberEpoch: 2 });
-  await beat('a stranger leaves', { MemberID: second, MemberEpoch: -1 });
+  await beat('an unknown member', { MemberID: second, MemberEpoch: 2 });
+  await beat('an unknown member leaves', { MemberID: second, MemberEpoch: -1 });
   await beat('an epoch too high', { MemberEpoch: 50 });
   await broker.compare('described as a consumer group', 'ConsumerGroupDescribe', 1, { Groups: [group] });
   await broker.compare('described as a classic one', 'DescribeGroups', 6, { Groups: [group] });
@@ -78,7 +78,7 @@ async function members({ broker, group, topic }) {
   await broker.compare('joined by a consumer', 'ConsumerGroupHeartbeat', 1, { Group: group, ...consumer });
 }
 
-/** Asks for records until there are some, as clients do: Kafka reads the state of a partition when it is asked first. */
+/** Repeats ShareFetch until it returns records, because Kafka loads a share partition's state on the first request. */
 async function records({ broker, group, topicId }) {
   const partition = (AcknowledgementBatches) => [
     { TopicID: topicId, Partitions: [{ Partition: 0, AcknowledgementBatches }] },
@@ -165,7 +165,7 @@ async function offsets({ broker, group, topic }) {
   await broker.compare('deleted', 'DeleteGroups', 2, { Groups: [group] });
 }
 
-/** What brokers ask the share coordinator. */
+/** The share state APIs that brokers send to the share coordinator. */
 async function states({ broker, topicId }) {
   const GroupID = broker.named('kept');
   const uuid = textOf(topicId);

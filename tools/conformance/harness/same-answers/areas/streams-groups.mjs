@@ -19,7 +19,7 @@ const joins = (subtopologies, more) => ({
 export async function ask(broker) {
   const { topic } = await newTopic(broker, 'streamed', { partitions: 2 });
   const group = await newGroup(broker, 'streams');
-  // Nobody is to wait for others in this group.
+  // Disable the rebalance delays of this group.
   const settings = { 'streams.initial.rebalance.delay.ms': '0', 'streams.assignment.interval.ms': '0' };
   await broker.ask('IncrementalAlterConfigs', 1, {
     Resources: [
@@ -41,7 +41,7 @@ export async function ask(broker) {
   await beat('alive', { MemberEpoch: 2 });
   await beat('alive in version 0', { MemberEpoch: 2 }, 0);
   await beat('an epoch too high', { MemberEpoch: 5 });
-  await beat('a stranger', { MemberID: 'x', MemberEpoch: 2 });
+  await beat('an unknown member', { MemberID: 'x', MemberEpoch: 2 });
   await beat('a task that there is not', {
     ...{ MemberEpoch: 2, ...nothing, ActiveTasks: [{ SubtopologyID: '0', Partitions: [7] }] },
   });
@@ -100,7 +100,7 @@ async function offsets(broker, { group, topic }) {
   await commit('streams committed');
   await commit('streams committed in version 8', {}, 8);
   await commit('streams committed in an old epoch', { Generation: 1 });
-  await commit('streams committed by a stranger', { MemberID: 'x' });
+  await commit('streams committed by an unknown member', { MemberID: 'x' });
   await commit('streams committed by nobody', { Generation: -1, MemberID: '' });
   const fetch = (question, more) =>
     broker.compare(question, 'OffsetFetch', 9, {
@@ -108,13 +108,13 @@ async function offsets(broker, { group, topic }) {
     });
   await fetch('streams fetched');
   await fetch('streams fetched in an old epoch', { MemberEpoch: 1 });
-  await fetch('streams fetched by a stranger', { MemberID: 'x' });
+  await fetch('streams fetched by an unknown member', { MemberID: 'x' });
   await broker.compare('a streams offset deleted', 'OffsetDelete', 0, {
     ...{ Group: group, Topics: [{ Topic: topic, Partitions: [{ Partition: 0 }] }] },
   });
 }
 
-/** What members are told of applications whose topics are missing, made otherwise or make no sense. */
+/** Heartbeat responses for topologies whose topics are missing, misconfigured or invalid. */
 async function topologies(broker, topic) {
   const { topic: wide } = await newTopic(broker, 'wide', { partitions: 3 });
   const [words, kept, gone] = ['words', 'kept', 'gone'].map((name) => broker.named(name));

@@ -8,7 +8,7 @@ const placedOn = (...replicas) => ({
 });
 const withConfig = (name, value) => ({ ...defaults, Configs: [{ Name: name, Value: value }] });
 
-/** What is wrong with a topic, by question; the topic has a good name unless the question is about the name. */
+/** Invalid topic definitions by name. The topic name is valid unless it is what the entry tests. */
 const refusals = {
   'no partitions': { ...defaults, NumPartitions: 0 },
   'fewer than no partitions': { ...defaults, NumPartitions: -2 },

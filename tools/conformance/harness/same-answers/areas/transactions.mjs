@@ -4,20 +4,22 @@ import { newProducer } from '../producer-ids.mjs';
 import { recordBatch } from '../record-batch.mjs';
 import { fetching, newTopic, offsetOf, recordsTo } from '../topics.mjs';
 
-/** Errors of a coordinator that is on its way: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR. */
+/**
+ * Errors of a coordinator that is not ready: COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE, NOT_COORDINATOR.
+ */
 const onItsWay = [14, 15, 16];
-/** A transaction before is still ending. */
+/** CONCURRENT_TRANSACTIONS: the previous transaction is still completing. */
 const concurrent = 51;
 const transactional = 0x10;
 
-/** A transactional id with a producer of its own; its requests carry what the producer knows. */
+/** A transactional producer. Its requests carry its transactional ID, producer ID and epoch. */
 class Transactional {
   constructor(broker, name) {
     this.broker = broker;
     this.id = broker.named(name);
   }
 
-  /** Begins, or goes on with `more`, as soon as the transaction before has ended. */
+  /** Sends InitProducerId with the extra fields `more`, retrying until the previous transaction has completed. */
   async init(question, more) {
     const body = { ...newProducer, TransactionalID: this.id, ...more };
     const answer = await until('a producer', 30_000, async () => {
@@ -29,12 +31,12 @@ class Transactional {
     return answer;
   }
 
-  /** Asks with what the producer knows. */
+  /** Sends a request with the producer's IDs and epoch. */
   ask(question, api, version, more) {
     return this.#askInTime(question, api, version, { TransactionalID: this.id, ...this.producer, ...more });
   }
 
-  /** Asks again while the transaction before is still ending. */
+  /** Sends a request, retrying on CONCURRENT_TRANSACTIONS. */
   async #askInTime(question, api, version, body) {
     const answer = await until(question, 30_000, async () => {
       const given = await this.broker.ask(api, version, body);
@@ -44,7 +46,7 @@ class Transactional {
     return answer;
   }
 
-  /** Ends the transaction, and goes on with what the broker says. */
+  /** Ends the transaction and adopts the producer ID and epoch of the response. */
   async end(question, version, Commit) {
     const answer = await this.ask(question, 'EndTxn', version, { Commit });
     if (version >= 5 && answer.ErrorCode === 0)
@@ -71,7 +73,7 @@ async function coordinator(broker) {
   await broker.compare('coordinator of nobody', 'FindCoordinator', 4, { CoordinatorType: 1, CoordinatorKeys: [''] });
 }
 
-/** What a producer gets when it begins, takes over or goes on. */
+/** InitProducerId for a new producer, for one that fences its predecessor, and for an epoch bump. */
 async function producers(broker) {
   const first = new Transactional(broker, 'producers');
   await first.init('a producer');
@@ -87,7 +89,7 @@ async function producers(broker) {
 
 const place = (topic, ...Partitions) => ({ Topics: [{ Topic: topic, Partitions }] });
 
-/** Clients of today: every transaction has its epoch and adds partitions by writing to them. */
+/** Transactions V2 (KIP-890): every transaction has its own epoch, and Produce adds partitions implicitly. */
 async function today(broker, topic) {
   const now = new Transactional(broker, 'today');
   await now.init();
@@ -112,7 +114,7 @@ async function today(broker, topic) {
   await now.init('the next one');
 }
 
-/** Clients that add partitions and groups before they write. */
+/** Transactions V1: clients add partitions and groups before they write. */
 async function before(broker, topic) {
   const old = new Transactional(broker, 'before');
   await old.init();
@@ -129,9 +131,9 @@ async function before(broker, topic) {
   await old.end('committed by it again', 4, true);
   await old.end('aborted by it after it was committed', 4, false);
   await old.produce('written late', 9, topic, 1);
-  const stranger = { ProducerID: 4_000_000 };
-  await old.ask('added for a stranger', 'AddPartitionsToTxn', 3, { ...place(topic, 0), ...stranger });
-  await old.ask('ended for a stranger', 'EndTxn', 4, { Commit: true, ...stranger });
+  const wrongProducer = { ProducerID: 4_000_000 };
+  await old.ask('added for a wrong producer id', 'AddPartitionsToTxn', 3, { ...place(topic, 0), ...wrongProducer });
+  await old.ask('ended for a wrong producer id', 'EndTxn', 4, { Commit: true, ...wrongProducer });
   for (const version of [1, 3]) {
     const epoch = { ProducerEpoch: 7 };
     await old.ask(`added in another epoch, version ${version}`, 'AddPartitionsToTxn', version, {
@@ -182,7 +184,7 @@ async function offsets(broker, topic) {
   await moving.ask('a group without a name', 'AddOffsetsToTxn', 3, { Group: '' });
 }
 
-/** What an administrator does about a transaction that nobody ends. */
+/** The admin requests for a hanging transaction. */
 async function hanging(broker, topic) {
   const open = new Transactional(broker, 'hanging');
   await open.init();

@@ -1,6 +1,6 @@
 /** The cluster and its nodes, security, metrics of clients. */
 export async function ask(tools) {
-  // docs/reference/protocol-coverage.md has the rest of what these two say.
+  // docs/reference/protocol-coverage.md covers the rest of the output of these two tools.
   await tools.ask('versions', 'kafka-broker-api-versions', { only: /ADDRESS|Produce|Metadata/ });
   await tools.ask('id', 'kafka-cluster cluster-id --bootstrap-server ADDRESS', { addressed: false });
   await tools.ask('endpoints', 'kafka-cluster list-endpoints --bootstrap-server ADDRESS', {

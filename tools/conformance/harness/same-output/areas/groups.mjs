@@ -32,7 +32,7 @@ export async function ask(tools) {
     without: [/\d+(\.\d+)?/g],
   });
   const transactions = 'kafka-transactions';
-  // A commit is answered before its markers are written.
+  // EndTxn returns before the markers are written.
   const list = () => tools.ask('transactions', `${transactions} list`, { without: [/\b\d+\b/g] });
   await until('the transaction to be complete', 30_000, async () => !(await list()).includes('PrepareCommit'));
   await tools.ask('transactions by pattern', `${transactions} list --transactional-id-pattern to.*`, {

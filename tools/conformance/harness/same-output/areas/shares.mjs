@@ -1,4 +1,4 @@
-/** Share groups, and what they give up. */
+/** Share groups and their dead-letter queues. */
 export async function ask(tools) {
   const [topic, group, letters] = ['tool-shared', 'tool-sharers', 'dlq.tool-sharers'];
   await tools.ask('topic', `kafka-topics --create --topic ${topic} --partitions 1`);
@@ -29,6 +29,6 @@ export async function ask(tools) {
     `kafka-console-consumer --topic ${letters} --from-beginning --max-messages 4 --timeout-ms 20000 ${formatted}`,
   );
   await tools.ask('listed', 'kafka-share-groups --list');
-  // Where a group goes on Kafka tells a moment later.
+  // Kafka reports the group's start offset with a delay, so it is not compared.
   await tools.ask('described', `kafka-share-groups --describe --group ${group}`, { without: [/\d+(?=\s+0\s*$)/] });
 }

@@ -1,4 +1,4 @@
-// ACLs that cannot be, and what filters find.
+// Invalid ACLs, and ACL filters.
 import { aclOf, anyAcl, asUser } from '../users.mjs';
 
 const odd = [

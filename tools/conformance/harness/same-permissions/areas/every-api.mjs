@@ -1,4 +1,4 @@
-// Every API in its oldest and its newest version, by users who may do one thing each, or all but one.
+// Every API in its oldest and newest version, sent by users with one permission each or with all but one.
 import { until } from '../../process.mjs';
 import { plainRequests } from '../../same-answers/plain-requests.mjs';
 import { aclOf, anyAcl, asUser, operations } from '../users.mjs';
@@ -16,7 +16,7 @@ const grants = [
   ]),
 ];
 
-/** Of an answer, what permissions decide: its errors, the operations that it says are allowed, and how many things have them. */
+/** The parts of a response that authorization decides: every error code and authorized-operations field. */
 function decided(value, field = '') {
   if (typeof value === 'object' && value !== null)
     return Object.entries(value).flatMap(([name, each]) => decided(each, name));
@@ -34,7 +34,8 @@ async function servedVersions(broker, api, body) {
 
 export async function ask(broker) {
   const requests = await plainRequests(broker);
-  for (const ofStrangers of ['ApiVersions', 'SASLHandshake', 'SASLAuthenticate']) delete requests[ofStrangers];
+  for (const beforeAuthentication of ['ApiVersions', 'SASLHandshake', 'SASLAuthenticate'])
+    delete requests[beforeAuthentication];
   requests.CreateACLs = { Creations: [aclOf('x', 'allow READ topic x')] };
   requests.DeleteACLs = { Filters: [{ ...anyAcl, Principal: 'User:x' }] };
   const [{ Topic, TopicID }] = requests.Fetch.Topics;

@@ -1,4 +1,4 @@
-// 200 sets of ACLs by chance: which topics their user sees, and what he may do with each.
+// 200 random ACL sets: which topics their user sees, and which operations are allowed on each.
 import { seededRandom } from '../../clients/hostile-bytes.mjs';
 import { newTopic } from '../../same-answers/topics.mjs';
 import { asUser } from '../users.mjs';

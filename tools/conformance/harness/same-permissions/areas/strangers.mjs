@@ -1,4 +1,4 @@
-// What is answered before a login.
+// The responses to a client that has not authenticated.
 const handshake = (Mechanism) => ['SASLHandshake', 1, { Mechanism }];
 const say = (text) => ['SASLAuthenticate', 2, { SASLAuthBytes: btoa(text) }];
 const [scram, metadata] = [handshake('SCRAM-SHA-256'), ['Metadata', 12, { Topics: [] }]];
@@ -16,7 +16,7 @@ const conversations = {
 
 export async function ask(broker) {
   for (const [name, questions] of Object.entries(conversations)) {
-    const client = broker.stranger();
+    const client = broker.saslClient();
     const outcomes = [];
     for (const question of questions) {
       const { failure, ErrorCode } = await client.ask(...question);

@@ -6,7 +6,7 @@ const entry = (permissions, scheme, id) => ({ permissions, scheme, id });
 const anyone = (permissions) => [entry(permissions, 'world', 'anyone')];
 const ann = 'ann:secret';
 
-/** Lists as they are given, by what they are. */
+/** The ACLs to try, by description. */
 const lists = {
   empty: [],
   null: null,
@@ -54,7 +54,7 @@ export async function ask(server) {
   await identities(server, b);
 }
 
-/** What somebody may do to a znode and its children who has one permission. */
+/** What each single permission allows on a znode and its children. */
 async function permissions(a, b) {
   for (const permission of [1, 2, 4, 8, 16]) {
     const path = `~/only${permission}`;
@@ -93,7 +93,7 @@ async function changes(a, b) {
   await a.ask('setACL', '~/v', { acl: [] });
   await a.ask('setACL', '~/none');
   await b.ask('setData', '~/v');
-  // Who may not read is told of nothing.
+  // A client without READ permission gets no watch events.
   await a.ask('create', '~/hidden');
   await b.ask('exists', '~/hidden', { watch: 1 });
   await a.ask('setACL', '~/hidden', { acl: [entry(31, 'digest', digestOf(ann))] });
@@ -105,7 +105,7 @@ async function changes(a, b) {
   await b.ask('ping');
 }
 
-/** Further identities of a connection, and those that are refused. */
+/** Adding further identities to a connection, valid and invalid. */
 async function identities(server, b) {
   await b.ask('auth', { scheme: 'digest', auth: 'bob:1' });
   await b.ask('auth', { scheme: 'digest', auth: 'bob:2' });

@@ -1,7 +1,7 @@
 const kinds = ['create', 'create2', 'createContainer', 'createTtl'];
 const flags = [0, 1, 2, 3, 4, 5, 6, 7, 8, 15, 255, -1];
 
-/** Every kind with every flag, the names of sequential znodes, and what a parent counts. */
+/** Every create operation with every flag, the names of sequential znodes, and the parent's counters. */
 export async function ask(server) {
   const a = await server.session('a');
   for (const kind of kinds) {

@@ -1,4 +1,4 @@
-/** Data, its versions, and what a Stat says of them. */
+/** Znode data, versions and Stat fields. */
 export async function ask(server) {
   const a = await server.session('a');
   await a.ask('create', '~/d', { data: 'first' });
@@ -26,7 +26,7 @@ export async function ask(server) {
   await parents(a);
 }
 
-/** What happens to a parent when its children come, change and go. */
+/** How a parent changes when its children are created, updated and deleted. */
 async function parents(a) {
   const changes = [
     ['create', '~/p/a'],
@@ -46,7 +46,7 @@ async function parents(a) {
   await a.ask('getAllChildrenNumber', '~/p');
   await a.ask('getAllChildrenNumber', '~');
   await a.ask('getChildren2', '~');
-  // All at once: each sees what was asked before it.
+  // Pipelined: each request sees the effects of the earlier ones.
   const asked = [
     a.ask('setData', '~/p'),
     a.ask('getData', '~/p'),

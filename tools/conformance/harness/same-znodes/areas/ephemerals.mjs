@@ -1,6 +1,6 @@
 const shortTimeoutMs = 4_000;
 
-/** Znodes that live as long as their session: closed, dropped and taken up again, or silent until it expires. */
+/** Ephemeral znodes when their session is closed, disconnected and resumed, or expired. */
 export async function ask(server) {
   const a = await server.session('a');
   const b = await server.session('b');
@@ -15,7 +15,7 @@ export async function ask(server) {
   await a.ask('setData', '~/e1');
   await a.ask('delete', '~/p/e2');
   await b.ask('getEphemerals', '~');
-  // One event each: a session's znodes go in an order that nobody promises.
+  // One event per session, because the deletion order of a session's znodes is unspecified.
   const parent = await server.session('parent');
   await a.ask('exists', '~/e1', { watch: 1 });
   await parent.ask('getChildren', '~/p', { watch: 1 });
@@ -30,7 +30,7 @@ export async function ask(server) {
   await expired(server, a);
 }
 
-/** A session is closed while requests are under way: those before it count, those behind it do not. */
+/** Closes a session with requests in flight: those before the close are applied, those after it are not. */
 async function closing(server, a) {
   const f = await server.session('f');
   const answers = [f.ask('create', '~/early', { flags: 1 }), f.ask('closeSession')];

@@ -1,6 +1,6 @@
 const wrong = Buffer.alloc(16, 7);
 
-/** How sessions begin, are taken up, and are refused. */
+/** How sessions are created, resumed and rejected. */
 export async function ask(server) {
   const a = await server.session('a');
   for (const timeoutMs of [-1, 0, 1, 3_999, 4_000, 4_001, 40_000, 40_001, 2 ** 31 - 1])
@@ -17,7 +17,7 @@ export async function ask(server) {
   await stolen(server, a);
 }
 
-/** Another connection takes up a session, which its former connection hears of. */
+/** Resumes a session on another connection, and observes the previous connection. */
 async function takenUp(server, a) {
   const b = await server.session('b');
   const { sessionId, password } = b;
@@ -33,7 +33,7 @@ async function takenUp(server, a) {
   await a.ask('exists', '~/b');
 }
 
-/** Who does not know its password cannot take up a session, nor harm it. */
+/** A client with a wrong password can neither resume nor affect a session. */
 async function stolen(server, a) {
   const c = await server.session('c');
   await c.ask('create', '~/c', { flags: 1 });

@@ -1,4 +1,4 @@
-/** Containers and znodes with a time to live: both go by themselves once they have no children. */
+/** Container and TTL znodes, which the server deletes once they have no children. */
 export async function ask(server) {
   const a = await server.session('a');
   await a.ask('createContainer', '~/c', { flags: 4 });

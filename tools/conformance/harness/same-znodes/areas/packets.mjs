@@ -3,7 +3,7 @@ import { int } from '../../clients/zookeeper/fields.mjs';
 const bytes = (hex) => Buffer.from(hex.replaceAll(' ', ''), 'hex');
 const header = '00000001';
 
-/** Packets after the handshake that are not as they should be, each on a session of its own. */
+/** Malformed packets after the handshake, each sent in its own session. */
 const packets = {
   empty: '',
   'half a header': header,
@@ -47,7 +47,7 @@ export async function ask(server) {
     if (!closed) await session.ask('exists', '~');
     session.drop();
   }
-  // Whoever waits for the rest is not answered: all at once, that is one long wait.
+  // A server that waits for more bytes does not respond. Sending all at once avoids one timeout each.
   const begun = Object.entries(beginnings).map(([what, hex]) => server.connection(what).bytes('begins', bytes(hex)));
   const sizes = [0xfffff, 0x100000, 0x200000].map(async (size) => {
     const session = await server.session(`${size} bytes`);

@@ -1,6 +1,6 @@
 const above = '/zookeeper/quota';
 
-/** Limits of a branch, which are znodes themselves: hard ones are enforced, soft ones are not. */
+/** Quotas of a subtree, which are stored as znodes. Hard limits are enforced, soft limits are not. */
 export async function ask(server) {
   const a = await server.session('a');
   await a.ask('create', `${above}~`);
@@ -35,7 +35,7 @@ async function limit(a, path, text) {
   await a.ask('getData', `${above}${path}/zookeeper_stats`);
 }
 
-/** Limits that say little, or nothing that can be read. */
+/** Incomplete and unparsable quotas. */
 async function odd(a) {
   const texts = { older: 'count=1,bytes=3', hard: 'countHardLimit=2', words: 'no limits at all', nothing: '' };
   for (const [name, text] of Object.entries(texts)) {

@@ -1,4 +1,4 @@
-/** What a client that was away is told when it watches again from the last zxid it has seen. */
+/** The events that a reconnected client gets when it restores its watches from its last seen zxid. */
 export async function ask(server) {
   const a = await server.session('a');
   for (const path of ['~/same', '~/changed', '~/gone', '~/parent', '~/parent/gone']) await a.ask('create', path);

@@ -1,9 +1,9 @@
 const words = 'conf cons crst dirs dump envi gtmk hash isro mntr ruok srst srvr stat stmk wchc wchp wchs'.split(' ');
 const known = ['isro', 'ruok'];
-/** What both say of themselves, by the names of lines that both must have. */
+/** Four-letter words of which only the names of the output lines are compared. */
 const named = { srvr: /^[A-Z][\w ]*(?=:)/gm, stat: /^[A-Z][\w ]*(?=:)/gm };
 
-/** What is there from the beginning, and what operators ask for. */
+/** The initial znodes and the four-letter words. */
 export async function ask(server) {
   const a = await server.session('a');
   for (const path of ['/zookeeper', '/zookeeper/config']) {
@@ -22,7 +22,7 @@ export async function ask(server) {
   await a.ask('closeSession');
 }
 
-/** Operations that are none of a client's, alone or at all: each on a session of its own, as it may be closed. */
+/** Operations that a client may not send, alone or at all. Each has its own session, which the server may close. */
 async function forNobody(server) {
   const asked = { check: {}, 'check of no znode': { path: '~/none' }, 'check of a version': { version: 7 } };
   for (const [name, body] of Object.entries(asked)) await (await server.session(name)).ask('check', '~', body);

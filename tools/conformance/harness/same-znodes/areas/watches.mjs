@@ -1,4 +1,4 @@
-/** Changes, each of which is told to everybody who watches. */
+/** Changes that trigger watches. */
 const changes = [
   ['create', '~/w'],
   ['setData', '~/w'],
@@ -38,7 +38,7 @@ export async function ask(server) {
   await removed(server, a);
 }
 
-/** Who changes what it watches hears of it before it is answered. */
+/** A client that changes a znode that it watches gets the event before the response. */
 async function own(a) {
   for (const path of ['~/o', '~/o/x']) {
     await a.ask('exists', path, { watch: 1 });
