@@ -49,7 +49,7 @@ function tableOf(outcomes) {
       }
   const head = ['client', 'version', ...names];
   const lines = [`| ${head.join(' | ')} |`, `| ${head.map(() => '---').join(' | ')} |`, ...rows, ''];
-  lines.push('What a client has not, it has not anywhere:', '');
+  lines.push('Each "no" is a limitation of the client, not of Milena:', '');
   for (const [reason, whose] of reasons) lines.push(`- ${reason} (${whose.join(', ')})`);
   return `${lines.join('\n')}\n`;
 }
