@@ -1,5 +1,5 @@
-// The table of Kafka's APIs in docs/reference/protocol-coverage.md: what brokers serve, beside what Apache Kafka's do, and what people
-// have to say of it (api-notes.yaml). The README of milena-kafka gets its gaps. The rest of both pages is written by hand.
+// Generates the API table in docs/reference/protocol-coverage.md from the broker's handlers, Apache Kafka's versions and
+// api-notes.yaml, and the list of incomplete APIs in the README of milena-kafka. The rest of both pages is written by hand.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { format, resolveConfig } from 'prettier';
@@ -14,7 +14,7 @@ const reference = 'libs/format/kafka-protocol/testdata/apache-kafka-4.4-apis.txt
 const [begin, end] = ['<!-- APIs:', '<!-- end of APIs -->'];
 
 /**
- * The pages as the code is now, by path.
+ * Returns the path and the up-to-date text of both pages.
  * @returns {Promise<[path: string, text: string][]>}
  */
 export async function renderCoveragePages() {
@@ -24,12 +24,12 @@ export async function renderCoveragePages() {
     API_HANDLERS.map(({ api }) => api),
     notes,
   );
-  const head = ['key', 'API', 'Apache Kafka 4.4', 'here', 'state', 'notes'];
+  const head = ['key', 'API', 'Apache Kafka 4.4', 'Milena', 'status', 'notes'];
   const table = [head, head.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   const gaps = rows
     .filter((row) => row[4] !== 'supported')
     .map(([, name, , here, state, text]) => `- ${name} ${here}, ${state}: ${text.replace(/ \[.*\)$/, '')}`);
-  const summary = `Of the ${rows.length} APIs of Apache Kafka 4.4 all are served in full but these:\n\n${gaps.join('\n')}`;
+  const summary = `Milena fully supports the ${rows.length} APIs of Apache Kafka 4.4, with these exceptions:\n\n${gaps.join('\n')}`;
   return [
     [coveragePage, await withApis(coveragePage, table)],
     [packagePage, await withApis(packagePage, summary)],
@@ -54,7 +54,8 @@ function rowsOf(served, notes) {
   return [...kafka].map(([name, { key, range }]) => {
     const { partial = false, notes: text = '' } = notes.served[name] ?? {};
     const here = versions.get(name);
-    if (here === undefined && !unserved.has(name)) throw new Error(`nobody says why ${name} is missing`);
+    if (here === undefined && !unserved.has(name))
+      throw new Error(`api-notes.yaml does not explain why ${name} is missing`);
     const state = here === undefined ? 'missing' : partial || !here.includes(range) ? 'partial' : 'supported';
     return [key, name, range, here ?? '-', state, here === undefined ? unserved.get(name) : text];
   });

@@ -1,189 +1,197 @@
-# What docs/reference/protocol-coverage.md says of an API beside its versions, which come from the code: `npm run generate` makes the
-# table of it. An API that is served and has nothing to say needs no line; `partial: true` where something of it is missing.
+# The notes column of the API table in docs/reference/protocol-coverage.md. `npm run generate` takes the versions from the code.
+# An API without notes needs no entry. `partial: true` marks an API with a missing feature; its notes also appear in the README
+# of milena-kafka. The table is sorted by API key, so a note must not refer to the entry above it.
 served:
   Produce:
     notes: >-
-      0-2 get UNSUPPORTED_VERSION per partition; they are advertised because librdkafka compresses nothing otherwise
-      (KAFKA-18659). From v12 on writing adds the partition to the transaction, before it is verified (KIP-890). A transactional
-      batch without a transactional id gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED. zstd below v7 gets
-      UNSUPPORTED_COMPRESSION_TYPE. With acks=0 an error closes the connection. Internal topics get INVALID_TOPIC_EXCEPTION,
-      whoever asks
+      Versions 0-2 get UNSUPPORTED_VERSION per partition; they are advertised because librdkafka otherwise disables compression
+      (KAFKA-18659). From v12 the broker adds the partition to the transaction; for earlier versions it verifies the partition
+      (KIP-890). A transactional batch without a transactional id gets TRANSACTIONAL_ID_AUTHORIZATION_FAILED. zstd below v7 gets
+      UNSUPPORTED_COMPRESSION_TYPE. With acks=0, an error closes the connection. Internal topics get INVALID_TOPIC_EXCEPTION for
+      every client
   Fetch:
     partial: true
     notes: >-
-      Sessions (KIP-227) hold 100,000 partitions in all; only one that is unused for two minutes gives way to a new one. A
-      replica id gets INVALID_REQUEST: replicas use gRPC. No preferred read replica. zstd below v10 gets
-      UNSUPPORTED_COMPRESSION_TYPE
+      Fetch sessions (KIP-227) hold 100,000 partitions in total; a new session evicts only a session that has been idle for two
+      minutes. A request with a replica id gets INVALID_REQUEST, because followers use gRPC. No preferred read replica. zstd below
+      v10 gets UNSUPPORTED_COMPRESSION_TYPE
   ListOffsets:
-    notes: -1, -2, -3; -4 equals -2, and -5 and -6 answer offset -1, because nothing is tiered
+    notes: Supports the special timestamps -1, -2 and -3. There is no tiered storage, so -4 equals -2, and -5 and -6 return offset -1
   Metadata:
-    notes: Topics by id from v12; authorized operations are all set while there is no authorizer
+    notes: Topic ids from v12. Without an authorizer, the response lists all operations as authorized
   ApiVersions:
     notes: >-
-      An unknown version is answered in v0 form with UNSUPPORTED_VERSION. New clusters finalize `transaction.version` 2, and
-      `group.version`, `share.version` and `streams.version` 1; others after `milena features` raised them
+      An unknown version gets a v0 response with UNSUPPORTED_VERSION. New clusters finalize `transaction.version` 2, and
+      `group.version`, `share.version` and `streams.version` 1. Older clusters need `milena features upgrade`
   CreateTopics:
     notes: >-
-      Passed on to the active controller; answered when the asked broker's own image has the topic. Without a controller
-      NOT_CONTROLLER or REQUEST_TIMED_OUT. Internal topics get INVALID_REQUEST: brokers create them when they need them
+      The broker forwards the request to the active controller, and responds when its own metadata image has the topic. Without a
+      controller it returns NOT_CONTROLLER or REQUEST_TIMED_OUT. Internal topics get INVALID_REQUEST, because brokers create them
+      on demand
   DeleteTopics:
-    notes: likewise
+    notes: Same notes as CreateTopics
   InitProducerId:
     notes: >-
-      Kafka 4.4 keeps v6 (two-phase commit, KIP-939) to itself, too. At most 100,000 transactional ids per partition of
+      Kafka 4.4 does not advertise v6 (two-phase commit, KIP-939) either. At most 100,000 transactional ids per partition of
       `__transaction_state`
   DescribeCluster:
     notes: Endpoint type 2 (controllers) gets MISMATCHED_ENDPOINT_TYPE on a broker
   DescribeProducers:
-    notes: What the asked broker's replica knows, leader or not
+    notes: Returns the producer state of the broker's own replica, whether leader or follower
   DescribeTopicPartitions:
-    notes: Pages of at most 2,000; with eligible leader replicas and the last known ELR (KIP-966)
+    notes: At most 2,000 partitions per page. Includes the eligible leader replicas and the last known ELR (KIP-966)
   FindCoordinator:
-    notes: Groups, transactional ids, and from v6 partitions that groups share
+    notes: Groups, transactional ids and, from v6, share partitions
   JoinGroup:
     notes: >-
-      The classic group protocol with static members (KIP-345), known member ids (KIP-394) and skipped assignments (KIP-814)
+      The classic group protocol, with static membership (KIP-345), required member ids (KIP-394) and skipped assignments (KIP-814)
   OffsetCommit:
-    notes: Topics by id from v10. A group that is gone is ILLEGAL_GENERATION below v9
+    notes: Topic ids from v10. Below v9, a group that no longer exists gets ILLEGAL_GENERATION
   OffsetFetch:
-    notes: Topics by id from v10
+    notes: Topic ids from v10
   DescribeGroups:
     notes: A group named twice is described once. Classic groups only, as in Kafka
   ConsumerGroupHeartbeat:
     notes: >-
-      `group.protocol=consumer` (KIP-848). UNSUPPORTED_VERSION while `group.version` is 0, as in ZooKeeper mode
+      `group.protocol=consumer` (KIP-848). Returns UNSUPPORTED_VERSION while `group.version` is 0, as it is in ZooKeeper mode
   ConsumerGroupDescribe:
-    notes: likewise
+    notes: Same notes as ConsumerGroupHeartbeat
   StreamsGroupHeartbeat:
     notes: >-
-      `group.protocol=streams` (KIP-1071). UNSUPPORTED_VERSION while `streams.version` is 0, as in ZooKeeper mode. No warm-up tasks,
-      rack-aware copies, regular expressions or changes of a topology, as in Kafka 4.4. At most 1,000 subtopologies and 10,000
-      internal topics
+      `group.protocol=streams` (KIP-1071). Returns UNSUPPORTED_VERSION while `streams.version` is 0, as it is in ZooKeeper mode. As
+      in Kafka 4.4, there are no warm-up tasks, rack-aware standby tasks, regular expressions or topology updates. At most 1,000
+      subtopologies and 10,000 internal topics
   StreamsGroupDescribe:
-    notes: likewise; no descriptions of topologies
+    notes: Same notes as StreamsGroupHeartbeat. No topology descriptions
   StreamsGroupTopologyDescriptionUpdate:
-    notes: UNSUPPORTED_VERSION, as in Kafka without a plugin that keeps descriptions
+    notes: Returns UNSUPPORTED_VERSION, as Kafka does without a plugin that stores topology descriptions
   DescribeConfigs:
     partial: true
     notes: >-
-      Topics, brokers, groups and subscriptions to client metrics, with synonyms, types and documentation; loggers get
-      INVALID_REQUEST. A resource named twice is described once. [Where configurations differ](#configurations)
+      Supports topics, brokers, groups and client metrics subscriptions, with synonyms, types and documentation. Broker loggers get
+      INVALID_REQUEST. A resource named twice is described once. [Configuration differences](#configurations)
   IncrementalAlterConfigs:
     partial: true
-    notes: The same resources
+    notes: Supports topics, brokers, groups and client metrics subscriptions, but not broker loggers
   AlterConfigs:
     partial: true
-    notes: The same resources
+    notes: Supports topics, brokers, groups and client metrics subscriptions, but not broker loggers
   CreatePartitions:
     notes: >-
-      Internal topics get INVALID_TOPIC_EXCEPTION: what they hold is placed by their number of partitions. While a partition of
-      the topic is being reassigned: REASSIGNMENT_IN_PROGRESS
+      Internal topics get INVALID_TOPIC_EXCEPTION, because their partition count determines where each key is stored. A topic with
+      a reassignment in progress gets REASSIGNMENT_IN_PROGRESS
   ListConfigResources:
-    notes: No loggers
+    notes: No broker loggers
   DeleteRecords:
     partial: true
     notes: >-
-      Answered when the leader has deleted; followers do with their next fetch, so the low watermark is the leader's. Internal
-      topics get INVALID_TOPIC_EXCEPTION, topics that are only compacted POLICY_VIOLATION
+      The leader responds when it has deleted the records, so the low watermark is the leader's; followers delete them with their
+      next fetch. Internal topics get INVALID_TOPIC_EXCEPTION. Topics with only the `compact` cleanup policy get POLICY_VIOLATION
   AlterPartitionReassignments:
     notes: >-
-      Replacing a reassignment drops what it was adding at once, so that a cancel always restores where the partition was at
-      first. Cancelling is refused when only new replicas are in sync, unless unclean elections are allowed. At most 10,000
-      partitions a request, else POLICY_VIOLATION. No throttles: their keys are kept and do nothing
+      Replacing a reassignment immediately drops the replicas that it was adding, so a cancellation always restores the original
+      assignment. A cancellation is rejected if the ISR contains only new replicas, unless unclean leader election is enabled. More
+      than 10,000 partitions in a request get POLICY_VIOLATION. The keys of replication throttles are stored but have no effect
   ListPartitionReassignments:
-    notes: From the asked broker's own image
+    notes: Served from the broker's own metadata image
   ElectLeaders:
-    notes: At most 10,000 elections a request, else POLICY_VIOLATION
+    notes: More than 10,000 elections in a request get POLICY_VIOLATION
   UpdateFeatures:
     notes: >-
-      All updates or none in every version; kraft.version is raised in the quorum itself, with FEATURE_UPDATE_FAILED while a
-      voter has not been heard
+      Updates are atomic in every version. The quorum itself upgrades `kraft.version`, and returns FEATURE_UPDATE_FAILED until
+      every voter has contacted the leader
   UnregisterBroker:
     notes: >-
-      Replicas stay assigned; a broker that is alive registers again; forgets a controller that votes no more, too, and refuses
-      a voter (INVALID_REQUEST)
+      The broker's replicas stay assigned, and a running broker registers again. Also unregisters a controller that is no longer a
+      voter; a voter gets INVALID_REQUEST
   UnregisterController:
-    notes: Refuses a voter (INVALID_REQUEST)
+    notes: A voter gets INVALID_REQUEST
   DescribeLogDirs:
-    notes: No directory is ever cordoned
+    notes: Log directories are never cordoned
   AddPartitionsToTxn:
-    notes: What older clients send before they write
+    notes: Sent by clients older than KIP-890 before they produce
   AddOffsetsToTxn:
-    notes: likewise
+    notes: Sent by clients older than KIP-890 before they commit offsets
   EndTxn:
-    notes: From v5 on with a new producer epoch for the next transaction
+    notes: From v5, returns a new producer epoch for the next transaction
   TxnOffsetCommit:
-    notes: Topics by id from v6. GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH are ILLEGAL_GENERATION below v6
+    notes: Topic ids from v6. Below v6, GROUP_ID_NOT_FOUND and STALE_MEMBER_EPOCH become ILLEGAL_GENERATION
   WriteTxnMarkers:
-    notes: For administrators that abort a hanging transaction; coordinators use gRPC
+    notes: For administrators who abort a hanging transaction. Coordinators use gRPC
   DescribeTransactions:
-    notes: An id that is named twice is described once
+    notes: A transactional id named twice is described once
   ListTransactions:
-    notes: Patterns (v2) are matched in linear time, and some ids at a time
+    notes: The broker matches patterns (v2) in linear time, against a few transactional ids at a time
   DescribeQuorum:
-    notes: Asked of the leader; the listener of voters has the name of the controllers' listener
+    notes: Forwarded to the quorum leader. Voter endpoints have the name of the controller listener
   AddRaftVoter:
-    notes: Carried out by the leader; a voter has one endpoint, that of the controllers' listener
+    notes: Executed by the quorum leader. A voter has one endpoint, the controller listener
   RemoveRaftVoter:
-    notes: Carried out by the leader, be it itself that goes
+    notes: Executed by the quorum leader, which can also remove itself
   SaslHandshake:
-    notes: PLAIN, SCRAM-SHA-256, SCRAM-SHA-512, OAUTHBEARER, again on an open connection (KIP-368); no GSSAPI. See [authentication.md](../security/authentication.md)
+    notes: >-
+      PLAIN, SCRAM-SHA-256, SCRAM-SHA-512 and OAUTHBEARER, with re-authentication (KIP-368). No GSSAPI. See
+      [authentication](../security/authentication.md)
   SaslAuthenticate:
-    notes: likewise
+    notes: Same notes as SaslHandshake
   DescribeAcls:
-    notes: SECURITY_DISABLED without `authorizer.class.name`. Changes need `acl.version` 1, CIDR hosts 2; at most 100,000 ACLs
+    notes: >-
+      Returns SECURITY_DISABLED without `authorizer.class.name`. ACL changes need `acl.version` 1, and CIDR hosts need version 2. At
+      most 100,000 ACLs
   CreateAcls:
-    notes: likewise
+    notes: Same notes as DescribeAcls
   DeleteAcls:
-    notes: likewise
+    notes: Same notes as DescribeAcls
   CreateDelegationToken:
-    notes: There are none. DELEGATION_TOKEN_AUTH_DISABLED, and DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for who has not logged in
+    notes: >-
+      Milena has no delegation tokens. Returns DELEGATION_TOKEN_AUTH_DISABLED, or DELEGATION_TOKEN_REQUEST_NOT_ALLOWED to an
+      unauthenticated client
   RenewDelegationToken:
-    notes: likewise
+    notes: Same notes as CreateDelegationToken
   ExpireDelegationToken:
-    notes: likewise
+    notes: Same notes as CreateDelegationToken
   DescribeDelegationToken:
-    notes: likewise
+    notes: Same notes as CreateDelegationToken
   DescribeUserScramCredentials:
-    notes: From the asked broker's own image
+    notes: Served from the broker's own metadata image
   AlterUserScramCredentials:
     notes: >-
-      Kept in the metadata log; the salted password ends at the asked broker. Needs
+      Credentials are stored in the metadata log. The broker that receives the salted password does not forward it. Needs
       `metadata.version` 29
   DescribeClientQuotas:
-    notes: From the asked broker's own image
+    notes: Served from the broker's own metadata image
   AlterClientQuotas:
     notes: >-
-      Quotas hold for each broker, `controller_mutation_rate` too: for the topics that are changed through it. An address is an IP
-      address, not a name. Needs `metadata.version` 29
+      Each broker enforces quotas separately, including `controller_mutation_rate` for the topic changes that it receives. An `ip`
+      entity must be an IP address, not a host name. Needs `metadata.version` 29
   GetTelemetrySubscriptions:
     notes: >-
-      Metrics of clients (KIP-714) for the subscriptions that `kafka-client-metrics.sh` makes. Kafka advertises the API only with
-      a plugin that receives them
+      Client metrics (KIP-714), for subscriptions created with `kafka-client-metrics.sh`. Kafka advertises this API only with a
+      plugin that receives the metrics
   PushTelemetry:
     notes: >-
-      What a client pushed last is shown as `milena_client_metric` at `/metrics` of the asked broker: gauges and sums, 20,000
-      numbers of all clients together. A push opens to at most four times `telemetry.max.bytes`
+      The receiving broker exports each client's latest gauges and sums as `milena_client_metric` at `/metrics`, up to 20,000 values
+      for all clients together. A push may decompress to at most four times `telemetry.max.bytes`
   ShareGroupHeartbeat:
     notes: >-
-      Share groups (KIP-932). UNSUPPORTED_VERSION while `share.version` is 0, as in ZooKeeper mode. New partitions come with the
-      first heartbeat, not the second
+      Share groups (KIP-932). Returns UNSUPPORTED_VERSION while `share.version` is 0, as it is in ZooKeeper mode. New partitions are
+      assigned with the first heartbeat instead of the second
   ShareGroupDescribe:
-    notes: likewise
+    notes: Same notes as ShareGroupHeartbeat
   ShareFetch:
-    notes: From `share.version` 2 on, what nobody accepts is told of in a topic for dead letters (KIP-1191)
+    notes: From `share.version` 2, records that no consumer accepts are reported in a dead-letter topic (KIP-1191)
   ShareAcknowledge:
-    notes: Accept, release, reject, and renew from v2 (KIP-1222)
+    notes: Accept, release, reject and, from v2, renew (KIP-1222)
   InitializeShareGroupState:
-    notes: Brokers ask each other over gRPC; Kafka's API answers whoever asks the share coordinator
+    notes: The share coordinator serves this API to Kafka clients. Brokers use gRPC with each other
   ReadShareGroupState:
-    notes: likewise
+    notes: Same notes as InitializeShareGroupState
   WriteShareGroupState:
-    notes: likewise
+    notes: Same notes as InitializeShareGroupState
   DeleteShareGroupState:
-    notes: likewise
+    notes: Same notes as InitializeShareGroupState
   ReadShareGroupStateSummary:
-    notes: likewise
+    notes: Same notes as InitializeShareGroupState
   DescribeShareGroupOffsets:
-    notes: The lag is counted from the end of the leader's log
+    notes: The lag is measured from the end of the leader's log
 missing:
