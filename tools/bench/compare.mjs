@@ -40,7 +40,7 @@ async function compare(starts, nodes, loads, figures) {
       await firstRecord(peer);
       const seconds = (performance.now() - began) / 1e3;
       note(figures, peer, {
-        [`from an empty disk to the first record, ${nodes} ${nodes > 1 ? 'nodes' : 'node'}, s`]: seconds,
+        [`time from empty disk to first record, ${nodes} ${nodes > 1 ? 'nodes' : 'node'}, s`]: seconds,
       });
     }
     if (nodes > 1) await measureIdle(peers, figures);

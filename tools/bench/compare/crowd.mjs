@@ -56,9 +56,9 @@ export const crowded = (peer) =>
       const beside = await load();
       if (sockets.some(({ destroyed }) => destroyed)) throw new Error(`${peer.name} has closed connections`);
       return {
-        'beside the crowd: produce, times as long': beside[0].seconds / alone[0].seconds,
-        'beside the crowd: consume, times as long': beside[1].seconds / alone[1].seconds,
-        'beside the crowd: MiB': peer.memoryMib,
+        '2,000 connections: produce slowdown': beside[0].seconds / alone[0].seconds,
+        '2,000 connections: consume slowdown': beside[1].seconds / alone[1].seconds,
+        '2,000 connections: memory, MiB': peer.memoryMib,
       };
     } finally {
       clearInterval(sip);

@@ -30,6 +30,6 @@ export const singleByJava = (peer) =>
     expect(written === count && fetched[4] >= count, `${peer.name}: not all records came through: ${sent}; ${fetched}`);
     return {
       'Java: produce 1 KiB, MB/s': (writtenPerSecond * size) / 1e6,
-      'Java: consume what is hot, MB/s': (fetched.at(-1) * size) / 1e6,
+      'Java: consume from page cache, MB/s': (fetched.at(-1) * size) / 1e6,
     };
   });

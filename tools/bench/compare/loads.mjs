@@ -60,7 +60,7 @@ export async function withTopic(peer, config, load) {
 
 const rates = (name, { seconds, cpu }, bytes) => ({
   [`${name}, MB/s`]: bytes / 1e6 / seconds,
-  [`${name}, processor s/GB`]: cpu / (bytes / 1e9),
+  [`${name}, CPU s/GB`]: cpu / (bytes / 1e9),
 });
 
 /** Produces the first record to a new cluster. */
@@ -75,8 +75,8 @@ export const single = (peer) =>
     const small = await produce(peer, topic, { size: 100, count: few, set: oneByOne });
     return {
       ...rates('produce 1 KiB, one replica', written, count * kib),
-      ...rates('consume what is hot', read, count * kib),
-      'requests of one record of 100 B, 1/s': few / small.seconds,
+      ...rates('consume from page cache', read, count * kib),
+      'requests with one 100 B record, 1/s': few / small.seconds,
     };
   });
 
@@ -95,7 +95,7 @@ export const replicated = (peer) =>
     const written = await produce(peer, topic, { count, set: ['linger.ms=5'] });
     return {
       ...rates('produce 1 KiB, three replicas, acks=all', written, count * kib),
-      'cluster of three after that, MiB': peer.memoryMib,
+      '3 nodes after producing: memory, MiB': peer.memoryMib,
     };
   });
 
@@ -105,9 +105,9 @@ export async function acknowledged(peer, topic) {
   await produce(peer, topic, { count: 1 }); // the first write waits for the topic
   const slow = await produce(peer, topic, { count: 4 * rate, set: ['linger.ms=0', `rate=${rate}`] });
   return {
-    [`acknowledged at ${rate}/s, p50 ms`]: slow.p50 / 1e3,
-    [`acknowledged at ${rate}/s, p99 ms`]: slow.p99 / 1e3,
-    [`acknowledged at ${rate}/s, p99.9 ms`]: slow.p999 / 1e3,
+    [`produce latency at ${rate}/s, p50 ms`]: slow.p50 / 1e3,
+    [`produce latency at ${rate}/s, p99 ms`]: slow.p99 / 1e3,
+    [`produce latency at ${rate}/s, p99.9 ms`]: slow.p999 / 1e3,
   };
 }
 
@@ -116,7 +116,7 @@ export async function idle(peer) {
   const before = peer.cpuSeconds;
   await delay(idleSeconds * 1e3);
   return {
-    'idle cluster of three, % of a processor': (100 * (peer.cpuSeconds - before)) / idleSeconds,
-    'idle cluster of three, MiB': peer.memoryMib,
+    '3 idle nodes: CPU, % of a core': (100 * (peer.cpuSeconds - before)) / idleSeconds,
+    '3 idle nodes: memory, MiB': peer.memoryMib,
   };
 }

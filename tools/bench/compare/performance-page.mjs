@@ -1,4 +1,4 @@
-// docs/reference/performance.md and its picture, from what `npm run bench -- compare` measured.
+// docs/reference/performance.md and its chart, from the results that `npm run bench -- compare` measured.
 import { median } from '../../conformance/harness/process.mjs';
 const peers = ['Apache Kafka', 'Milena'];
 /** Whether a result is a rate, where higher is better. */
@@ -6,7 +6,7 @@ const isRate = (name) => /MB\/s$|1\/s$/.test(name);
 
 const shown = (value) => (value >= 100 ? Math.round(value).toLocaleString('en') : `${Number(value.toPrecision(2))}`);
 
-/** How many times better Milena is. */
+/** The factor by which Milena's median is better than Apache Kafka's. */
 function advantage(name, byPeer) {
   const [kafka, milena] = peers.map((peer) => median(byPeer[peer]));
   return isRate(name) ? milena / kafka : kafka / milena;
@@ -24,15 +24,19 @@ export function performancePage({ commit, machine, rounds, figures }) {
   });
   const page = `# Performance
 
-Apache Kafka 4.4 with the heap its scripts give it, and Milena, taking turns on one machine with the client that loads them: medians of ${rounds} rounds, ranges in brackets. Processor time is that of the brokers.
+This benchmark runs the same load against Apache Kafka 4.4, with the default heap size of its scripts, and against Milena. The two run alternately on one machine, which also runs the client. Values are medians of ${rounds} rounds, with the range in parentheses. CPU time is that of the brokers.
 
-| | ${peers.join(' | ')} | Milena is better by |
+| measurement | ${peers.join(' | ')} | Milena is better by |
 | --- | --- | --- | --- |
 ${rows.join('\n')}
 
-![how many times better Milena is](../images/performance.svg)
+![The factor by which Milena is better, for each row of the table](../images/performance.svg)
 
-${machine}; commit ${commit}. To repeat it: \`npm run bench -- compare --write\`, which needs Java, Maven, a C compiler and librdkafka's headers. The clients take a large part of two processors; what brokers could do without them is more. [The goals, and what bounds those that are missed](performance-bounds.md).
+The rows with 2,000 connections repeat the load while that many other connections are open, 200 of them slow consumers. A slowdown is the time with these connections divided by the time without them.
+
+Measured on ${machine}, at commit ${commit}. The client uses a large part of the two cores, so the brokers could do more with the client on another machine. [Performance limits](performance-bounds.md) lists the goals, and explains those that Milena misses.
+
+To repeat the benchmark, run \`npm run bench -- compare --write\`. It needs Java, Maven, a C compiler and librdkafka's headers.
 `;
   return { page, plot: plot(Object.entries(figures).map(([name, each]) => ({ name, times: advantage(name, each) }))) };
 }
