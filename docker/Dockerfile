@@ -1,8 +1,8 @@
-# One service as an image:  docker build -f docker/Dockerfile --build-arg APP=broker -t milena-broker .
-# APP is a folder of apps/. BASE is any Debian or Ubuntu image with Node 24 and glibc 2.34 or later.
+# Builds the image of one service:  docker build -f docker/Dockerfile --build-arg APP=broker -t milena-broker .
+# APP is a directory in apps/. BASE is any Debian or Ubuntu image with Node 24 and glibc 2.34 or later.
 ARG BASE=node:24-bookworm-slim
 
-# What the bundles leave outside: native packages, and those that must exist once per process; for this platform only.
+# Installs the packages that are not bundled: native packages (for this platform only), and those that must be loaded once per process.
 FROM ${BASE} AS dependencies
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
@@ -23,7 +23,7 @@ RUN test -n "${APP}" && test -d "apps/${APP}" || { echo "set --build-arg APP to 
 RUN node tools/build/bundle.mjs $(printf 'apps/%s\n' "${APP}" milena | sort -u)
 
 FROM ${BASE}
-# libatomic1 is for RocksDB; tini is process 1, which hands signals on and collects what others leave behind.
+# RocksDB needs libatomic1. tini runs as PID 1, forwards signals and reaps zombie processes.
 RUN apt-get update \
  && apt-get install -y --no-install-recommends libatomic1 tini \
  && rm -rf /var/lib/apt/lists/*
@@ -33,7 +33,7 @@ COPY --from=build --chown=10001:10001 /src/dist/apps apps
 COPY docker/entrypoint.sh docker/health-check.cjs ./
 RUN mkdir -p /etc/milena /var/lib/milena && chown 10001:10001 /var/lib/milena
 ARG APP
-# The last one has glibc give back what a burst made it take; it would keep up to 64 MiB.
+# MALLOC_TRIM_THRESHOLD_ makes glibc return freed memory after a burst. By default glibc retains up to 64 MiB.
 ENV MILENA_APP=${APP} NODE_ENV=production KAFKA_LOG_DIRS=/var/lib/milena MALLOC_TRIM_THRESHOLD_=131072
 USER 10001:10001
 VOLUME /var/lib/milena

@@ -1,6 +1,6 @@
-# A whole cluster: 3 controllers, 3 brokers, the admin gateway, 2 ZooKeeper shims and Jaeger.
+# A complete cluster: 3 controllers, 3 brokers, the admin gateway, 2 ZooKeeper shims and Jaeger.
 #   docker compose -p milena -f docker/compose.yaml up --build
-# Everything is published on 127.0.0.1 only: nothing here asks for a password yet.
+# The cluster has no authentication, so all ports are published on 127.0.0.1 only.
 #   kcat -b 127.0.0.1:9092 -L
 #   grpcurl -plaintext 127.0.0.1:9644 list
 #   curl http://127.0.0.1:8080/readyz
@@ -9,16 +9,16 @@
 x-environment: &environment
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
   KAFKA_CONTROLLER_QUORUM_VOTERS: 101@controller-101:9093,102@controller-102:9093,103@controller-103:9093
-  # Its ports are published on loopback only; docs/security/secure-a-cluster.md has what a network needs.
+  # The ports are published on loopback only. Before you expose them, follow docs/security/secure-a-cluster.md.
   KAFKA_ALLOW_UNAUTHENTICATED_NETWORK_ACCESS: 'true'
   KAFKA_MONITOR_LISTENERS: HTTP://:9404
   OTEL_EXPORTER_OTLP_ENDPOINT: http://jaeger:4317
   OTEL_EXPORTER_OTLP_PROTOCOL: grpc
-  # A share of the traces; admin calls that come with a trace of their own are always recorded.
+  # Samples a fraction of the traces. Admin calls with a sampled trace context are always recorded.
   OTEL_TRACES_SAMPLER: parentbased_traceidratio
   OTEL_TRACES_SAMPLER_ARG: ${OTEL_TRACES_SAMPLER_ARG:-0.1}
 
-# One id for the life of the volumes; `milena storage random-uuid` makes another.
+# The cluster id must not change while the volumes exist. `milena storage random-uuid` generates a new one.
 x-storage: &storage
   <<: *environment
   CLUSTER_ID: ${CLUSTER_ID:-5L6g3nShT-eMCtK--X86sw}
@@ -54,7 +54,7 @@ x-broker: &broker
     controller-102: { condition: service_healthy }
     controller-103: { condition: service_healthy }
 
-# Two listeners for clients: PLAINTEXT is told to those inside the network, HOST to those on this machine.
+# Two client listeners: PLAINTEXT is advertised to clients in the Compose network, HOST to clients on this machine.
 x-broker-environment: &broker-environment
   <<: *storage
   KAFKA_PROCESS_ROLES: broker

@@ -1,6 +1,6 @@
 #!/bin/sh
-# Starts the service of this image, after the preparations that the Apache, Confluent and Bitnami images of Kafka make.
-# README.md describes them. Gateways and shims need no cluster id, because they request it from the quorum.
+# Starts the service of this image, after the same preparation as in the Apache, Confluent and Bitnami images of Kafka
+# (docs/operate/docker.md). Gateways and shims need no cluster id, because they request it from the quorum.
 set -eu
 apps=$(dirname "$0")/apps
 milena="$apps/milena/main.js"
@@ -13,7 +13,7 @@ fi
 cluster_id=${CLUSTER_ID:-${KAFKA_KRAFT_CLUSTER_ID:-}}
 unset KAFKA_KRAFT_CLUSTER_ID
 
-# These defaults apply only to a node that is configured by variables alone, so that they never override a file.
+# These defaults apply only to a node that is configured by environment variables alone, so that they never override a file.
 if [ $# -eq 0 ]; then
   if [ -z "${KAFKA_LISTENERS:-}${KAFKA_CFG_LISTENERS:-}" ] && [ -n "${KAFKA_ADVERTISED_LISTENERS:-}" ]; then
     KAFKA_LISTENERS=$(printf '%s' "$KAFKA_ADVERTISED_LISTENERS" | sed 's|://[^,]*:|://0.0.0.0:|g')

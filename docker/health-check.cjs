@@ -1,5 +1,5 @@
-// Asks grpc.health.v1.Health of this container's service and exits 0 only when it says SERVING. HEALTH_ADDRESS says where
-// when it is not the service's default port.
+// Calls grpc.health.v1.Health/Check on this container's service, and exits with 0 only if the status is SERVING.
+// Set HEALTH_ADDRESS (host:port) if the service does not listen on its default port.
 'use strict';
 const grpc = require('@grpc/grpc-js');
 
@@ -10,7 +10,7 @@ const { HEALTH_ADDRESS = `127.0.0.1:${PORTS[process.env.MILENA_APP] ?? PORTS.bro
 const client = new grpc.Client(HEALTH_ADDRESS, grpc.credentials.createInsecure());
 client.makeUnaryRequest(
   '/grpc.health.v1.Health/Check',
-  () => Buffer.alloc(0), // HealthCheckRequest without a service: the server as a whole
+  () => Buffer.alloc(0), // HealthCheckRequest without a service name checks the entire server
   (bytes) => bytes[1], // HealthCheckResponse: field 1, varint, the status
   {},
   { deadline: Date.now() + 3000 },

@@ -1,4 +1,4 @@
-// Takes orders over HTTP and writes them to Kafka.
+// An HTTP service that produces each order to the topic `orders`.
 const { once } = require('node:events');
 const express = require('express');
 const { Kafka, logLevel } = require('kafkajs');

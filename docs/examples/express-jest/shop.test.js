@@ -11,18 +11,18 @@ describe('the shop', () => {
   const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: '{"cents":250}' };
   const order = async (id) => (await fetch(`${shop.url}/orders/${id}`, request)).status;
 
-  test('writes an order', async () => {
+  test('produces an order', async () => {
     expect(await order('a')).toBe(202);
     expect(await kafka.messages('orders')).toEqual([expect.objectContaining({ key: 'a', value: '{"cents":250}' })]);
   });
 
-  test('writes it once when an answer is lost', async () => {
+  test('produces an order once when the produce response is lost', async () => {
     await kafka.faults.dropAnswer('Produce', { times: 1 });
     expect(await order('b')).toBe(202);
     expect(await kafka.messages('orders')).toHaveLength(1);
   });
 
-  test('accepts nothing that Kafka has not taken', async () => {
+  test('responds with 503 when the broker rejects the record', async () => {
     await kafka.faults.fillDisk();
     expect(await order('c')).toBe(503);
     expect(await kafka.messages('orders')).toStrictEqual([]);

@@ -16,19 +16,19 @@ describe('billing', () => {
     return () => service.close();
   });
 
-  test('is not held up by a poison message', async () => {
+  test('sends a poison message to the dead-letter topic and continues', async () => {
     await kafka.produce('orders', [{ key: 'a', value: '{oops' }, order('b')]);
     expect([await keysIn('dead-letters'), await keysIn('invoices')]).toEqual([['a'], ['b']]);
   });
 
-  test('bills once what is delivered twice', async () => {
+  test('bills a redelivered order once', async () => {
     await using lost = await kafka.faults.error('OffsetCommit', 'REBALANCE_IN_PROGRESS', { times: 1 });
     await kafka.produce('orders', order('c'));
     await lost.hit();
     expect(await keysIn('invoices')).toEqual(['c']);
   });
 
-  test('goes on after a rebalance in the middle of a batch', async () => {
+  test('continues after a rebalance in the middle of a batch', async () => {
     const held = await kafka.faults.delay('Produce', '1h', { topic: 'invoices', times: 1 });
     await kafka.produce('orders', [order('d'), order('e')]);
     await held.hit();
@@ -37,7 +37,7 @@ describe('billing', () => {
     expect(await keysIn('invoices')).toEqual(['d', 'e']);
   });
 
-  test('goes on after a restart of the broker', async () => {
+  test('continues after a broker restart', async () => {
     await kafka.faults.restartBroker();
     await kafka.produce('orders', order('f'));
     expect(await keysIn('invoices')).toEqual(['f']);

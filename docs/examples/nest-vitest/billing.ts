@@ -1,4 +1,4 @@
-// Makes an invoice of each order; what is no order goes to a topic of its own.
+// A consumer that produces an invoice for each order, and sends invalid messages to a dead-letter topic.
 import 'reflect-metadata';
 import { Controller, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
