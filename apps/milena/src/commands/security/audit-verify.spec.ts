@@ -12,8 +12,8 @@ it('audit verify fails when records are missing, unless an earlier verification 
   const output = { write: (text: string) => written.push(text) };
   try {
     const [older, newer] = [join(folder, 'audit.1'), join(folder, 'audit')];
-    const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) }, output);
-    const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) }, output);
+    const first = JSON.stringify({ time: '', event: 'change', previous: '0'.repeat(64) });
+    const second = JSON.stringify({ time: '', event: 'suppressed', count: 7, previous: hashOf(first) });
     writeFileSync(older, `${first}\n`);
     writeFileSync(newer, `${second}\n`);
     expect(() => verifyAuditCommand([newer], {}, output)).toThrow('older records were rotated away or removed');
