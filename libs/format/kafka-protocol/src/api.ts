@@ -59,7 +59,6 @@ export type ResponseInputOf<A> = A extends Api<infer _Q, infer S> ? MessageInput
 interface Codec<F extends Fields> {
   readonly reader: MessageReader<F>;
   readonly writer: MessageWriter<F>;
-  readonly parts: ReturnType<typeof compileMessageParts>;
 }
 
 /** Makes an API out of its definition. Codecs are compiled once per version, when it is first used. */
@@ -73,12 +72,12 @@ export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDef
       return (codecs[version] ??= {
         reader: compileMessageReader(fields, version, isFlexible(version), limit),
         writer: compileMessageWriter(fields, version, isFlexible(version)),
-        parts: compileMessageParts(fields, version, isFlexible(version)),
       });
     };
   };
   const requestCodec = compiled(definition.request, { name: `${name} request`, elementsMax: requestElementsMax(name) });
   const responseCodec = compiled(definition.response);
+  const responseParts: ReturnType<typeof compileMessageParts>[] = [];
   const hasTaggedHeader = (version: number) => isFlexible(version) && definition.plainResponseHeader !== true;
   const responseWriter = (version: number, correlationId: number): FrameWriter => {
     const writer = new FrameWriter();
@@ -109,8 +108,11 @@ export function defineApi<Q extends Fields, S extends Fields>(definition: ApiDef
       responseCodec(version).writer.write(writer, body);
       return writer.finish();
     },
-    encodeResponseInParts: (version, correlationId, body) =>
-      responseCodec(version).parts(body, () => responseWriter(version, correlationId)),
+    encodeResponseInParts(version, correlationId, body) {
+      invariant(includesVersion(versions, version), 'no schema for this version', { name, version });
+      const parts = (responseParts[version] ??= compileMessageParts(definition.response, version, isFlexible(version)));
+      return parts(body, () => responseWriter(version, correlationId));
+    },
     decodeResponse(version, frame) {
       const reader = new ByteReader(frame);
       const correlationId = reader.int32();

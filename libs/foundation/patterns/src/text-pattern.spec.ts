@@ -29,8 +29,9 @@ it.each([
   ['a repeat after a quoted parenthesis', `(?:(?:${'.?'.repeat(20)}\\Q(\\E){30}\\Q(\\E){30}`],
   ['many Unicode classes', `[${'\\pL'.repeat(500)}]`],
   ['case folding of wide ranges', `(?i)${'[B-\\x{1E942}]'.repeat(10)}`],
-])('rejects %s as too large', (_, text) => {
-  expect(patternProblem(text)).toMatch(/too large/);
+])('rejects %s as too large, before it is compiled', (_, text) => {
+  // RE2 would report the lookahead as a syntax error, so only the estimate can give this result.
+  expect(patternProblem(`${text}(?=x)`)).toMatch(/too large/);
 });
 
 it.each([

@@ -65,7 +65,7 @@ function compileCost(text: string): number {
 /** A counted repeat, a group of flags, a class without nested brackets, an escape, or any other character. */
 const TOKEN = /\{(\d+)(?:,(\d*))?\}|\(\?[a-zA-Z-]*\)|\[(?!\^\])(?:[^[\]\\]|\\[^Q])+\]|\\x\{[\da-fA-F]+\}|\\.|./gs;
 
-/** An upper bound for the size of a pattern with its counted repeats (`x{3,7}`) written out. */
+/** Estimates the size of a pattern with its counted repeats (`x{3,7}`) written out. */
 function expandedSize(text: string): number {
   const tokens = [...text.matchAll(TOKEN)];
   // In quoted text or a nested class, RE2 may see other parentheses. Every repeat then multiplies all that precedes it.

@@ -2,8 +2,8 @@ import type { ZnodesImage } from '@milena/metadata';
 import { createAccessCheck, type AccessCheck, type WatchEvent, type ZnodeTree } from '@milena/zookeeper';
 import type { AttachedClient } from './attached-client';
 
-/** The znodes now, and those that were there before what is told. */
-export interface ToldTrees {
+/** The current tree, and the znodes as they were before the changes that caused the events. */
+export interface EventTrees {
   readonly tree: ZnodeTree;
   readonly before: ZnodesImage;
 }
@@ -12,7 +12,7 @@ export interface ToldTrees {
  * Returns a function that sends a watch event to a client, if the client may read the znode. For a deleted znode its last ACL
  * counts. The function is for one batch of events: it caches the ACL checks.
  */
-export function createEventSender({ tree, before }: ToldTrees): (client: AttachedClient, event: WatchEvent) => void {
+export function createEventSender({ tree, before }: EventTrees): (client: AttachedClient, event: WatchEvent) => void {
   const checks = new Map<AttachedClient, AccessCheck>();
   return (client, event) => {
     const isAllowed = checks.get(client) ?? createAccessCheck(client.session?.identities ?? []);

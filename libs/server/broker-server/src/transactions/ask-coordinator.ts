@@ -9,7 +9,9 @@ export async function askCoordinator(
 ): Promise<ErrorName> {
   const byTopic = new Map<string, number[]>();
   for (const { topic, partition } of partitions) {
-    if (byTopic.get(topic)?.push(partition) === undefined) byTopic.set(topic, [partition]);
+    const indexes = byTopic.get(topic) ?? [];
+    indexes.push(partition);
+    byTopic.set(topic, indexes);
   }
   const topics = [...byTopic].map(([topic, indexes]) => ({ topic, partitions: indexes }));
   return transactions.admit({ ...producer, verifyOnly: !addsPartitions, partitions: topics });

@@ -1,8 +1,9 @@
 import type { Partitions } from '@milena/coordinator';
 import { consumerGroupHeartbeat, type RequestOf } from '@milena/kafka-protocol';
-import { errorCode, errorInfo, type Uuid } from '@milena/model';
+import { errorCode, errorInfo } from '@milena/model';
 import type { ApiHandler } from '../api-handler';
 import { clientHost } from '../client-host';
+import { distinctPartitions } from '../distinct-partitions';
 import { listedPartitions } from '../listed-partitions';
 import { isProtocolOn } from './group-protocol';
 
@@ -66,12 +67,6 @@ function given(request: Request) {
 }
 
 function ownedPartitions(topics: NonNullable<Request['topicPartitions']>): Partitions {
-  const owned = new Map<Uuid, Set<number>>();
-  for (const { topicId, partitions } of topics) {
-    if (partitions.length === 0) continue;
-    const known = owned.get(topicId) ?? new Set<number>();
-    owned.set(topicId, known);
-    for (const partition of partitions) known.add(partition);
-  }
-  return owned;
+  const owned = topics.filter(({ partitions }) => partitions.length > 0);
+  return distinctPartitions(owned.map(({ topicId, partitions }) => ({ topic: topicId, partitions })));
 }
